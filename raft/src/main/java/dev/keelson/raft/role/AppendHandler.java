@@ -10,6 +10,10 @@ final class AppendHandler {
   private final RoleTransitions transitions;
   private final SnapshotInstallation installation;
 
+  // What the last acceptance told a leader.
+  private long acceptedTerm;
+  private long acceptedIndex;
+
   AppendHandler(
       MemberState member, RoleTransitions transitions, SnapshotInstallation installation) {
     this.member = member;
@@ -42,10 +46,15 @@ final class AppendHandler {
     }
     long verified = previous.index() + request.entries().size();
     appendNew(request);
+    long committed = log.commit();
     // Commit only what this request proved to match: later entries here may differ from the
     // leader's.
     member.commitTo(Math.min(request.commit(), verified));
-    accept(request.from(), verified);
+    // An answer to a mere commit index would repeat the last one. If that was lost, the leader asks
+    // again, and is answered as soon as its request commits nothing more.
+    if (!request.entries().isEmpty() || log.commit() == committed || !hasAccepted(verified)) {
+      accept(request.from(), verified);
+    }
   }
 
   private void checkCommitted(Message.AppendRequest request) {
@@ -85,7 +94,13 @@ final class AppendHandler {
     }
   }
 
+  private boolean hasAccepted(long matchIndex) {
+    return acceptedTerm == member.term() && acceptedIndex == matchIndex;
+  }
+
   private void accept(long leader, long matchIndex) {
+    acceptedTerm = member.term();
+    acceptedIndex = matchIndex;
     var answer = new Message.AppendAccepted(member.id(), leader, member.term(), matchIndex);
     if (matchIndex <= member.log.durableIndex()) {
       member.effects.send(answer);

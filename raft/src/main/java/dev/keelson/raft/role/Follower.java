@@ -40,8 +40,17 @@ final class Follower implements NonLeader {
   @Override
   public void peerGone(long peer) {
     if (peer == transitions.leaderId()) {
+      if (transitions.mayStartElection() && isFirstVoterBeside(peer)) {
+        transitions.startPreVote();
+      }
       member.timer.leaderGone();
     }
+  }
+
+  /** Only one asks at once: all hear of it at nearly the same moment, and would split the votes. */
+  private boolean isFirstVoterBeside(long leader) {
+    return member.membership.current().voters().stream()
+        .noneMatch(voter -> voter != leader && voter < member.id());
   }
 
   /** Whether this is the only voter, which needs no pre-vote. */

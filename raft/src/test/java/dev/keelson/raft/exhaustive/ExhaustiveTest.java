@@ -12,7 +12,7 @@ class ExhaustiveTest {
 
   /** A core that keeps more state, or sends other messages, has another number of states. */
   @ParameterizedTest(name = "{0} elections, {1} commands, {2} losses of power: {3} states")
-  @CsvSource({"2, 1, 1, 505647", "1, 2, 1, 20743"})
+  @CsvSource({"2, 1, 1, 542259", "1, 2, 1, 21983"})
   void keepsItsPromisesWhateverHappens(int elections, int commands, int restarts, int states) {
     var exploration = new Exploration(new Scope(elections, commands, restarts), RaftNode::restore);
 

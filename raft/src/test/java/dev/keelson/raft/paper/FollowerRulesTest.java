@@ -253,4 +253,34 @@ class FollowerRulesTest {
     assertThat(member.takeSent()).containsExactly(new Message.HeartbeatResponse(1, 2, 1, 17));
     assertThat(member.status().commitIndex()).isEqualTo(2);
   }
+
+  @Test
+  @Tag("raft-5.3")
+  void aMereCommitIndexIsAnsweredOnlyWhenTheLeaderAsksAgain() {
+    var member = holding(1);
+    var accepted = new Message.AppendAccepted(1, 2, 1, 2);
+    member.receive(append(1, new LogPosition(1, 1), entriesAfter(1, 1), 0));
+    member.persist();
+    assertThat(member.takeSent()).containsExactly(accepted);
+
+    member.receive(append(1, new LogPosition(1, 2), List.of(), 2));
+    assertThat(member.status().commitIndex()).isEqualTo(2);
+    assertThat(member.takeSent()).isEmpty();
+
+    member.receive(append(1, new LogPosition(1, 2), List.of(), 2));
+    assertThat(member.takeSent()).containsExactly(accepted);
+  }
+
+  @Test
+  @Tag("raft-5.3")
+  void theLeaderOfALaterTermIsToldWhatTheLastOneKnew() {
+    var member = holding(1);
+    member.receive(append(1, new LogPosition(1, 1), List.of(), 0));
+    member.takeSent();
+
+    member.receive(append(2, new LogPosition(1, 1), List.of(), 1));
+    member.persist();
+
+    assertThat(member.takeSent()).containsExactly(new Message.AppendAccepted(1, 2, 2, 1));
+  }
 }

@@ -85,6 +85,7 @@ class PreVoteTest {
     assertThat(member.takeSent()).containsExactly(preVoteAnswer(1, false));
 
     member.step(new Input.PeerGone(3));
+    member.takeSent();
     member.receive(preVote(2, LogPosition.ZERO));
     assertThat(member.takeSent()).containsExactly(preVoteAnswer(2, true));
     member.tick(2);
@@ -243,5 +244,25 @@ class PreVoteTest {
 
     assertThat(leader.status().isLeader()).isFalse();
     assertThat(leader.status().term()).isEqualTo(9);
+  }
+
+  @Test
+  @Tag("TM-gone")
+  void onlyTheFirstVoterAsksWithoutATick() {
+    var state = new HardState(1, 0, 0);
+    var first = ScriptedMember.of(2, ScriptedMember.votersTo(3), state, List.of());
+    var second = ScriptedMember.of(3, ScriptedMember.votersTo(3), state, List.of());
+
+    for (var member : List.of(first, second)) {
+      member.hearFrom(1, 1);
+      member.step(new Input.PeerGone(1));
+    }
+
+    assertThat(first.takeSent(Message.VoteRequest.class))
+        .hasSize(2)
+        .allMatch(Message.VoteRequest::preVote);
+    assertThat(second.takeSent(Message.VoteRequest.class)).isEmpty();
+    second.tick(2);
+    assertThat(second.status().role()).isEqualTo(Role.PRE_CANDIDATE);
   }
 }

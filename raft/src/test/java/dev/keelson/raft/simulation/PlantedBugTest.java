@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Shows that the checkers find bugs: the mutants of docs/internals/testing.md. */
 @Tag("mutants")
 public class PlantedBugTest {
-  private static final long MAX_SEEDS = 2_000;
+  private static final long MAX_SEEDS = 5_000;
   private static final int MANY_TICKS = 2_000;
 
   /** The kind of group around the bug. */
@@ -104,30 +104,30 @@ public class PlantedBugTest {
   static Stream<Conviction> convictions() {
     return Stream.of(
         of(RaftMutant.VOTES_BEFORE_DURABLE, 0, "I2"),
-        of(RaftMutant.COUNTS_OLD_TERMS, 1657, "I7"),
+        of(RaftMutant.COUNTS_OLD_TERMS, 146, "I7"),
         of(RaftMutant.ACKNOWLEDGES_BEFORE_DURABLE, 0, "I10"),
         of(RaftMutant.BELIEVES_ITS_DISK, 0, "I6"),
-        of(RaftMutant.READS_ON_BELIEF, 0, "I17"),
+        of(RaftMutant.READS_ON_BELIEF, 2, "I17"),
         of(RaftMutant.READS_IN_ANY_TERM, 2, "I17"),
-        of(RaftMutant.REUSES_READ_ROUNDS, 882, "I17"),
-        of(RaftMutant.KEEPS_WHAT_WAS_BEHIND_A_SNAPSHOT, 56, "I3"),
+        of(RaftMutant.REUSES_READ_ROUNDS, 3251, "I17"),
+        of(RaftMutant.KEEPS_WHAT_WAS_BEHIND_A_SNAPSHOT, 95, "I3"),
         of(RaftMutant.TRUNCATES_TO_EACH_MESSAGE, 0, "I9"),
         of(RaftMutant.ACKNOWLEDGES_ITS_OWN_END, 0, "I10"),
         of(RaftMutant.COUNTS_LATE_VOTES, 121, "I1"),
-        of(RaftMutant.VOTES_FOR_SHORT_LOGS, 4, "I7"),
-        of(RaftMutant.SKIPS_THE_MATCH_CHECK, 15, "I3"),
-        of(RaftMutant.COMMITS_UNVERIFIED, 6, "I5"),
-        of(RaftMutant.FORGETS_ITS_VOTE, 73, "I2"),
+        of(RaftMutant.VOTES_FOR_SHORT_LOGS, 0, "I7"),
+        of(RaftMutant.SKIPS_THE_MATCH_CHECK, 23, "I3"),
+        of(RaftMutant.COMMITS_UNVERIFIED, 2, "I5"),
+        of(RaftMutant.FORGETS_ITS_VOTE, 113, "I2"),
         of(RaftMutant.FORGETS_ITS_TERM, 4, "I2"),
         of(RaftMutant.ONE_LESS_THAN_A_MAJORITY, 1, "I6"),
         of(RaftMutant.APPLIES_THE_LAST_AGAIN, 2, "I16"),
         of(RaftMutant.APPLIES_UNCOMMITTED, 0, "I13"),
         whileChanging(RaftMutant.CHANGES_AT_ONCE, 0, "I11"),
         whileChanging(RaftMutant.STARTS_WITH_FORMER_MEMBERS, 4, "I11"),
-        whileChanging(RaftMutant.NEW_VOTERS_DECIDE_ALONE, 3, "I6"),
-        whileChanging(RaftMutant.COUNTS_ITSELF_THOUGH_GONE, 7, "I6"),
+        whileChanging(RaftMutant.NEW_VOTERS_DECIDE_ALONE, 8, "I6"),
+        whileChanging(RaftMutant.COUNTS_ITSELF_THOUGH_GONE, 2, "I6"),
         new Conviction(RaftMutant.COUNTS_LEARNERS, Group.WITH_A_LEARNER, 0, "I6"),
-        new Conviction(RaftMutant.STANDS_THOUGH_A_LEARNER, Group.WITH_A_LEARNER, 0, "I12"));
+        new Conviction(RaftMutant.STANDS_THOUGH_A_LEARNER, Group.WITH_A_LEARNER, 6, "I12"));
   }
 
   @ParameterizedTest(name = "{0}")
