@@ -78,6 +78,10 @@ final class Links implements PeerFilter {
     return new CuttableTransport(self, transport);
   }
 
+  /**
+   * It lends no event loop to the replica: a pause holds workers in their rounds, and then waits
+   * for each event loop to stand still by itself.
+   */
   private final class CuttableTransport implements MemberTransport {
     private final long self;
     private final MemberTransport transport;

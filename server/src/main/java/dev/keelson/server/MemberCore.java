@@ -129,7 +129,7 @@ public final class MemberCore implements AutoCloseable {
     var gate = new DurabilityGate(transport);
     this.inbox =
         new ReplicaInbox(
-            machine.workers().worker("keelson-replica"),
+            transport.worker("keelson-replica", machine.workers()),
             node.status(),
             limits,
             pending,

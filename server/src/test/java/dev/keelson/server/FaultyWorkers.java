@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
 import org.awaitility.Awaitility;
 
 /** Threads that die, or hang, in their next round once they are told to. */
@@ -30,7 +31,15 @@ final class FaultyWorkers implements Workers {
 
   @Override
   public Worker worker(String name) {
-    var worker = threads.wrapping(FaultyRound::new).worker(name);
+    return noted(name, threads.wrapping(FaultyRound::new).worker(name));
+  }
+
+  @Override
+  public Worker worker(String name, ScheduledExecutorService loop) {
+    return noted(name, threads.wrapping(FaultyRound::new).worker(name, loop));
+  }
+
+  private Worker noted(String name, Worker worker) {
     made.add(new Made(name, worker));
     return worker;
   }

@@ -28,6 +28,11 @@ public final class ManualWorker implements Worker {
     beforeWake.set(interruption);
   }
 
+  /** Whether a thread would let others run before the next round. */
+  public boolean gathersLoad() {
+    return round().gathersLoad();
+  }
+
   public boolean hasWork() {
     return isStarted() && !ended.get() && round().hasWork();
   }

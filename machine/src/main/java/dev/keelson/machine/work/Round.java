@@ -8,6 +8,9 @@ public interface Round {
   /** Returned by {@link #run} where only a wake-up leads to more work. */
   long WHEN_WOKEN = Long.MAX_VALUE;
 
+  /** After a round with so many items more are likely on their way. */
+  int BUSY_BATCH = 4;
+
   /**
    * Does what has gathered, without waiting for more.
    *
@@ -18,7 +21,10 @@ public interface Round {
   /** Whether there is work: asked before the worker sleeps, so that no wake-up is missed. */
   boolean hasWork();
 
-  /** Whether other threads should run before a round: they may have more work for it. */
+  /**
+   * Whether other threads should run before a round: they may have more work for it. Only under
+   * load: on a busy machine a single request would wait for the time slices of other programs.
+   */
   default boolean gathersLoad() {
     return false;
   }

@@ -35,15 +35,19 @@ final class WorkerThread implements Worker {
 
   @Override
   public boolean awaitRound() {
-    // The caller is not interrupted here: what it waits for cannot be left half done.
-    boolean interrupted = Thread.interrupted();
     if (!ended) {
-      LockSupport.parkNanos(this, LOOK_NANOS);
+      pause(this);
     }
+    return !ended;
+  }
+
+  /** The caller is not interrupted here: what it waits for cannot be left half done. */
+  static void pause(Worker awaited) {
+    boolean interrupted = Thread.interrupted();
+    LockSupport.parkNanos(awaited, LOOK_NANOS);
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
-    return !ended;
   }
 
   @Override
@@ -95,7 +99,7 @@ final class WorkerThread implements Worker {
    * this returns at once.
    */
   @SuppressWarnings("ThreadPriorityCheck") // a hint: nothing but the size of a batch depends on it
-  private static void letOthersRun() {
+  static void letOthersRun() {
     Thread.yield();
   }
 }

@@ -1,9 +1,16 @@
 package dev.keelson.machine.work;
 
-/** A thread for each worker. */
+import java.util.concurrent.ScheduledExecutorService;
+
+/** A thread for each worker, but for those that can share an event loop. */
 public final class WorkerThreads implements Workers {
   @Override
   public Worker worker(String name) {
     return new WorkerThread(name);
+  }
+
+  @Override
+  public Worker worker(String name, ScheduledExecutorService loop) {
+    return new EventLoopWorker(loop);
   }
 }

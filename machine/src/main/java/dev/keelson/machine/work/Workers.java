@@ -1,5 +1,6 @@
 package dev.keelson.machine.work;
 
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 
 /** Where workers come from. */
@@ -13,11 +14,20 @@ public interface Workers {
   Worker worker(String name);
 
   /**
+   * A worker that exchanges most of its work with an event loop, and may share that loop's thread.
+   *
+   * @param loop has one thread
+   */
+  default Worker worker(String name, ScheduledExecutorService loop) {
+    return worker(name);
+  }
+
+  /**
    * The same workers, each of whose rounds starts in a wrapper.
    *
    * @param wrapper is given the name of the worker and its round
    */
   default Workers wrapping(BiFunction<String, Round, Round> wrapper) {
-    return name -> new WrappingWorker(worker(name), round -> wrapper.apply(name, round));
+    return new WrappingWorkers(this, wrapper);
   }
 }

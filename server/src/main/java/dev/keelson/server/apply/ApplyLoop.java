@@ -130,12 +130,15 @@ public final class ApplyLoop implements AutoCloseable {
 
   private final class Rounds implements Round {
     private final ArrayList<Work> gathered = new ArrayList<>();
+    private long lastEntries;
 
     @Override
     public long run() {
       if (hasWork()) {
         queue.drainTo(gathered);
+        long before = store.current().applied().index();
         process(gathered);
+        lastEntries = store.current().applied().index() - before;
         gathered.clear();
       }
       return WHEN_WOKEN;
@@ -148,7 +151,7 @@ public final class ApplyLoop implements AutoCloseable {
 
     @Override
     public boolean gathersLoad() {
-      return true; // batches come from load
+      return lastEntries >= BUSY_BATCH;
     }
 
     @Override

@@ -42,8 +42,7 @@ public final class EtcdImage {
   static StoreState stateOf(StoreContent content) {
     var leases = new ArrayList<EtcdLease>();
     // Without their checkpoints: an etcd that makes none of its own would renew such a lease for
-    // its
-    // remaining time alone, ever after, and end it while its client keeps it alive.
+    // its remaining time alone, ever after, and end it while its client keeps it alive.
     content.forEachLease(lease -> leases.add(new EtcdLease(lease.id(), lease.ttlSeconds(), 0)));
     var auth = AuthRegister.of(content);
     return new StoreState(

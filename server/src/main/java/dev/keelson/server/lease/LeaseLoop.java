@@ -255,6 +255,8 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
     /** The latest time at which the next round was expected to begin. */
     private long expectedNanos = Long.MAX_VALUE;
 
+    private int lastBatch;
+
     @Override
     public long run() {
       long now = context.now();
@@ -262,7 +264,8 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
         lessor.resume(now); // TM-pause: renewals may have been missed during a pause
       }
       // What is added meanwhile waits for the next round.
-      for (int waiting = queue.size(); waiting > 0; waiting--) {
+      lastBatch = queue.size();
+      for (int waiting = lastBatch; waiting > 0; waiting--) {
         queue.remove().run();
       }
       work();
@@ -278,7 +281,7 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
 
     @Override
     public boolean gathersLoad() {
-      return true; // batches come from load
+      return lastBatch >= BUSY_BATCH;
     }
 
     @Override

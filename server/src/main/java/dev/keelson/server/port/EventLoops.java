@@ -14,6 +14,7 @@ import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.UnixChannelOption;
+import io.netty.util.concurrent.FastThreadLocalThread;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
@@ -32,12 +33,14 @@ public record EventLoops(
   public static EventLoops start(int threads, UncaughtExceptionHandler bugs) {
     var number = new AtomicInteger();
     ThreadFactory factory =
-        task ->
-            Thread.ofPlatform()
-                .name("keelson-client-" + number.incrementAndGet())
-                .daemon()
-                .uncaughtExceptionHandler(bugs)
-                .unstarted(task);
+        task -> {
+          // Only on threads of this class does Netty reuse objects and buffers without a lock.
+          var thread =
+              new FastThreadLocalThread(task, "keelson-client-" + number.incrementAndGet());
+          thread.setDaemon(true);
+          thread.setUncaughtExceptionHandler(bugs);
+          return thread;
+        };
     if (Epoll.isAvailable()) {
       return new EventLoops(
           new MultiThreadIoEventLoopGroup(threads, factory, EpollIoHandler.newFactory()),

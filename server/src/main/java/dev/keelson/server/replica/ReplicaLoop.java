@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The one worker around the Raft node ("keelson-replica"): it gathers inputs, steps the node and
- * hands its effects on. It decides nothing about Raft.
+ * hands its effects on. It decides nothing about Raft. In a server its thread is the event loop of
+ * the peer connections (ADR 14).
  */
 public final class ReplicaLoop implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
@@ -128,7 +129,7 @@ public final class ReplicaLoop implements AutoCloseable {
 
     @Override
     public boolean gathersLoad() {
-      return true; // batches come from load
+      return work.size() >= BUSY_BATCH;
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.keelson.server.transport;
 
 import dev.keelson.api.peer.Ping;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.machine.work.Workers;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 
@@ -33,4 +35,12 @@ public interface MemberTransport extends PeerTransport, LeaseMessages {
    * hears how they are.
    */
   default void standAside(boolean aside) {}
+
+  /**
+   * A worker for who takes the messages of peers and answers them: as near to the sockets as can
+   * be.
+   */
+  default Worker worker(String name, Workers workers) {
+    return workers.worker(name);
+  }
 }

@@ -6,6 +6,8 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.machine.work.Workers;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.cluster.Member;
@@ -175,6 +177,11 @@ public final class NettyPeerTransport implements MemberTransport {
     return context.onLoop(task);
   }
 
+  @Override
+  public Worker worker(String name, Workers workers) {
+    return workers.worker(name, sockets.loop().next());
+  }
+
   /** {@inheritDoc} Without this it is noticed at the next tick. */
   @Override
   public void membersChanged() {
@@ -289,7 +296,11 @@ public final class NettyPeerTransport implements MemberTransport {
   public void flush() {
     // One task for all that was sent since the last one; none if nothing was.
     if (wake.get() == MESSAGES_WAIT && wake.compareAndSet(MESSAGES_WAIT, DRAIN_IS_DUE)) {
-      context.onLoop(this::drain);
+      if (sockets.isOnLoop()) {
+        drain();
+      } else {
+        context.onLoop(this::drain);
+      }
     }
   }
 

@@ -77,6 +77,10 @@ final class Sockets implements AutoCloseable {
     return loop;
   }
 
+  boolean isOnLoop() {
+    return loop.next().inEventLoop();
+  }
+
   /**
    * Dials with this; each connection gets a handler of its own.
    *

@@ -6,6 +6,7 @@ import dev.keelson.machine.work.Workers;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
 
 /** Workers that a {@link Watchdog} can look at. Thread-safe. */
 public final class WatchedWorkers implements Workers {
@@ -25,6 +26,11 @@ public final class WatchedWorkers implements Workers {
   @Override
   public Worker worker(String name) {
     return workers.wrapping(this::watch).worker(name);
+  }
+
+  @Override
+  public Worker worker(String name, ScheduledExecutorService loop) {
+    return workers.wrapping(this::watch).worker(name, loop);
   }
 
   /** The workers that have been started and have not ended. */

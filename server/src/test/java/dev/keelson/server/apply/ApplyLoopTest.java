@@ -79,6 +79,16 @@ class ApplyLoopTest {
     worker.run();
   }
 
+  /** On a busy machine each request waited for the time slices of other programs. */
+  @Test
+  void otherThreadsGoFirstOnlyUnderLoad() {
+    apply(put(1, "a"), put(2, "b"), put(3, "c"), put(4, "d"));
+    assertThat(worker.gathersLoad()).isTrue();
+
+    apply(put(5, "alone"));
+    assertThat(worker.gathersLoad()).isFalse();
+  }
+
   /** The put was admitted before it was proposed, and the store has grown since. */
   @Test
   @Tag("Q6")

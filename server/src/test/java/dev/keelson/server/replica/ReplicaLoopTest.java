@@ -344,4 +344,18 @@ final class ReplicaLoopTest {
     var ids = forwarded.proposals().stream().map(proposal -> proposal.id()).toList();
     return new Message.ForwardRejected(forwarded.to(), 1, forwarded.term(), ids, reason);
   }
+
+  @Test
+  void otherThreadsGoFirstOnlyUnderLoad() {
+    replica.leading();
+    for (int i = 0; i < 4; i++) {
+      replica.inbox.propose(PUT, writes::add);
+    }
+    replica.round(0);
+    assertThat(replica.worker.gathersLoad()).isTrue();
+
+    replica.inbox.propose(PUT, writes::add);
+    replica.round(0);
+    assertThat(replica.worker.gathersLoad()).isFalse();
+  }
 }

@@ -34,7 +34,7 @@ final class ScriptedReplica {
   final PendingProposals pending = new PendingProposals(100);
   final ReplicaInbox inbox;
   private final ReplicaLoop loop;
-  private final ManualWorker worker = new ManualWorker();
+  final ManualWorker worker = new ManualWorker();
   private final ManualClock clock = new ManualClock(1_000);
   private long diskBusyNanos;
   private boolean applies = true;
