@@ -2,6 +2,8 @@ package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
+import java.util.BitSet;
+import java.util.Optional;
 
 /**
  * Fills a new store with the history of another one. Each change keeps its revision, and each
@@ -14,6 +16,14 @@ public final class HistoryImport {
    */
   private static final long MAX_PENDING_BYTES = 512 << 10;
 
+  /** Four mebibytes, which are of use up to some ten million keys. */
+  private static final int SEEN_BITS_LOG = 25;
+
+  private static final int GOLDEN_RATIO = 0x9E3779B9;
+
+  /** A bit for the hash of each key so far: most new keys need not be looked for in the engine. */
+  private final BitSet seen = new BitSet(1 << SEEN_BITS_LOG);
+
   private final MvccStore store;
   private final PendingBatch batch;
 
@@ -21,6 +31,9 @@ public final class HistoryImport {
   private long newest;
 
   HistoryImport(MvccStore store, PendingBatch batch) {
+    if (store.storedBytes() > 0) {
+      seen.set(0, seen.size()); // any key may be there
+    }
     this.store = store;
     this.batch = batch;
     this.newest = batch.revision();
@@ -33,7 +46,11 @@ public final class HistoryImport {
    */
   public void put(KeyValue kv, int sub) {
     begin(kv.modRevision());
-    batch.putImported(kv, sub);
+    // Not by the version's number: a store that was damaged once may lack the deletion before a
+    // first one.
+    int bit = (kv.key().hashCode() * GOLDEN_RATIO) >>> (Integer.SIZE - SEEN_BITS_LOG);
+    batch.put(kv, seen.get(bit) ? batch.head(kv.key()) : Optional.empty(), sub);
+    seen.set(bit);
   }
 
   /** Adds a deletion; the key may be unknown. */

@@ -26,6 +26,10 @@ final class PendingBatch {
   private final LatestCache cache;
   private final EngineBatch records = new EngineBatch();
   private final NavigableMap<Bytes, List<Version>> changed = new TreeMap<>();
+
+  /** The same lists, for commands that name one key: a tree compares it with many others. */
+  private Map<Bytes, List<Version>> changedByKey = new HashMap<>();
+
   private final Map<Bytes, Bytes> meta = new HashMap<>();
   private final Map<Bytes, Bytes> notes = new HashMap<>();
   private final PendingLeases leases;
@@ -155,7 +159,7 @@ final class PendingBatch {
 
   /** The newest version of a key, with changes of the batch. */
   Optional<VersionHead> head(Bytes key) {
-    var versions = changed.isEmpty() ? null : changed.get(key);
+    var versions = changedByKey.get(key);
     return versions == null ? committedHead(key) : headOf(versions.getLast());
   }
 
@@ -164,8 +168,22 @@ final class PendingBatch {
     return cached.isPresent() ? cached : StoredValues.head(engine, key);
   }
 
+  /**
+   * The newest version with its value. One from the engine is cached: a guarded update reads it for
+   * its compare, its put and its event.
+   */
   Optional<KeyValue> get(Bytes key) {
-    return head(key).map(head -> load(key, head));
+    if (changedByKey.containsKey(key)) {
+      return head(key).map(head -> load(key, head));
+    }
+    var newest = cache.find(key);
+    if (newest.isEmpty()) {
+      newest =
+          StoredValues.head(engine, key)
+              .map(head -> new LatestCache.Entry(head, StoredValues.load(engine, head)));
+      newest.ifPresent(entry -> cache.offer(entry, cache.updates()));
+    }
+    return newest.map(LatestCache.Entry::kv);
   }
 
   private static Optional<VersionHead> headOf(Version version) {
@@ -179,7 +197,7 @@ final class PendingBatch {
     if (head.main() <= committed.revision()) {
       return StoredValues.load(engine, cache, key, head);
     }
-    for (var version : changed.getOrDefault(key, List.of())) {
+    for (var version : changedByKey.getOrDefault(key, List.of())) {
       if (version instanceof Version.Put(var own, var value) && own.equals(head)) {
         return head.with(key, value);
       }
@@ -221,15 +239,9 @@ final class PendingBatch {
   }
 
   /**
-   * Adds a version that another store has made, as it is. What is before it is looked for even if
-   * it says that it is the first: a store that was damaged once may lack the deletion between them.
+   * Adds a version as it is. It is encoded directly into the batch, where its checksum is computed.
    */
-  void putImported(KeyValue kv, int sub) {
-    put(kv, head(kv.key()), sub);
-  }
-
-  /** The version is encoded directly into the batch, where its checksum is computed. */
-  private void put(KeyValue kv, Optional<VersionHead> previous, int sub) {
+  void put(KeyValue kv, Optional<VersionHead> previous, int sub) {
     long main = kv.modRevision();
     var key = kv.key();
     int length = ChangeCodec.length(kv);
@@ -260,7 +272,7 @@ final class PendingBatch {
 
   /** The key before this command, if it is known without a read. */
   private AppliedChange.Previous previous(Bytes key, boolean exists) {
-    var versions = changed.isEmpty() ? null : changed.get(key);
+    var versions = changedByKey.get(key);
     if (versions != null) {
       return versions.getLast() instanceof Version.Put(var head, var value)
               && head.main() <= revision
@@ -300,7 +312,11 @@ final class PendingBatch {
   }
 
   private void remember(Bytes key, Version version) {
-    changed.computeIfAbsent(key, _ -> new ArrayList<>(1)).add(version);
+    var versions = changedByKey.computeIfAbsent(key, _ -> new ArrayList<>(1));
+    if (versions.isEmpty()) {
+      changed.put(key, versions);
+    }
+    versions.add(version);
   }
 
   /**
@@ -386,6 +402,7 @@ final class PendingBatch {
     committed = written;
     records.clear();
     changed.clear();
+    changedByKey = new HashMap<>(); // to clear one takes as long as its largest batch was
     leases.clear();
     meta.clear();
   }
