@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -34,6 +35,9 @@ final class SnapshotFile implements Closeable {
    */
   private static final long SYNC_BYTES = 4 << 20;
 
+  /** The kernel takes large writes of whole pages at half the cost of those of one message. */
+  private static final int WRITE_BYTES = 256 << 10;
+
   private final Path target;
   private final Path part;
   private final FileChannel channel;
@@ -41,8 +45,10 @@ final class SnapshotFile implements Closeable {
   private CompletableFuture<Void> syncing = CompletableFuture.completedFuture(null);
   private long unsynced;
 
-  /** The last bytes so far, which may be the hash. */
-  private ByteString tail = ByteString.EMPTY;
+  /** What is not written yet: at least the last bytes so far, which may be the hash. */
+  private final byte[] pending = new byte[WRITE_BYTES + HASH_BYTES];
+
+  private int pendingBytes;
 
   SnapshotFile(Path target) throws IOException {
     if (Files.isDirectory(target)) {
@@ -86,20 +92,30 @@ final class SnapshotFile implements Closeable {
   }
 
   void write(ByteString bytes) throws IOException {
+    var rest = bytes.asReadOnlyByteBuffer();
+    while (rest.hasRemaining()) {
+      int taken = Math.min(rest.remaining(), pending.length - pendingBytes);
+      rest.get(pending, pendingBytes, taken);
+      pendingBytes += taken;
+      if (pendingBytes == pending.length) {
+        digest.update(pending, 0, WRITE_BYTES);
+        writePending(WRITE_BYTES);
+      }
+    }
+  }
+
+  private void writePending(int bytes) throws IOException {
     try {
-      for (ByteBuffer buffer : bytes.asReadOnlyByteBufferList()) {
-        while (buffer.hasRemaining()) {
-          int _ = channel.write(buffer);
-        }
+      var buffer = ByteBuffer.wrap(pending, 0, bytes);
+      while (buffer.hasRemaining()) {
+        int _ = channel.write(buffer);
       }
     } catch (IOException e) {
       throw new IOException("could not write " + part + " (" + e.getMessage() + ")", e);
     }
-    ByteString all = tail.concat(bytes);
-    int data = Math.max(0, all.size() - HASH_BYTES);
-    all.substring(0, data).asReadOnlyByteBufferList().forEach(digest::update);
-    tail = all.substring(data);
-    unsynced += bytes.size();
+    pendingBytes -= bytes;
+    System.arraycopy(pending, bytes, pending, 0, pendingBytes);
+    unsynced += bytes;
     if (unsynced >= SYNC_BYTES && syncing.isDone()) {
       unsynced = 0;
       syncing = syncing.thenRunAsync(this::syncSoFar);
@@ -117,10 +133,13 @@ final class SnapshotFile implements Closeable {
 
   /** Checks the hash, and gives the file its name. */
   void finish() throws IOException {
-    if (!tail.equals(ByteString.copyFrom(digest.digest()))) {
+    int data = Math.max(0, pendingBytes - HASH_BYTES);
+    digest.update(pending, 0, data);
+    if (!Arrays.equals(digest.digest(), Arrays.copyOfRange(pending, data, pendingBytes))) {
       throw new IOException(
           "could not write snapshot: it does not end with the SHA-256 of what was received");
     }
+    writePending(pendingBytes);
     try {
       var _ = syncing.join();
     } catch (CompletionException e) {

@@ -16,7 +16,7 @@ final class SnapshotSaveCommand implements CtlCommand {
   static final Duration NO_LIMIT = Duration.ofDays(365);
 
   /** Messages of 32 KiB that may come while others are written. */
-  private static final int MESSAGES_AHEAD = 32;
+  private static final int MESSAGES_AHEAD = 64;
 
   @Override
   public String name() {

@@ -37,20 +37,24 @@ final class Stream<Q, R> implements AutoCloseable {
   private final BlockingQueue<Arrival<R>> arrivals = new LinkedBlockingQueue<>();
   private final ClientCall<Q, R> call;
 
+  /** So many more messages are asked for at once: each request wakes another thread. */
+  private final int step;
+
+  private int unreplaced;
+
   /** Opens the stream at the next member. */
   Stream(RawCalls calls, MethodDescriptor<Q, R> method) {
-    call = calls.open(method, new Listener());
-    call.request(1);
+    this(listener -> calls.open(method, listener), 1);
   }
 
   /** Opens the stream at this member. */
   Stream(RawCalls calls, MethodDescriptor<Q, R> method, String endpoint) {
-    call = calls.openAt(endpoint, method, new Listener());
-    call.request(1);
+    this(listener -> calls.openAt(endpoint, method, listener), 1);
   }
 
   private Stream(Function<ClientCall.Listener<R>, ClientCall<Q, R>> opening, int ahead) {
     call = opening.apply(new Listener());
+    step = Math.max(1, ahead / 4);
     call.request(ahead);
   }
 
@@ -97,7 +101,10 @@ final class Stream<Q, R> implements AutoCloseable {
     if (message == null) {
       throw new Ended(arrival.end());
     }
-    call.request(1);
+    if (++unreplaced == step) {
+      unreplaced = 0;
+      call.request(step);
+    }
     return message;
   }
 

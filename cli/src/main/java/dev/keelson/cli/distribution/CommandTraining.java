@@ -89,6 +89,8 @@ public final class CommandTraining {
     secure.put("ETCDCTL_CERT", TrainingCertificates.certificate(keys, CLIENT).toString());
     secure.put("ETCDCTL_KEY", TrainingCertificates.key(keys, CLIENT).toString());
     OVER_TLS.forEach(command -> run(command, secure));
+    var save = List.of("snapshot", "save", keys.resolveSibling("saved.db").toString());
+    int _ = Main.client(Program.KEELSON, save, secure);
     verifyRsa(TrainingCertificates.certificate(keys, RSA_AUTHORITY));
     // No exit: that would look up a logger, whose classes no command needs.
   }

@@ -10,8 +10,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A snapshot is saved whole, or not at all. */
 class SnapshotFileTest {
@@ -59,5 +62,23 @@ class SnapshotFileTest {
 
     assertThat(target).hasContent("older");
     assertThat(folder).isDirectoryNotContaining("glob:**.part");
+  }
+
+  /** Writes have 256 KiB. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 262_111, 262_112, 262_143, 262_144, 262_145, 524_288, 700_001})
+  void theHashIsFoundWhereverAWriteEnds(int length) throws IOException, NoSuchAlgorithmException {
+    var bytes = new byte[length];
+    new Random(length).nextBytes(bytes);
+    ByteString data = ByteString.copyFrom(bytes);
+    Path target = folder.resolve("backup.db");
+
+    try (var file = new SnapshotFile(target)) {
+      file.write(data);
+      file.write(hash(data));
+      file.finish();
+    }
+
+    assertThat(target).hasBinaryContent(data.concat(hash(data)).toByteArray());
   }
 }

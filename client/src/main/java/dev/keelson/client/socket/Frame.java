@@ -26,11 +26,11 @@ record Frame(int type, int flags, int stream, ByteBuffer payload) {
   static final int PADDED = 8;
   static final int PRIORITY = 32;
 
-  /**
-   * The largest payload that each side must accept, and the largest that this client sends or
-   * allows.
-   */
+  /** The largest payload that each side must accept, and the largest that this client sends. */
   static final int MAX_PAYLOAD_BYTES = 16_384;
+
+  /** The largest that it allows: each frame that is read passes from one thread to another. */
+  static final int MAX_READ_BYTES = 256 << 10;
 
   private static final int HEAD_BYTES = 9;
   private static final int PRIORITY_BYTES = 5;
@@ -44,11 +44,11 @@ record Frame(int type, int flags, int stream, ByteBuffer payload) {
     int length = lengthAndType >>> 8;
     int flags = in.readUnsignedByte();
     int stream = in.readInt() & Integer.MAX_VALUE;
-    if (length > MAX_PAYLOAD_BYTES) {
+    if (length > MAX_READ_BYTES) {
       throw new IOException("what answers there does not speak gRPC");
     }
-    byte[] payload = in.readNBytes(length);
-    if (payload.length < length) {
+    byte[] payload = new byte[length];
+    if (in.readNBytes(payload, 0, length) < length) {
       throw new EOFException("the connection ended within a frame");
     }
     return new Frame(lengthAndType & 0xff, flags, stream, ByteBuffer.wrap(payload));

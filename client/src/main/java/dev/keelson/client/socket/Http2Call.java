@@ -5,6 +5,7 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.Deadline;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -27,7 +28,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   private static final int CANCEL = 8;
 
   /** Bytes to read before the window is enlarged again, so that it is worth a frame. */
-  private static final int LEAST_GRANT_BYTES = 64 << 10;
+  private static final int LEAST_GRANT_BYTES = 256 << 10;
 
   private final Loop loop;
   private final MemberChannel channel;
@@ -209,7 +210,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     while (responses != null && wanted > 0 && incoming.hasNext()) {
       wanted--;
       try {
-        responses.onMessage(method.parseResponse(new ByteArrayInputStream(incoming.next())));
+        responses.onMessage(method.parseResponse(new WholeMessage(incoming.next())));
       } catch (StatusRuntimeException e) {
         abort(e.getStatus()); // the bytes are no message of this type
       }
@@ -250,5 +251,12 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
       open.remove(this, stream);
     }
     responses.onClose(status, new Metadata());
+  }
+
+  /** A message of known length is parsed at once, and any other in pieces of 4 KiB. */
+  private static final class WholeMessage extends ByteArrayInputStream implements KnownLength {
+    WholeMessage(byte[] message) {
+      super(message);
+    }
   }
 }

@@ -27,6 +27,7 @@ final class Http2Connection {
   private static final int HEADER_TABLE_SIZE = 1;
   private static final int ENABLE_PUSH = 2;
   private static final int INITIAL_WINDOW_SIZE = 4;
+  private static final int MAX_FRAME_SIZE = 5;
   private static final int SETTING_BYTES = 6;
 
   private enum State {
@@ -103,10 +104,11 @@ final class Http2Connection {
       return; // drained or closed meanwhile
     }
     socket.preface();
-    var settings = ByteBuffer.allocate(3 * SETTING_BYTES);
+    var settings = ByteBuffer.allocate(4 * SETTING_BYTES);
     setting(settings, HEADER_TABLE_SIZE, 0);
     setting(settings, ENABLE_PUSH, 0);
     setting(settings, INITIAL_WINDOW_SIZE, CALL_WINDOW_BYTES);
+    setting(settings, MAX_FRAME_SIZE, Frame.MAX_READ_BYTES);
     send(Frame.SETTINGS, 0, 0, settings.flip());
     grant(0, WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
     lastFrameNanos = System.nanoTime();
