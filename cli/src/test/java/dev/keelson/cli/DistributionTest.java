@@ -66,6 +66,7 @@ class DistributionTest {
   @CsvSource({
     "keelson.aot, class-path, member.jvm, server --version",
     "keelson.aot, class-path, command.jvm, up --help",
+    "keelson.aot, class-path, bench.jvm, bench --help",
     "command.aot, command-class-path, command.jvm, get --help"
   })
   void theAotCachesFitWhatTheLauncherStarts(String cache, String jars, String flags, String line)

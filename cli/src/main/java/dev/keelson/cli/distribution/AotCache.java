@@ -119,9 +119,10 @@ public final class AotCache {
   private boolean train(Path scratch, Path cache) throws IOException, InterruptedException {
     var command = new ArrayList<>(java(home, "member.jvm"));
     command.add("-XX:AOTCacheOutput=" + cache);
-    // Classes only: the profile of a short training run (JEP 515) misleads the compiler for good,
-    // and costs a quarter of all puts (docs/results.md).
-    command.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTRecordTraining"));
+    // Records which methods are used (JEP 515), but no profile of their branches: that of a short
+    // run misleads the second compiler for good. A member then compiles those methods without the
+    // slow code that collects profiles, and adds it only to those that it calls 50,000 times.
+    command.add("-XX:TieredStopAtLevel=2");
     command.addAll(
         List.of(
             "-cp", classPath(home, CLASS_PATH), TrainingRun.class.getName(), scratch.toString()));
@@ -148,10 +149,10 @@ public final class AotCache {
   }
 
   private static void end(Path scratch) {
-    for (ProcessHandle child : ProcessHandle.current().children().toList()) {
+    for (ProcessHandle child : ProcessHandle.current().descendants().toList()) {
       boolean _ = child.destroyForcibly();
-      child.onExit().join();
     }
+    ProcessHandle.current().children().forEach(child -> child.onExit().join());
     try {
       delete(scratch);
     } catch (IOException e) {

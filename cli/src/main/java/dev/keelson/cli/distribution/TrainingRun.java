@@ -9,13 +9,14 @@ import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Runs three members and their console in one process, so that the JVM records their classes and
- * hot methods: they elect a leader, accept writes and answer reads.
+ * hot methods: they elect a leader, and serve a {@link TrainingLoad}.
  */
 public final class TrainingRun {
   /** What a member's process runs before the member; both use this package. */
@@ -41,10 +42,22 @@ public final class TrainingRun {
         members.push(KeelsonServer.start(config(flags)));
       }
       consoleTraining.perform();
+      load(consoleTraining.endpoints());
     } finally {
       members.forEach(KeelsonServer::close);
     }
     System.exit(0);
+  }
+
+  private static void load(List<String> endpoints) throws IOException, InterruptedException {
+    Path home = Path.of(System.getProperty("keelson.home", ""));
+    var command = new ArrayList<>(AotCache.java(home, "command.jvm"));
+    command.addAll(List.of("-Xmx256m", "-cp", AotCache.classPath(home, AotCache.CLASS_PATH)));
+    command.add(TrainingLoad.class.getName());
+    command.addAll(endpoints);
+    if (!AotCache.succeeds(new ProcessBuilder(command).inheritIO().start())) {
+      throw new IOException("the members did not serve the load");
+    }
   }
 
   private static ServerConfig config(List<String> flags) {

@@ -1,6 +1,5 @@
 package dev.keelson.cli.up;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -12,15 +11,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
-/**
- * The part of a training run that concerns this package: it acts as the console and as a client.
- */
+/** The part of a training run that concerns this package: it acts as the console. */
 public final class ConsoleTraining {
   private static final int MEMBERS = 3;
-  private static final int ROUNDS = 300;
+
   private static final long SERVING_TIMEOUT_SECONDS = 300;
   private static final int ANSWER_TIMEOUT_MILLIS = 30_000;
-  private static final int ATTEMPTS = 10;
 
   // Below the ports that the kernel uses for outgoing connections: one of these could take the port
   // of a member that is down.
@@ -59,24 +55,20 @@ public final class ConsoleTraining {
     throw new IOException("no free ports");
   }
 
+  /** Where clients reach the members. */
+  public List<String> endpoints() {
+    return directory.plan().members().stream().map(one -> "127.0.0.1:" + one.clientPort()).toList();
+  }
+
   /** The flags of each member; the caller starts them. */
   public List<List<String>> memberFlags() {
     return directory.plan().members().stream().map(directory::flags).toList();
   }
 
-  /**
-   * Waits until all members serve, then writes and reads on each, and asks all for their status as
-   * the console does.
-   */
+  /** Waits until all members serve, then asks all for their status as the console does. */
   public void perform() throws IOException, InterruptedException {
     var plan = directory.plan();
     awaitServing(plan);
-    for (int round = 0; round < ROUNDS; round++) {
-      for (var member : plan.members()) {
-        call(member.clientPort(), "Put", "key-" + round, "value");
-        call(member.clientPort(), "Range", "key-" + round, "");
-      }
-    }
     var answers = new HashMap<String, Optional<MemberStatus>>();
     for (var member : plan.members()) {
       answers.put(member.name(), probe.status(member.clientPort()));
@@ -98,29 +90,6 @@ public final class ConsoleTraining {
         TimeUnit.MILLISECONDS.sleep(20);
       }
       directory.markServed(member);
-    }
-  }
-
-  private void call(int port, String method, String key, String value) throws IOException {
-    var message = new ByteArrayOutputStream();
-    field(message, 1, key);
-    field(message, 2, value);
-    // The value of a put, or the range end of a get: empty means none.
-    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-      // Refused during an election, which may happen at any time on a busy machine.
-      if (probe.call(port, "/etcdserverpb.KV/" + method, message.toByteArray()).isPresent()) {
-        return;
-      }
-    }
-    throw new IOException(method + " was not answered");
-  }
-
-  private static void field(ByteArrayOutputStream out, int number, String text) {
-    if (!text.isEmpty()) {
-      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-      out.write(number << 3 | 2);
-      out.write(bytes.length);
-      out.writeBytes(bytes);
     }
   }
 

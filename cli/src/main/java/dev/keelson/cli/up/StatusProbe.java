@@ -65,7 +65,7 @@ final class StatusProbe {
   }
 
   /** The response message of a unary call; empty if none comes in time. */
-  Optional<byte[]> call(int port, String path, byte[] message) {
+  private Optional<byte[]> call(int port, String path, byte[] message) {
     try (var socket = connect(port)) {
       OutputStream out = socket.getOutputStream();
       out.write(UnaryCall.request(path, message));
