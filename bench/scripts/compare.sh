@@ -27,6 +27,7 @@ median of each figure and Keelson's ratio to etcd.
   --restarts         the longest put while members restart: 50 a second to the leader, each system in new
                      members; after --warmup a follower is stopped and started, and the other one stopped
                      8 s later. Options after it may change the load
+  --busy N           so many other processes that take all the CPU they get during each load (0)
   --tls              mutual TLS for clients and between members
   --data-dir DIR     where the members' data lives while they run (/var/tmp)
   --etcd-port N      first of nine ports, below the range for outgoing connections (23790)
@@ -48,7 +49,7 @@ repository=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 all_loads="put get range mixed txn lease-keepalive watch kubernetes"
 rounds=3 loads="put get mixed txn" systems="" conns=64 clients=256 value_size=256 warmup=15 first_warmup="" seconds=10
 etcd=etcd keelson=$repository/keelson data_parent=/var/tmp etcd_port=23790 keelson_port=24790
-out="" summary="" fresh="" tls="" restarts="" bench_options=()
+out="" summary="" fresh="" tls="" restarts="" busy=0 bench_options=()
 
 while [ $# -gt 0 ]; do
   case "$1" in
@@ -64,6 +65,7 @@ while [ $# -gt 0 ]; do
   esac
   case "$1" in
     --rounds) rounds=$2 ;;
+    --busy) busy=$2 ;;
     --loads) loads=$2 ;;
     --systems) systems=$2 ;;
     --conns) conns=$2 ;;
@@ -143,10 +145,11 @@ if [ -n "$summary" ]; then
 fi
 
 first_warmup=${first_warmup:-$warmup}
-for number in "$first_warmup" "$rounds" "$conns" "$clients" "$value_size" "$warmup" "$seconds" "$etcd_port" "$keelson_port"; do
+for number in "$busy" "$first_warmup" "$rounds" "$conns" "$clients" "$value_size" "$warmup" "$seconds" "$etcd_port" "$keelson_port"; do
   [[ "$number" =~ ^[0-9]{1,6}$ ]] || fail "'$number' is not a number in range; --help lists the options"
 done
 [ "$rounds" -ge 1 ] || fail "--rounds must be at least 1"
+[ "$busy" -le 256 ] || fail "--busy must be at most 256"
 for load in $loads; do
   [[ " $all_loads " == *" $load "* ]] || fail "unknown load '$load': one of $all_loads"
 done
@@ -337,7 +340,7 @@ restart_followers() {
 
 # measure SYSTEM LOAD WARMUP
 measure() {
-  local system=$1 load=$2 warm=$3 port=$keelson_port leader followers metered
+  local system=$1 load=$2 warm=$3 port=$keelson_port leader followers metered i
   echo "round $round of $rounds  $system  $load"
   metered=(--server-pids "${pids_of[$system]}")
   if [ -n "$restarts" ]; then
@@ -352,6 +355,9 @@ measure() {
     --seconds "$seconds" --seed "$round" ${metered[@]+"${metered[@]}"} --label "$system" --json "$out" \
     "${bench_options[@]}" > "$work/report" 2> "$work/report.err" &
   loader=$!
+  for ((i = 0; i < busy; i++)); do
+    while kill -0 "$loader" 2> /dev/null; do :; done &
+  done
   if [ -n "$restarts" ]; then
     sleep $((warm + 3))
     restart_followers "$system" "$port"

@@ -16,13 +16,14 @@ Fills a member of each system, and prints as a table
   --keys N          of a store (1000000)
   --value-size N    bytes of a value (256)
   --rounds N        of which the medians are taken (5)
-  --systems "S ..." both, or one of them (etcd keelson)
+  --systems "S ..." some of them (etcd keelson paced); paced is Keelson with
+                    --snapshot-save-rate-bytes=50000000
   --memory MIB      limits all programs of a system, as a container does; needs root and cgroups of version 1
   --etcd FILE       the etcd to run (etcd)
   --etcdctl FILE    its client (etcdctl)
   --etcdutl FILE    what restores its files (etcdutl)
 
-Needs Linux, a built Keelson and a quiet machine; for 1,000,000 keys 3 GB in /var/tmp.
+Needs Linux, a built Keelson and a quiet machine; for 1,000,000 keys 15 GB in /var/tmp.
 TXT
 }
 
@@ -32,7 +33,7 @@ fail() {
 }
 
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-keys=1000000 size=256 rounds=5 systems="etcd keelson" memory="" etcd=etcd etcdctl=etcdctl etcdutl=etcdutl
+keys=1000000 size=256 rounds=5 systems="etcd keelson paced" memory="" etcd=etcd etcdctl=etcdctl etcdutl=etcdutl
 while [ $# -gt 0 ]; do
   case "$1" in
     -h | --help) usage && exit 0 ;;
@@ -50,6 +51,9 @@ while [ $# -gt 0 ]; do
     *) fail "unknown option $1; --help lists the options" ;;
   esac
   shift 2
+done
+for system in $systems; do
+  [[ $system =~ ^(etcd|keelson|paced)$ ]] || fail "unknown system '$system': etcd, keelson or paced"
 done
 etcdctl=$(command -v "$etcdctl") || fail "no such etcdctl: --etcdctl names one"
 if [[ " $systems " == *" etcd "* ]]; then
@@ -91,7 +95,10 @@ limited() {
 # start SYSTEM DIRECTORY: until it serves a read
 start() {
   local command=(./keelson server) deadline=$((SECONDS + 300))
-  [ "$1" = keelson ] || command=("$etcd")
+  case $1 in
+    etcd) command=("$etcd") ;;
+    paced) command+=(--snapshot-save-rate-bytes=50000000) ;;
+  esac
   limited "${command[@]}" --name a --data-dir "$2" --log-level warn --quota-backend-bytes 64000000000 \
     --listen-client-urls "http://$endpoint" --advertise-client-urls "http://$endpoint" \
     --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" --initial-cluster "a=$peer" \
@@ -105,7 +112,7 @@ start() {
 
 # save SYSTEM FILE
 save() {
-  if [ "$1" = keelson ]; then
+  if [ "$1" != etcd ]; then
     ./keelson snapshot save "$2" --endpoints "$endpoint"
   else
     "$etcdctl" --endpoints "$endpoint" snapshot save "$2"
@@ -115,7 +122,7 @@ save() {
 # restore SYSTEM FILE DIRECTORY
 restore() {
   local command=(./keelson snapshot restore)
-  [ "$1" = keelson ] || command=("$etcdutl" snapshot restore)
+  [ "$1" != etcd ] || command=("$etcdutl" snapshot restore)
   (limited "${command[@]}" "$2" --data-dir "$3" --name a --initial-cluster "a=$peer" \
     --initial-advertise-peer-urls "$peer") >>"$work/log" 2>&1 || fail "$1: $(tail -n 3 "$work/log")"
 }
@@ -131,7 +138,7 @@ timed() {
 # put FILE: adds to it the p99 of puts in ms.
 put() {
   ./keelson bench put --endpoints "$endpoint" --no-prefill --keys "$keys" --value-size "$size" --rate 1000 \
-    --conns 16 --clients 64 --warmup 3 --seconds 6 --json "$work/run" >>"$work/log" 2>&1 ||
+    --conns 16 --clients 64 --warmup 3 --seconds 10 --json "$work/run" >>"$work/log" 2>&1 ||
     fail "$(tail -n 3 "$work/log")"
   sed 's/.*"p99Micros":\([0-9]*\).*/\1/' "$work/run" | awk '{ printf "%.1f\n", $1 / 1000 }' >>"$1"
   rm "$work/run"
@@ -140,7 +147,7 @@ put() {
 # Files are deleted later: on many disks that holds up all syncs for a moment.
 save_on() {
   local i
-  for ((i = 0; i < 20; i++)); do
+  for ((i = 0; i < 10 * rounds; i++)); do
     [ ! -e "$work/enough" ] || return 0
     save "$1" "$work/meanwhile.$i"
   done
@@ -158,21 +165,19 @@ measure() {
   start "$1" "$work/data"
   ./keelson bench get --endpoints "$endpoint" --keys "$keys" --value-size "$size" --warmup 0 --seconds 1 \
     >>"$work/log" 2>&1 || fail "$(tail -n 3 "$work/log")"
-  for ((round = 0; round < rounds; round++)); do
-    rm -f "$work/saved"
-    timed "$out/save" save "$1" "$work/saved"
-  done
-  for ((round = 0; round < rounds; round++)); do
-    put "$out/puts"
-    save_on "$1" &
-    saver=$!
-    put "$out/meanwhile"
-    touch "$work/enough"
-    wait "$saver"
-    saver=""
-    rm -f "$work"/meanwhile.* "$work/enough"
-    sync
-  done
+  # Nothing is deleted before the last put, and the first ones only wait for what the filling has left to do.
+  put "$out/warmup"
+  for ((round = 0; round < rounds; round++)); do put "$out/puts"; done
+  for ((round = 0; round < rounds; round++)); do timed "$out/save" save "$1" "$work/saved.$round"; done
+  save_on "$1" &
+  saver=$!
+  for ((round = 0; round < rounds; round++)); do put "$out/meanwhile"; done
+  touch "$work/enough"
+  wait "$saver"
+  saver=""
+  mv "$work/saved.0" "$work/saved"
+  rm -f "$work"/saved.* "$work"/meanwhile.* "$work/enough"
+  sync
   stop
   rm -rf "$work/data"
   for ((round = 0; round < rounds; round++)); do

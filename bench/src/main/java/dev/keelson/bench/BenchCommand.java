@@ -102,8 +102,11 @@ public final class BenchCommand implements Runnable {
       description = "Reads of all --keys keys at once.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
-  int range(@Mixin LoadOptions options) {
-    return load(options, WorkloadKind.RANGE, 1);
+  int range(
+      @Mixin LoadOptions options,
+      @Option(names = "--range-stream", description = "By RangeStream, which etcd has from 3.7 on.")
+          boolean stream) {
+    return load(options, stream ? WorkloadKind.RANGE_STREAM : WorkloadKind.RANGE, 1);
   }
 
   @Command(

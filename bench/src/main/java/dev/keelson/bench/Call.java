@@ -11,6 +11,7 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
@@ -35,6 +36,12 @@ record Call(boolean isRead, MethodDescriptor<Message, Message> method) {
           RangeRequest.getDefaultInstance(),
           RangeResponse.getDefaultInstance());
 
+  static final Call RANGE_STREAM =
+      of(
+          true,
+          KVGrpc.getRangeStreamMethod(),
+          RangeRequest.getDefaultInstance(),
+          RangeStreamResponse.getDefaultInstance());
   static final Call TXN =
       of(
           false,

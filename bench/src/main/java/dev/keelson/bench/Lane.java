@@ -167,7 +167,7 @@ final class Lane {
       var next = channel.newCall(call.method(), CallOptions.DEFAULT);
       inFlight = next;
       next.start(this, new Metadata());
-      next.request(1);
+      next.request(call.equals(Call.RANGE_STREAM) ? Integer.MAX_VALUE : 1);
       next.sendMessage(request.message());
       next.halfClose();
     }

@@ -10,6 +10,8 @@ enum WorkloadKind {
   GET,
   /** Reads of all keys at once. */
   RANGE,
+  /** The same by RangeStream, in many answers. */
+  RANGE_STREAM,
   /** Reads and puts of random keys, in a given ratio. */
   MIXED,
   /** Puts guarded by a comparison of the key's last modification, as Kubernetes updates objects. */

@@ -11,6 +11,7 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -69,7 +70,8 @@ final class Workloads {
     return switch (plan.workload()) {
       case PUT -> new Mixed(0, random);
       case GET -> new Mixed(1, random);
-      case RANGE -> new WholeRange();
+      case RANGE -> new WholeRange(Call.RANGE);
+      case RANGE_STREAM -> new WholeRange(Call.RANGE_STREAM);
       case MIXED -> new Mixed(plan.readRatio(), random);
       case TXN -> new GuardedPut(random);
       case LEASE_GRANT -> new EndlessGrants();
@@ -193,8 +195,10 @@ final class Workloads {
     }
   }
 
-  /** Reads all keys in one answer; missing keys count as a miss. */
+  /** Reads all keys in one call; missing keys count as a miss. */
   private final class WholeRange implements Workload {
+    private final Call call;
+    private final int[] keysOfClient = new int[plan.clients()];
     private final RangeRequest request =
         RangeRequest.newBuilder()
             .setKey(keys.key(0))
@@ -202,16 +206,24 @@ final class Workloads {
             .setSerializable(plan.serializable())
             .build();
 
+    WholeRange(Call call) {
+      this.call = call;
+    }
+
     @Override
     public Request next(int client) {
-      return new Request(Call.RANGE, request);
+      keysOfClient[client] = 0;
+      return new Request(call, request);
     }
 
     @Override
     public Outcome judge(int client, Message response) {
-      return response instanceof RangeResponse range && range.getKvsCount() < keys.size()
-          ? Outcome.MISS
-          : Outcome.DONE;
+      var part =
+          response instanceof RangeStreamResponse streamed
+              ? streamed.getRangeResponse()
+              : (RangeResponse) response;
+      keysOfClient[client] += part.getKvsCount();
+      return keysOfClient[client] < keys.size() ? Outcome.MISS : Outcome.DONE;
     }
   }
 

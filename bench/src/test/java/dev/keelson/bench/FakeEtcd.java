@@ -11,6 +11,7 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.ResponseOp;
@@ -264,6 +265,15 @@ final class FakeEtcd implements AutoCloseable {
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
       treat(observer, () -> FakeEtcd.this.range(request));
+    }
+
+    @Override
+    public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> observer) {
+      for (var kv : FakeEtcd.this.range(request).getKvsList()) {
+        var part = RangeResponse.newBuilder().addKvs(kv);
+        observer.onNext(RangeStreamResponse.newBuilder().setRangeResponse(part).build());
+      }
+      observer.onCompleted();
     }
 
     @Override

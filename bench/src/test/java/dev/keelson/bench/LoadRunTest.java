@@ -176,6 +176,16 @@ class LoadRunTest {
   }
 
   @Test
+  void theKeysOfARangeStreamAreCountedOverAllItsAnswers() {
+    try (var server = FakeEtcd.start()) {
+      var result = Console.load("range", server, "--range-stream");
+
+      assertThat(result.number("ops")).isPositive();
+      assertThat(result.number("misses")).isZero();
+    }
+  }
+
+  @Test
   void expiringLeasesHaveOneKeyEachBeforeTheLoadBegins() {
     try (var server = FakeEtcd.start()) {
       var result = Console.load("put", server, "--expiring-leases", "50");

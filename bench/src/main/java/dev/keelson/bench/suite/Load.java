@@ -22,6 +22,10 @@ enum Load {
       "ranges of 10,000 keys of 1 KiB",
       false,
       "range --keys 10000 --value-size 1024 --conns 4 --clients 4"),
+  RANGE_STREAM(
+      "RangeStreams of 10,000 keys of 1 KiB",
+      false,
+      "range --range-stream --keys 10000 --value-size 1024 --conns 4 --clients 4"),
   WATCH_50(
       "events to 1,000 watchers, 50 puts/s",
       false,
