@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Repeats revisions at the target: each becomes one transaction that gets the same number there.
@@ -32,6 +33,9 @@ final class Replay {
   private final LeaseCare leases;
   private final Timing timing;
   private final Deque<Sent> underway = new ArrayDeque<>();
+
+  /** What had no effect, and goes again as the window has room; empty unless that is full. */
+  private final Deque<Sent> waiting = new ArrayDeque<>();
 
   /** Of all that was sent; empty if the next one must wait for the answers. */
   private List<Compare> marks = List.of();
@@ -106,6 +110,7 @@ final class Replay {
         bytes -= first.revision().bytes();
         window = Math.min(MOST_UNDERWAY, window + 1);
         attempts = 0;
+        sendWaiting();
         return;
       }
     } catch (CallFailedException e) {
@@ -120,7 +125,7 @@ final class Replay {
   /** Sends what had no effect once more, in a smaller number: it may have come out of order. */
   private void sendAgain(Optional<CallFailedException> failure)
       throws InterruptedException, MigrationException {
-    List<Sent> all = List.copyOf(underway);
+    List<Sent> all = Stream.concat(underway.stream(), waiting.stream()).toList();
     for (Sent one : all) {
       awaitEnd(one.reply());
     }
@@ -139,10 +144,15 @@ final class Replay {
     window = Math.max(1, window / 2);
     underway.clear();
     bytes = 0;
-    for (Sent one : all) {
-      if (one.revision().number() > found) {
-        send(one.marks(), one.revision());
-      }
+    waiting.clear();
+    all.stream().filter(one -> one.revision().number() > found).forEach(waiting::add);
+    sendWaiting();
+  }
+
+  private void sendWaiting() {
+    while (!waiting.isEmpty() && underway.size() < window) {
+      Sent next = waiting.removeFirst();
+      send(next.marks(), next.revision());
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 
 /**
@@ -24,6 +25,12 @@ import org.awaitility.Awaitility;
 final class MovingClients implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
   private static final String PREFIX = "written/";
+
+  /**
+   * Each write comes so much later than the last. A cut-over needs a target that takes revisions
+   * faster than they are written, and etcd may not where a client of Keelson never pauses.
+   */
+  private static final long SLOWER_NANOS = 10_000;
 
   /** The user that both clusters know. */
   static final String USER = "root";
@@ -55,6 +62,7 @@ final class MovingClients implements AutoCloseable {
 
   private void write() {
     for (int i = 0; !ended; i++) {
+      LockSupport.parkNanos(i * SLOWER_NANOS);
       String key = PREFIX + i;
       while (!ended) {
         try {

@@ -41,7 +41,7 @@ final class RunningCommand {
     Awaitility.await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(5))
-        .until(() -> said().contains(text) || !thread.isAlive());
+        .until(this::said, said -> said.contains(text) || !thread.isAlive());
     if (!said().contains(text)) {
       throw new AssertionError("it ended without '" + text + "':\n" + said());
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,28 @@ class ReplayTest {
     replay(target);
 
     assertCopied(target);
+  }
+
+  /** etcd often takes calls in another order. To send all of them again each time took minutes. */
+  @Test
+  void fewAreSentAgainWhereManyHaveNoEffect() throws InterruptedException, MigrationException {
+    FakeCluster target = source.restored();
+    for (int i = 0; i < 500; i++) {
+      write(put("k" + i, "v"));
+    }
+    var line = new Unreliable(new Random(1));
+    var sent = new AtomicInteger();
+    target.takesBatches = false;
+    target.line =
+        transaction -> {
+          sent.incrementAndGet();
+          return line.carry(transaction);
+        };
+
+    replay(target);
+
+    assertCopied(target);
+    assertThat(sent).hasValueLessThan(6 * 500);
   }
 
   /** Holds transactions back for a while, and carries some of them in another order. */
