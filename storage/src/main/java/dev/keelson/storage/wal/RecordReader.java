@@ -10,6 +10,8 @@ import java.util.Optional;
 
 /** Reads the records of one segment, one after another. */
 final class RecordReader {
+  private static final int COMPARED_BYTES = 1 << 16;
+
   private final SegmentWindow window;
   private final RecordCodec codec;
   private final long size;
@@ -67,17 +69,15 @@ final class RecordReader {
     return new HardState(header.term(), source.getLong(source.position()), header.index());
   }
 
-  /** Whether all bytes from here to the end are zero. */
+  /** Whether all bytes from here to the end are zero. A start asks that of most of a segment. */
   boolean isZeroFrom(long from) throws IOException {
+    var zeros = ByteBuffer.allocate(Math.clamp(size - from, 0, COMPARED_BYTES));
     long at = from;
     while (at < size) {
-      int count = (int) Math.min(size - at, 1 << 16);
+      int count = (int) Math.min(size - at, COMPARED_BYTES);
       ByteBuffer bytes = window.at(at, count);
-      int end = bytes.position() + count;
-      for (int i = bytes.position(); i < end; i++) {
-        if (bytes.get(i) != 0) {
-          return false;
-        }
+      if (!bytes.slice(bytes.position(), count).equals(zeros.limit(count))) {
+        return false;
       }
       at += count;
     }
