@@ -8,6 +8,7 @@ import dev.keelson.api.status.StatusCode;
  * client that has gone are dropped. May be used on any thread.
  */
 public interface Answer<R> {
+  /** A client that still waits has the response encoded before this returns. */
   void success(R response);
 
   /** Ends the call with an error that has no name of its own. */

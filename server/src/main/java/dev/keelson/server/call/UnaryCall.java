@@ -294,8 +294,18 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       hold(largeBytes);
     }
     call.sendHeaders(new Metadata());
-    call.sendMessage(response);
-    call.close(Status.OK, new Metadata());
+    call.close(send(response), new Metadata());
+  }
+
+  /** A list reads its values while it is encoded, and may meet a damaged file only then. */
+  private Status send(R response) {
+    try {
+      call.sendMessage(response);
+      return Status.OK;
+    } catch (RuntimeException e) {
+      environment.failures().callFailed(method.name(), e);
+      return Status.INTERNAL.withDescription(EtcdError.INTERNAL_ERROR.message());
+    }
   }
 
   /** 0 for an answer that is not worth counting. */

@@ -47,14 +47,20 @@ final class AnswerBytes {
     }
   }
 
-  /** Adds a message to others, perhaps in a new buffer; the old one is this method's then. */
-  static ByteBuf append(Object message, ByteBuf others, ByteBufAllocator allocator) {
+  /**
+   * Adds a message to others, perhaps in a new buffer; the old one is this method's then.
+   *
+   * @param expectedBytes of all messages that will share the buffer
+   */
+  static ByteBuf append(
+      Object message, ByteBuf others, int expectedBytes, ByteBufAllocator allocator) {
     int size = sizeOf(message);
     int needed = PREFIX_BYTES + size;
     var target = others;
     if (others.writableBytes() < needed) {
       int held = others.readableBytes();
-      int room = held == 0 ? needed : Math.max(2 * held + needed, ROOM_FOR_MORE_BYTES);
+      int more = Math.max(expectedBytes, ROOM_FOR_MORE_BYTES);
+      int room = held == 0 ? needed : Math.max(2 * held, more) + needed;
       target = allocator.directBuffer(room);
       target.writeBytes(others);
       others.release();

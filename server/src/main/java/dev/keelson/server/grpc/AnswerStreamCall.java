@@ -20,6 +20,10 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
 
   private ByteBuf answers = Unpooled.EMPTY_BUFFER;
   private int unsentBytes;
+
+  /** A stream that was busy in one turn is so in the next: its buffer need not grow by steps. */
+  private int lastFrameBytes;
+
   private boolean announced;
   private boolean headersSent;
   private boolean closed;
@@ -46,7 +50,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
       return;
     }
     int before = answers.readableBytes();
-    answers = AnswerBytes.append(message, answers, context.alloc());
+    answers = AnswerBytes.append(message, answers, lastFrameBytes, context.alloc());
     unsentBytes += answers.readableBytes() - before;
     announce();
   }
@@ -78,6 +82,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
     if (frame.isReadable()) {
       writeHeaders();
       int size = frame.readableBytes();
+      lastFrameBytes = Math.min(size, MAX_UNSENT_BYTES);
       var sent =
           connection
               .encoder()

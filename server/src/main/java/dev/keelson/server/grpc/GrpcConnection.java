@@ -12,6 +12,7 @@ import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2ConnectionEncoder;
@@ -37,6 +38,13 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcConnection extends Http2FrameListenerDecorator {
   /** What a frame may have unless its receiver allows more. */
   private static final int MAX_FRAME_BYTES = 16_384;
+
+  /**
+   * What goes into one write of the socket; with Netty's default a list takes four times as many.
+   * The calls have their own bounds of memory.
+   */
+  private static final WriteBufferWaterMark WRITE_MARKS =
+      new WriteBufferWaterMark(128 << 10, 256 << 10);
 
   private final Http2ConnectionHandler handler;
   private final GrpcMethods methods;
@@ -229,6 +237,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
       throws Http2Exception {
     settingsChanged = true;
+    context.channel().config().setWriteBufferWaterMark(WRITE_MARKS);
     super.onSettingsRead(context, settings);
   }
 

@@ -48,7 +48,12 @@ final class WholeAnswer {
     writeHead(answer, HEADERS.length, Http2FrameTypes.HEADERS, END_HEADERS, stream);
     answer.writeBytes(HEADERS);
     writeHead(answer, data, Http2FrameTypes.DATA, 0, stream);
-    AnswerBytes.write(message, size, answer);
+    try {
+      AnswerBytes.write(message, size, answer);
+    } catch (RuntimeException e) {
+      answer.release();
+      throw e;
+    }
     writeHead(answer, STATUS.length, Http2FrameTypes.HEADERS, END_HEADERS_AND_STREAM, stream);
     return answer.writeBytes(STATUS);
   }

@@ -33,7 +33,10 @@ import dev.keelson.server.call.CallContext;
 import dev.keelson.server.call.CallContext.Extent;
 import dev.keelson.server.call.LinearizableReads;
 import dev.keelson.server.call.RequestChecks;
+import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.RangeQuery;
+import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.Optional;
@@ -81,7 +84,12 @@ final class KvService {
                 this::encodedRange)
             .path("kv/range")
             .needs(KEYS),
-        stream(KVGrpc.getRangeStreamMethod(), rangeStream).needs(KEYS),
+        stream(
+                KVGrpc.getRangeStreamMethod(),
+                sink -> rangeStream.open(sink, RangeStreamAnswer::message),
+                RangeStreamAnswer.MARSHALLER,
+                sink -> rangeStream.open(sink, Function.identity()))
+            .needs(KEYS),
         unary(KVGrpc.getPutMethod(), this::put).path("kv/put").needs(COMMAND),
         unary(KVGrpc.getDeleteRangeMethod(), this::deleteRange)
             .path("kv/deleterange")
@@ -91,22 +99,28 @@ final class KvService {
   }
 
   void range(RangeRequest request, CallContext call, Answer<RangeResponse> answer) {
-    range(
-        request,
-        call,
-        answer,
-        (found, header) -> WireKeyValues.responseOf(found).setHeader(header).build());
+    BiFunction<RangeOutcome.Found, ResponseHeader, RangeResponse> form =
+        (found, header) -> WireKeyValues.responseOf(found).setHeader(header).build();
+    range(request, call, answer, view -> range(WireKeyValues.queryOf(request), view, answer, form));
   }
 
   private void encodedRange(RangeRequest request, CallContext call, Answer<RangeAnswer> answer) {
-    range(request, call, answer, RangeAnswer::new);
+    range(
+        request, call, answer, view -> encodedRange(WireKeyValues.queryOf(request), view, answer));
   }
 
-  private <A> void range(
-      RangeRequest request,
-      CallContext call,
-      Answer<A> answer,
-      BiFunction<RangeOutcome.Found, ResponseHeader, A> form) {
+  /** The answer is encoded before {@link Answer#success} returns, so while the view is open. */
+  private void encodedRange(RangeQuery query, ReadView view, Answer<RangeAnswer> answer) {
+    var located = view.locate(query, ReadMemory.UNBOUNDED);
+    if (located.isPresent()) {
+      answer.success(RangeAnswer.of(located.get(), headers.at(view.revision())));
+    } else {
+      range(query, view, answer, (found, header) -> RangeAnswer.of(EncodedRange.of(found), header));
+    }
+  }
+
+  private void range(
+      RangeRequest request, CallContext call, Answer<?> answer, Consumer<ReadView> read) {
     var error = RequestChecks.ofRange(request);
     if (error.isPresent()) {
       answer.fail(error.get());
@@ -119,7 +133,7 @@ final class KvService {
         session -> mayRead(request, session),
         call,
         answer,
-        view -> range(request, view, answer, form));
+        read);
   }
 
   private static Optional<EtcdError> mayRead(RangeRequest request, AuthSession session) {
@@ -129,11 +143,11 @@ final class KvService {
   }
 
   private <A> void range(
-      RangeRequest request,
+      RangeQuery query,
       ReadView view,
       Answer<A> answer,
       BiFunction<RangeOutcome.Found, ResponseHeader, A> form) {
-    switch (view.range(WireKeyValues.queryOf(request))) {
+    switch (view.range(query)) {
       case RangeOutcome.Found found ->
           answer.success(form.apply(found, headers.at(view.revision())));
       case RangeOutcome.Compacted _ -> answer.fail(EtcdError.COMPACTED);

@@ -4,13 +4,9 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
-import dev.keelson.raft.Bytes;
 import dev.keelson.server.call.EncodedAnswer;
-import dev.keelson.storage.mvcc.KeyValue;
-import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.EncodedRange;
 import io.grpc.MethodDescriptor;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -20,31 +16,47 @@ import java.nio.ByteBuffer;
 final class RangeAnswer implements EncodedAnswer {
   static final MethodDescriptor.Marshaller<RangeAnswer> MARSHALLER = EncodedAnswer.marshaller();
 
-  private static final int KEY = dev.keelson.api.mvccpb.KeyValue.KEY_FIELD_NUMBER;
-  private static final int CREATE = dev.keelson.api.mvccpb.KeyValue.CREATE_REVISION_FIELD_NUMBER;
-  private static final int MOD = dev.keelson.api.mvccpb.KeyValue.MOD_REVISION_FIELD_NUMBER;
-  private static final int VERSION = dev.keelson.api.mvccpb.KeyValue.VERSION_FIELD_NUMBER;
-  private static final int VALUE = dev.keelson.api.mvccpb.KeyValue.VALUE_FIELD_NUMBER;
-  private static final int LEASE = dev.keelson.api.mvccpb.KeyValue.LEASE_FIELD_NUMBER;
+  /** Key-values are put together in an array that stays in the processor's nearest cache. */
+  private static final int STAGE_BYTES = 16 << 10;
 
-  private final RangeOutcome.Found found;
-  private final ResponseHeader header;
-  private final int[] kvSizes;
+  private static final byte[] NOTHING = {};
+
+  private final byte[] before;
+  private final EncodedRange range;
+  private final byte[] after;
   private final int size;
+  private final int longestField;
 
-  RangeAnswer(RangeOutcome.Found found, ResponseHeader header) {
-    this.found = found;
-    this.header = header;
-    this.kvSizes = new int[found.kvs().size()];
-    long bytes = CodedOutputStream.computeMessageSize(RangeResponse.HEADER_FIELD_NUMBER, header);
-    bytes += sizeOf(RangeResponse.MORE_FIELD_NUMBER, found.more() ? 1 : 0);
-    bytes += sizeOf(RangeResponse.COUNT_FIELD_NUMBER, found.count());
-    for (int i = 0; i < kvSizes.length; i++) {
-      kvSizes[i] = sizeOf(found.kvs().get(i));
-      bytes += CodedOutputStream.computeTagSize(RangeResponse.KVS_FIELD_NUMBER);
-      bytes += CodedOutputStream.computeUInt32SizeNoTag(kvSizes[i]) + kvSizes[i];
+  private RangeAnswer(byte[] before, EncodedRange range, byte[] after) {
+    this.before = before;
+    this.range = range;
+    this.after = after;
+    long bytes = (long) before.length + after.length;
+    int longest = 0;
+    for (int i = 0; i < range.size(); i++) {
+      int field = fieldBytes(range.wireBytes(i));
+      bytes += field;
+      longest = Math.max(longest, field);
     }
-    size = Math.toIntExact(bytes);
+    this.size = Math.toIntExact(bytes);
+    this.longestField = longest;
+  }
+
+  /** All that the range has. */
+  static RangeAnswer of(EncodedRange range, ResponseHeader header) {
+    return new RangeAnswer(
+        RangeResponse.newBuilder().setHeader(header).build().toByteArray(),
+        range,
+        RangeResponse.newBuilder()
+            .setMore(range.more())
+            .setCount(range.count())
+            .build()
+            .toByteArray());
+  }
+
+  /** The key-values alone, as in a piece of a stream that others follow (R20). */
+  static RangeAnswer ofKeyValues(EncodedRange range) {
+    return new RangeAnswer(NOTHING, range, NOTHING);
   }
 
   @Override
@@ -54,62 +66,36 @@ final class RangeAnswer implements EncodedAnswer {
 
   @Override
   public void writeTo(ByteBuffer target) {
-    try {
-      var out = CodedOutputStream.newInstance(target);
-      out.writeMessage(RangeResponse.HEADER_FIELD_NUMBER, header);
-      for (int i = 0; i < kvSizes.length; i++) {
-        out.writeTag(RangeResponse.KVS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-        out.writeUInt32NoTag(kvSizes[i]);
-        write(found.kvs().get(i), out);
+    target.put(before);
+    byte[] stage = new byte[Math.max(longestField, Math.min(size, STAGE_BYTES))];
+    int staged = 0;
+    for (int i = 0; i < range.size(); i++) {
+      int length = range.wireBytes(i);
+      if (staged + fieldBytes(length) > stage.length) {
+        target.put(stage, 0, staged);
+        staged = 0;
       }
-      write(RangeResponse.MORE_FIELD_NUMBER, found.more() ? 1 : 0, out);
-      write(RangeResponse.COUNT_FIELD_NUMBER, found.count(), out);
-      out.flush();
-    } catch (IOException e) {
-      throw new UncheckedIOException("a buffer of the answer's own size is too small", e);
+      staged = beginField(RangeResponse.KVS_FIELD_NUMBER, length, stage, staged);
+      range.encode(i, stage, staged);
+      staged += length;
     }
+    target.put(stage, 0, staged).put(after);
   }
 
-  private static int sizeOf(KeyValue kv) {
-    return sizeOf(KEY, kv.key())
-        + sizeOf(CREATE, kv.createRevision())
-        + sizeOf(MOD, kv.modRevision())
-        + sizeOf(VERSION, kv.version())
-        + sizeOf(VALUE, kv.value())
-        + sizeOf(LEASE, kv.lease());
+  /** Of a field that holds a message of this length, and whose number is below 16. */
+  static int fieldBytes(int length) {
+    return 1 + CodedOutputStream.computeUInt32SizeNoTag(length) + length;
   }
 
-  private static int sizeOf(int field, long number) {
-    return number == 0 ? 0 : CodedOutputStream.computeInt64Size(field, number);
-  }
-
-  private static int sizeOf(int field, Bytes bytes) {
-    int length = bytes.length();
-    return length == 0
-        ? 0
-        : CodedOutputStream.computeTagSize(field)
-            + CodedOutputStream.computeUInt32SizeNoTag(length)
-            + length;
-  }
-
-  private static void write(KeyValue kv, CodedOutputStream out) throws IOException {
-    write(KEY, kv.key(), out);
-    write(CREATE, kv.createRevision(), out);
-    write(MOD, kv.modRevision(), out);
-    write(VERSION, kv.version(), out);
-    write(VALUE, kv.value(), out);
-    write(LEASE, kv.lease(), out);
-  }
-
-  private static void write(int field, long number, CodedOutputStream out) throws IOException {
-    if (number != 0) {
-      out.writeInt64(field, number);
+  /** Writes the tag and the length of such a field; returns where its message begins. */
+  static int beginField(int number, int length, byte[] target, int at) {
+    int next = at;
+    target[next++] = (byte) (number << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED);
+    int rest = length;
+    for (; (rest & ~0x7f) != 0; rest >>>= 7) {
+      target[next++] = (byte) (rest | 0x80);
     }
-  }
-
-  private static void write(int field, Bytes bytes, CodedOutputStream out) throws IOException {
-    if (!bytes.isEmpty()) {
-      out.writeByteArray(field, bytes.backingArray(), bytes.backingOffset(), bytes.length());
-    }
+    target[next++] = (byte) rest;
+    return next;
   }
 }

@@ -2,8 +2,6 @@ package dev.keelson.server.service;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.RangeRequest;
-import dev.keelson.api.etcdserverpb.RangeResponse;
-import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.apply.AnswerTooLargeException;
@@ -13,12 +11,13 @@ import dev.keelson.server.auth.AuthSession;
 import dev.keelson.server.call.Access;
 import dev.keelson.server.call.Admission;
 import dev.keelson.server.call.RequestChecks;
-import dev.keelson.server.call.StreamHandler;
 import dev.keelson.server.call.StreamReceiver;
 import dev.keelson.server.call.StreamSink;
 import dev.keelson.server.replica.Completion;
 import dev.keelson.server.replica.Outcome;
 import dev.keelson.server.replica.Replica;
+import dev.keelson.storage.mvcc.EncodedRange;
+import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
 import dev.keelson.storage.mvcc.RangeQuery.RevisionFilters;
@@ -30,6 +29,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * memory nor a compaction, which may end its stream (R22). A range that is sorted by something else
  * than its keys is read at once instead, as far as there is room for answers.
  */
-final class RangeStream implements StreamHandler<RangeRequest, RangeStreamResponse> {
+final class RangeStream {
   private static final int FIRST_CHUNK_KEYS = 10;
   private static final int MAX_CHUNK_KEYS = 1 << 20;
 
@@ -57,9 +57,9 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
     this.admission = admission;
   }
 
-  @Override
-  public StreamReceiver<RangeRequest> open(StreamSink<RangeStreamResponse> sink) {
-    return new Call(sink);
+  /** Begins a call, whose answers are sent in this form. */
+  <R> StreamReceiver<RangeRequest> open(StreamSink<R> sink, Function<RangeStreamAnswer, R> form) {
+    return new Call<>(sink, form);
   }
 
   /** R19: no other order than that of keys, and no filters. */
@@ -134,12 +134,12 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
 
   /** What one read has come to. */
   private sealed interface Piece {
-    record Kvs(RangeStreamResponse message, Position next) implements Piece {}
+    record Kvs(RangeAnswer message, Position next) implements Piece {}
 
-    record Last(RangeStreamResponse message) implements Piece {}
+    record Last(RangeAnswer message) implements Piece {}
 
     /** The whole answer, to be sent as the client takes it. */
-    record Sorted(List<RangeStreamResponse> messages) implements Piece {}
+    record Sorted(List<RangeAnswer> messages) implements Piece {}
 
     record Refused(EtcdError error) implements Piece {}
   }
@@ -148,8 +148,7 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
     var position = before.isFirst() ? before.pinnedTo(view) : before;
     if (position.request().getCountOnly()) {
       return switch (view.range(position.query())) {
-        case RangeOutcome.Found found ->
-            last(RangeResponse.newBuilder(), position, false, found.count());
+        case RangeOutcome.Found found -> last(List.of(), position, false, found.count());
         case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
         case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
       };
@@ -165,20 +164,18 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
   }
 
   private Piece piece(RangeOutcome.Found found, Position position, ReadView view) {
-    var response = RangeResponse.newBuilder();
-    found.kvs().forEach(kv -> response.addKvs(WireKeyValues.of(kv)));
-    int keys = response.getKvsCount();
+    int keys = found.kvs().size();
     if (!found.more()) {
-      return last(response, position, false, position.sent() + keys);
+      return last(found.kvs(), position, false, position.sent() + keys);
     }
-    var next = position.after(response.getKvs(keys - 1).getKey(), keys);
+    var next = position.after(WireBytes.of(found.kvs().getLast().key()), keys);
     if (next.hasReachedItsLimit()) {
       var rest = next.query().withProjection(RangeQuery.Projection.COUNT_ONLY);
       return view.range(rest) instanceof RangeOutcome.Found uncounted
-          ? last(response, next, true, next.sent() + uncounted.count())
+          ? last(found.kvs(), next, true, next.sent() + uncounted.count())
           : new Piece.Refused(EtcdError.COMPACTED);
     }
-    return new Piece.Kvs(RangeStreamResponse.newBuilder().setRangeResponse(response).build(), next);
+    return new Piece.Kvs(RangeAnswer.ofKeyValues(EncodedRange.of(found)), next);
   }
 
   /** R26: etcd sorts each of its pieces by itself; only one that is the whole answer is right. */
@@ -194,43 +191,47 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
     }
   }
 
-  private List<RangeStreamResponse> cut(RangeOutcome.Found found, long revision) {
-    var messages = new ArrayList<RangeStreamResponse>();
-    var response = RangeResponse.newBuilder();
+  private List<RangeAnswer> cut(RangeOutcome.Found found, long revision) {
+    var messages = new ArrayList<RangeAnswer>();
+    var kvs = new ArrayList<KeyValue>();
     long bytes = 0;
     for (var kv : found.kvs()) {
       if (bytes >= CHUNK_BYTES) {
-        messages.add(RangeStreamResponse.newBuilder().setRangeResponse(response).build());
-        response.clear();
+        messages.add(RangeAnswer.ofKeyValues(encoded(kvs, true, kvs.size())));
+        kvs.clear();
         bytes = 0;
       }
-      response.addKvs(WireKeyValues.of(kv));
+      kvs.add(kv);
       bytes += ReadMemory.footprint(kv);
     }
-    response.setHeader(headers.at(revision)).setMore(found.more()).setCount(found.count());
-    messages.add(RangeStreamResponse.newBuilder().setRangeResponse(response).build());
+    messages.add(RangeAnswer.of(encoded(kvs, found.more(), found.count()), headers.at(revision)));
     return List.copyOf(messages);
   }
 
   /** R20: only the last message tells of the whole. */
-  private Piece.Last last(
-      RangeResponse.Builder response, Position position, boolean more, long count) {
-    response.setHeader(headers.at(position.headerRevision())).setMore(more).setCount(count);
-    return new Piece.Last(RangeStreamResponse.newBuilder().setRangeResponse(response).build());
+  private Piece.Last last(List<KeyValue> kvs, Position position, boolean more, long count) {
+    return new Piece.Last(
+        RangeAnswer.of(encoded(kvs, more, count), headers.at(position.headerRevision())));
+  }
+
+  private static EncodedRange encoded(List<KeyValue> kvs, boolean more, long count) {
+    return EncodedRange.of(new RangeOutcome.Found(kvs, more, count));
   }
 
   /** One call; all on its connection's thread but for {@link #ended} as others ask it. */
-  private final class Call implements StreamReceiver<RangeRequest>, Completion<Long> {
-    private final StreamSink<RangeStreamResponse> sink;
-    private final ArrayDeque<RangeStreamResponse> sorted = new ArrayDeque<>();
+  private final class Call<R> implements StreamReceiver<RangeRequest>, Completion<Long> {
+    private final StreamSink<R> sink;
+    private final Function<RangeStreamAnswer, R> form;
+    private final ArrayDeque<RangeAnswer> sorted = new ArrayDeque<>();
     private Optional<Position> waiting = Optional.empty();
     private @Nullable AuthSession session;
     private long heldBytes;
     private boolean asked;
     private volatile boolean ended;
 
-    Call(StreamSink<RangeStreamResponse> sink) {
+    Call(StreamSink<R> sink, Function<RangeStreamAnswer, R> form) {
       this.sink = sink;
+      this.form = form;
     }
 
     @Override
@@ -331,16 +332,16 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
     private void deliver(Piece piece) {
       switch (piece) {
         case Piece.Kvs(var message, var next) -> {
-          sink.send(message);
+          send(message);
           waiting = Optional.of(next);
           if (sink.isWritable()) {
             readOn();
           } else {
-            hold(message.getSerializedSize());
+            hold(message.size());
           }
         }
         case Piece.Last(var message) -> {
-          sink.send(message);
+          send(message);
           finish();
         }
         case Piece.Sorted(var messages) -> {
@@ -351,11 +352,15 @@ final class RangeStream implements StreamHandler<RangeRequest, RangeStreamRespon
       }
     }
 
+    private void send(RangeAnswer message) {
+      sink.send(form.apply(new RangeStreamAnswer(message)));
+    }
+
     private void sendSorted() {
       do {
-        sink.send(sorted.remove());
+        send(sorted.remove());
       } while (!sorted.isEmpty() && sink.isWritable());
-      hold(sorted.stream().mapToLong(RangeStreamResponse::getSerializedSize).sum());
+      hold(sorted.stream().mapToLong(RangeAnswer::size).sum());
       if (sorted.isEmpty()) {
         finish();
       }

@@ -2,9 +2,11 @@ package dev.keelson.server.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.apply.WireKeyValues;
+import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import java.util.List;
@@ -34,10 +36,23 @@ class RangeAnswerTest {
     assertSame(new RangeOutcome.Found(List.of(empty), false, 0));
   }
 
+  @Test
+  void aValueMayBeLargerThanAllOthersTogether() {
+    var small = new KeyValue(Bytes.wrap(new byte[1]), 1, 2, 3, Bytes.wrap(new byte[10]), 0);
+    var large = new KeyValue(Bytes.wrap(new byte[2]), 1, 2, 3, Bytes.wrap(new byte[1 << 20]), 0);
+
+    assertSame(new RangeOutcome.Found(List.of(small, large, small, large), true, 9));
+  }
+
   private static void assertSame(RangeOutcome.Found found) {
     var message = WireKeyValues.responseOf(found).setHeader(HEADER).build();
 
-    assertThat(new RangeAnswer(found, HEADER).toArray()).isEqualTo(message.toByteArray());
+    var answer = RangeAnswer.of(EncodedRange.of(found), HEADER);
+
+    assertThat(answer.toArray()).isEqualTo(message.toByteArray());
+    assertThat(new RangeStreamAnswer(answer).toArray())
+        .isEqualTo(
+            RangeStreamResponse.newBuilder().setRangeResponse(message).build().toByteArray());
   }
 
   private static KeyValue keyValue(SplittableRandom random) {

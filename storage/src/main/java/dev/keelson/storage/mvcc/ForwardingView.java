@@ -29,6 +29,11 @@ public abstract class ForwardingView implements ReadView {
   }
 
   @Override
+  public Optional<EncodedRange> locate(RangeQuery query, ReadMemory memory) {
+    return view.locate(query, memory);
+  }
+
+  @Override
   public void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn) {
     view.walk(range, withValues, goOn);
   }

@@ -78,6 +78,15 @@ final class LatestCache {
   }
 
   /**
+   * Writes this very version as on the wire, into an array that has the room. False if it is not
+   * cached; that room may hold anything then.
+   */
+  boolean encode(Bytes key, VersionHead head, byte[] target, int at) {
+    int hash = hash(key);
+    return stripe(hash).encode(key, hash, head, target, at);
+  }
+
+  /**
    * Adds what a reader's snapshot has shown.
    *
    * @param updatesSeen {@link #updates} when the snapshot was published

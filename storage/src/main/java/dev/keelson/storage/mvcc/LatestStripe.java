@@ -106,6 +106,31 @@ final class LatestStripe {
     return lock.validate(stamp) ? copy : NOTHING;
   }
 
+  /** See {@link LatestCache#encode}. */
+  boolean encode(Bytes key, int hash, VersionHead head, byte[] target, int targetAt) {
+    long stamp = lock.tryOptimisticRead();
+    byte[] bytes = ring;
+    int slot = slotOf(key, hash, bytes, end);
+    if (slot < 0) {
+      return false;
+    }
+    int at = offset(slots[slot], bytes);
+    byte[] wanted = head.encode();
+    int headAt = at + KEY + key.length();
+    int valueAt = headAt + wanted.length;
+    // No encoded head begins with another one, so that its length need not be compared.
+    if (valueAt > bytes.length
+        || !Arrays.equals(bytes, headAt, valueAt, wanted, 0, wanted.length)) {
+      return false;
+    }
+    int valueLength = (int) INT.get(bytes, at + VALUE_LENGTH);
+    if (!lock.validate(stamp)) {
+      return false; // the length may be that of another version, for which there is no room
+    }
+    KeyValueCodec.write(target, targetAt, head.with(key, Bytes.wrap(bytes, valueAt, valueLength)));
+    return lock.validate(stamp);
+  }
+
   /** Whether the entry will soon be overwritten, so that it should be renewed when it is used. */
   boolean isOld(Bytes key, int hash) {
     byte[] bytes = ring;

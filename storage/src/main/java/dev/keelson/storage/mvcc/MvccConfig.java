@@ -17,4 +17,9 @@ public record MvccConfig(
   public static MvccConfig defaults() {
     return new MvccConfig(1_000, 2, 256L << 20, 64L << 20);
   }
+
+  public MvccConfig withCacheBytes(long bytes) {
+    return new MvccConfig(
+        compactionBatchChanges, compactionPauseMillis, compactionHashMaxBytes, bytes);
+  }
 }

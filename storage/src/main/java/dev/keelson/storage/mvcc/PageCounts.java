@@ -1,7 +1,6 @@
 package dev.keelson.storage.mvcc;
 
-import dev.keelson.storage.mvcc.RangeQuery.SortOrder;
-import dev.keelson.storage.mvcc.RangeQuery.SortTarget;
+import dev.keelson.raft.Bytes;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -24,10 +23,8 @@ final class PageCounts {
   /** Whether the query reads keys from the first of its range on, as many as its limit says. */
   static boolean isPage(RangeQuery query) {
     return query.limit() > 0
-        && query.target() == SortTarget.KEY
-        && query.order() != SortOrder.DESCEND
-        && query.projection() != RangeQuery.Projection.COUNT_ONLY
-        && !query.filters().isActive();
+        && query.isPlain()
+        && query.projection() != RangeQuery.Projection.COUNT_ONLY;
   }
 
   /** The keys of a range at a revision, if it is what a page has left. */
@@ -36,12 +33,9 @@ final class PageCounts {
     return count == null ? OptionalLong.empty() : OptionalLong.of(count);
   }
 
-  /** A page of this range was read at this revision. */
-  void pageRead(KeyRange range, long revision, RangeOutcome.Found page) {
-    if (!page.more()) {
-      return;
-    }
-    var next = ScanBounds.after(page.kvs().getLast().key());
+  /** A page of this range was read at this revision, and so many keys follow its last one. */
+  void pageRead(KeyRange range, long revision, Bytes lastKey, long left) {
+    var next = ScanBounds.after(lastKey);
     var rest =
         switch (range) {
           case KeyRange.HalfOpen(var _, var to) -> new KeyRange.HalfOpen(next, to);
@@ -49,7 +43,7 @@ final class PageCounts {
           case KeyRange.Single _ -> throw new IllegalArgumentException("a page of one key");
         };
     if (next.length() <= MOST_KEY_BYTES) {
-      remember(new Rest(rest, revision), page.count() - page.kvs().size());
+      remember(new Rest(rest, revision), left);
     }
   }
 

@@ -54,6 +54,11 @@ public record RangeQuery(
         range, 0, 0, SortOrder.NONE, SortTarget.KEY, Projection.FULL, RevisionFilters.NONE);
   }
 
+  /** Whether it reads keys from the first of its range on, and leaves none out. */
+  boolean isPlain() {
+    return target == SortTarget.KEY && order != SortOrder.DESCEND && !filters.isActive();
+  }
+
   public RangeQuery withRevision(long newRevision) {
     return new RangeQuery(range, newRevision, limit, order, target, projection, filters);
   }

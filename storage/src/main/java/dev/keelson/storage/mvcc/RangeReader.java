@@ -94,7 +94,7 @@ final class RangeReader {
     }
   }
 
-  private static long count(VisibleKeys visibleKeys) {
+  static long count(VisibleKeys visibleKeys) {
     long count = 0;
     while (visibleKeys.next()) {
       count++;

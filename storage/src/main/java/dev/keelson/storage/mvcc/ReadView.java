@@ -28,6 +28,15 @@ public interface ReadView extends AutoCloseable {
   }
 
   /**
+   * As {@link #range(RangeQuery, ReadMemory)}, but values are read only when they are encoded,
+   * which must happen while this view is open. Empty for all queries but plain lists at a revision
+   * that is there: {@code range} answers those.
+   */
+  default Optional<EncodedRange> locate(RangeQuery query, ReadMemory memory) {
+    return Optional.empty();
+  }
+
+  /**
    * Visits the newest keys of a range in order, until the visitor returns false. Keeps nothing.
    *
    * @param withValues whether to load the values; they are empty otherwise

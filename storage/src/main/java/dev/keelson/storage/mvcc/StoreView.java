@@ -55,8 +55,30 @@ public final class StoreView implements ReadView {
     long revision = query.revision() > 0 ? query.revision() : revision();
     var count = pageCounts.find(query.range(), revision);
     var page = RangeReader.readHead(query, visibleKeys, memory, count);
-    pageCounts.pageRead(query.range(), revision, page);
+    if (page.more()) {
+      long left = page.count() - page.kvs().size();
+      pageCounts.pageRead(query.range(), revision, page.kvs().getLast().key(), left);
+    }
     return page;
+  }
+
+  @Override
+  public Optional<EncodedRange> locate(RangeQuery query, ReadMemory memory) {
+    long revision = query.revision() > 0 ? query.revision() : revision();
+    boolean isKept = revision >= compactRevision() && revision <= revision();
+    if (!isKept || !LocatedRange.canAnswer(query) || ScanBounds.isEmpty(query.range())) {
+      return Optional.empty();
+    }
+    operations.ranged(1);
+    var located = new LocatedRange(this::reader, cache);
+    try (var visibleKeys = visibleKeys(query.range(), revision == revision(), revision)) {
+      located.read(query, visibleKeys, memory, pageCounts.find(query.range(), revision));
+    }
+    if (located.more()) {
+      long left = located.count() - located.size();
+      pageCounts.pageRead(query.range(), revision, located.lastKey(), left);
+    }
+    return Optional.of(located);
   }
 
   @Override

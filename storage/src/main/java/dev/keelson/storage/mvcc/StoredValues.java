@@ -24,12 +24,17 @@ final class StoredValues {
   }
 
   static KeyValue load(EngineReader reader, VersionHead head) {
+    return ChangeCodec.keyValue(change(reader, head));
+  }
+
+  /** The change that made a version, as it is stored. */
+  static byte[] change(EngineReader reader, VersionHead head) {
     byte[] change = KeyCodec.changeKey(head.main(), head.sub());
     var stored = reader.get(Family.CHANGES, change);
     if (stored.isEmpty()) {
       throw new InvariantViolation(
           "revision " + head.main() + "." + head.sub() + " is visible but not stored");
     }
-    return ChangeCodec.keyValue(stored.get());
+    return stored.get();
   }
 }

@@ -1,5 +1,6 @@
 package dev.keelson.storage.mvcc.engine;
 
+import java.util.Arrays;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -12,6 +13,12 @@ final class RocksCursor implements EngineIterator {
   private final Slice upperBound;
   private final RocksIterator iterator;
   private final byte[] from;
+
+  /**
+   * Native code takes several times as long as Java to make an array. Holds usual index entries.
+   */
+  private final byte[] scratch = new byte[128];
+
   private boolean started;
 
   RocksCursor(RocksEngine engine, Family family, ReadOptions base, byte[] from, byte[] to) {
@@ -55,12 +62,14 @@ final class RocksCursor implements EngineIterator {
 
   @Override
   public byte[] key() {
-    return iterator.key();
+    int length = iterator.key(scratch);
+    return length <= scratch.length ? Arrays.copyOf(scratch, length) : iterator.key();
   }
 
   @Override
   public byte[] value() {
-    return iterator.value();
+    int length = iterator.value(scratch);
+    return length <= scratch.length ? Arrays.copyOf(scratch, length) : iterator.value();
   }
 
   @Override

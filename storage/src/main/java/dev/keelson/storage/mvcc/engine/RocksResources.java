@@ -36,6 +36,11 @@ final class RocksResources implements AutoCloseable {
   private static final double DELETES_SHARE = 0.5;
   // Twice the default: halves the rewriting of indexes, at the cost of more filters to check.
   static final int FILES_BEFORE_COMPACTION = 8;
+  // A list steps over the older entries of its keys in every file that is not merged yet. Small
+  // levels keep the cost of the earlier merges low.
+  static final int LATEST_FILES_BEFORE_COMPACTION = 2;
+  private static final long LATEST_FIRST_LEVEL_BYTES = 32L << 20;
+  private static final long LATEST_FILE_BYTES = 16L << 20;
   // Lets a memtable start its search for a key's position at the last one with the same first byte:
   // changes arrive in order, and so do a batch's index entries. The Java API has no setter for it.
   private static final String INSERT_HINTS = "memtable_insert_with_hint_prefix_extractor";
@@ -145,6 +150,9 @@ final class RocksResources implements AutoCloseable {
             .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash)
             .setDataBlockHashTableUtilRatio(0.75);
         tuned
+            .setLevel0FileNumCompactionTrigger(LATEST_FILES_BEFORE_COMPACTION)
+            .setMaxBytesForLevelBase(LATEST_FIRST_LEVEL_BYTES)
+            .setTargetFileSizeBase(LATEST_FILE_BYTES)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE);
       }

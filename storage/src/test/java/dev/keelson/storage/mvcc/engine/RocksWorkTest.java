@@ -62,8 +62,8 @@ class RocksWorkTest {
   /** Writes two keys, as a file with a single one would only be moved. */
   private static void write(KvEngine engine) {
     var batch = new EngineBatch();
-    batch.put(Family.LATEST, KEY, KEY);
-    batch.put(Family.LATEST, OTHER_KEY, KEY);
+    batch.put(Family.HISTORY, KEY, KEY);
+    batch.put(Family.HISTORY, OTHER_KEY, KEY);
     engine.write(batch);
     engine.flush();
   }
