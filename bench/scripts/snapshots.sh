@@ -18,7 +18,7 @@ Fills a member of each system, and prints as a table
   --rounds N        of which the medians are taken (5)
   --systems "S ..." some of them (etcd keelson paced); paced is Keelson with
                     --snapshot-save-rate-bytes=50000000
-  --memory MIB      limits all programs of a system, as a container does; needs root and cgroups of version 1
+  --memory MIB      limits each program of a system, as a container does; needs root
   --etcd FILE       the etcd to run (etcd)
   --etcdctl FILE    its client (etcdctl)
   --etcdutl FILE    what restores its files (etcdutl)
@@ -62,7 +62,7 @@ if [[ " $systems " == *" etcd "* ]]; then
 fi
 
 work=$(mktemp -d /var/tmp/keelson-snapshots.XXXXXX)
-group="" server="" saver="" port=26890
+server="" saver="" port=26890
 endpoint=127.0.0.1:$port peer=http://127.0.0.1:$((port + 1))
 
 stop() {
@@ -75,20 +75,13 @@ end() {
   [ -z "$saver" ] || wait "$saver" || true
   stop
   rm -rf "$work"
-  [ -z "$group" ] || rmdir "$group"
 }
 trap end EXIT
 trap 'exit 130' INT TERM
 
-if [ -n "$memory" ]; then
-  group=/sys/fs/cgroup/memory/keelson-snapshots-$$
-  { mkdir "$group" && echo $((memory << 20)) >"$group/memory.limit_in_bytes"; } ||
-    { group="" && fail "--memory: cannot limit it here"; }
-fi
-
 # limited COMMAND...: for a subshell, whose place the command takes
 limited() {
-  [ -z "$group" ] || echo "$BASHPID" >"$group/cgroup.procs"
+  [ -z "$memory" ] || exec bench/scripts/limited.sh "$memory" "$@"
   exec "$@"
 }
 

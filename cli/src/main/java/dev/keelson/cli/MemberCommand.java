@@ -81,6 +81,7 @@ final class MemberCommand {
           log.error("thread died thread={}: the process ends", thread.getName(), bug);
           halt(INTERNAL);
         });
+    HeapTrim.start();
     var manager = ServiceManager.of(System.getenv());
     var member = new AtomicReference<Runnable>(() -> {});
     // SIGTERM and SIGINT run the hooks: the process exits once the member is closed.

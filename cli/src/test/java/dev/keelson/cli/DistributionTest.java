@@ -84,6 +84,21 @@ class DistributionTest {
     }
   }
 
+  /** The JVM takes MaxRAM as it does a container's limit. */
+  @ParameterizedTest
+  @CsvSource({"-XX:MaxRAM=384m, 154", "-XX:MaxRAM=1g, 410", "-XX:MaxRAM=64g, 512", "-Xmx4g, 4096"})
+  void theHeapOfAMemberFitsItsContainer(String option, long mib)
+      throws IOException, InterruptedException {
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    var command =
+        List.of(java, "@" + DIST.resolve("member.jvm"), option, "-XX:+PrintFlagsFinal", "-version");
+    try (var jvm = KeelsonProcess.start(scratch, Map.of(), command)) {
+      assertThat(jvm.awaitExit()).isZero();
+      assertThat(jvm.lines())
+          .anyMatch(line -> line.matches(".* MaxHeapSize += " + (mib << 20) + " .*"));
+    }
+  }
+
   /** The launcher gives most commands only a few jars. */
   @ParameterizedTest
   @CsvSource({

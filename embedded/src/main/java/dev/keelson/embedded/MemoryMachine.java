@@ -39,7 +39,8 @@ record MemoryMachine(MemoryDisk disk, long heapBytes) {
         usual.watch(),
         flushBytes,
         usual.flushAgeNanos(),
-        4 * flushBytes);
+        4 * flushBytes,
+        usual.waitingEntryBytes());
   }
 
   /**

@@ -30,6 +30,9 @@ public record RaftConfig(
   /** The production value. The transport's queue must take as much: what it drops is sent again. */
   public static final long MAX_INFLIGHT_BYTES = 16L << 20;
 
+  /** The production value of {@code maxUncommittedBytes} and {@code maxApplyBytes}. */
+  public static final long MAX_WAITING_BYTES = 64L << 20;
+
   public RaftConfig {
     Invariant.check(id != 0, "a member's id must not be 0");
     Invariant.check(
@@ -49,8 +52,22 @@ public record RaftConfig(
         mebibyte,
         256,
         MAX_INFLIGHT_BYTES,
-        64 * mebibyte,
-        64 * mebibyte,
+        MAX_WAITING_BYTES,
+        MAX_WAITING_BYTES,
         100_000);
+  }
+
+  /** With another bound on the payload that waits for its commit, and on what waits for apply. */
+  public RaftConfig withWaitingBytes(long bytes) {
+    return new RaftConfig(
+        id,
+        electionTicks,
+        heartbeatTicks,
+        maxAppendBytes,
+        maxInflightAppends,
+        maxInflightBytes,
+        bytes,
+        bytes,
+        maxPendingReads);
   }
 }

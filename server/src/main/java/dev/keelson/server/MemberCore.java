@@ -190,7 +190,8 @@ public final class MemberCore implements AutoCloseable {
     int heartbeatMillis = config.timing().heartbeatIntervalMillis();
     var raftConfig =
         RaftConfig.defaults(
-            identity().memberId(), config.timing().electionTimeoutMillis() / heartbeatMillis, 1);
+                identity().memberId(), config.timing().electionTimeoutMillis() / heartbeatMillis, 1)
+            .withWaitingBytes(machine.tuning().waitingEntryBytes());
     var applied = store().current().applied();
     var base = new SnapshotDescriptor(applied, store().members().configuration());
     var state = new RestoredState(wal.hardState(), base, applied.index());

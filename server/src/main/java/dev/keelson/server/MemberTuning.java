@@ -1,5 +1,7 @@
 package dev.keelson.server;
 
+import dev.keelson.raft.RaftConfig;
+import dev.keelson.server.config.HeapShare;
 import dev.keelson.server.watch.WatchLimits;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.wal.WalConfig;
@@ -11,6 +13,8 @@ import dev.keelson.storage.wal.WalConfig;
  * @param flushBytes applied payload after which the store is flushed
  * @param flushAgeNanos after which it is flushed if anything was applied
  * @param maxLaggingBytes of log kept for a member that is behind
+ * @param waitingEntryBytes of entries in memory that are not committed, and again of those not
+ *     applied
  */
 public record MemberTuning(
     MvccConfig store,
@@ -18,16 +22,21 @@ public record MemberTuning(
     WatchLimits watch,
     long flushBytes,
     long flushAgeNanos,
-    long maxLaggingBytes) {
+    long maxLaggingBytes,
+    long waitingEntryBytes) {
 
   /** What a member in production has, with so much heap. */
   public static MemberTuning of(long heapBytes) {
+    // Members of one JVM do not refuse writes sooner for being several.
+    long waitingBytes = HeapShare.ofThisProcess().of(RaftConfig.MAX_WAITING_BYTES);
+    var store = MvccConfig.defaults();
     return new MemberTuning(
-        MvccConfig.defaults(),
-        WalConfig.DEFAULT,
+        store.withCacheBytes(new HeapShare(heapBytes).of(store.cacheBytes())),
+        WalConfig.DEFAULT.withQueue(WalConfig.DEFAULT.queueAppends(), waitingBytes),
         WatchLimits.of(heapBytes),
         64L << 20,
         30_000_000_000L,
-        512L << 20);
+        512L << 20,
+        waitingBytes);
   }
 }

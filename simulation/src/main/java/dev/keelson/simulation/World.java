@@ -1,5 +1,6 @@
 package dev.keelson.simulation;
 
+import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.MemberTuning;
 import dev.keelson.server.cluster.ClusterBirth;
@@ -253,7 +254,8 @@ public final class World {
             8),
         1L << 16,
         5 * SECOND,
-        1L << 20);
+        1L << 20,
+        RaftConfig.MAX_WAITING_BYTES);
   }
 
   private void addClients() {

@@ -1,5 +1,7 @@
 package dev.keelson.server.call;
 
+import dev.keelson.server.config.HeapShare;
+
 /**
  * What calls may hold at once, all clients together (MEM-bound). Past it they are refused.
  *
@@ -27,11 +29,17 @@ public record CallBudget(
     this(maxCalls, maxInboundBytes, maxOutboundBytes, maxQueuedRangeReads, 0);
   }
 
-  /** The default, with answers that take a third of the heap at most while they are read. */
-  public static CallBudget fitting(long heapBytes) {
+  /**
+   * The default, with answers that take a third of the heap at most while they are read, and with
+   * fewer requests beside a small heap.
+   *
+   * @param requestBytes of the largest request
+   */
+  public static CallBudget fitting(long heapBytes, long requestBytes) {
+    long least = new HeapShare(heapBytes).of(DEFAULT.maxInboundBytes);
     return new CallBudget(
         DEFAULT.maxCalls,
-        DEFAULT.maxInboundBytes,
+        Math.clamp(2 * requestBytes, least, DEFAULT.maxInboundBytes),
         heapBytes / 3,
         DEFAULT.maxQueuedRangeReads,
         DEFAULT.roomPatienceMillis);

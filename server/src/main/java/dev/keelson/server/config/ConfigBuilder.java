@@ -247,11 +247,17 @@ final class ConfigBuilder {
     return new ServerConfig.Resources(
         typed.bytes(Flag.WAL_SEGMENT_BYTES, MEBIBYTE, GIBIBYTE),
         typed.bytes(Flag.WAL_CACHE_BYTES, MEBIBYTE, Long.MAX_VALUE),
-        typed.bytes(Flag.BLOCK_CACHE_BYTES, MEBIBYTE, Long.MAX_VALUE),
-        typed.bytes(Flag.MEMTABLE_BYTES, MEBIBYTE, Long.MAX_VALUE),
+        memory(Flag.BLOCK_CACHE_BYTES),
+        memory(Flag.MEMTABLE_BYTES),
         typed.bytes(Flag.SNAPSHOT_SEND_RATE_BYTES, 0, Long.MAX_VALUE),
         scrub(),
         backup());
+  }
+
+  /** What is set holds; a default shrinks with the heap. */
+  private long memory(Flag flag) throws ConfigException {
+    long bytes = typed.bytes(flag, MEBIBYTE, Long.MAX_VALUE);
+    return settings.has(flag) ? bytes : HeapShare.ofThisProcess().of(bytes);
   }
 
   private Optional<ServerConfig.Backup> backup() throws ConfigException {

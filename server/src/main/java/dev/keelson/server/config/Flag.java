@@ -322,12 +322,16 @@ public enum Flag {
       "1048576",
       "recent log entries kept in memory for followers"),
   BLOCK_CACHE_BYTES(
-      Section.RESOURCES, "block-cache-bytes", "134217728", "blocks of the store kept in memory"),
+      Section.RESOURCES,
+      "block-cache-bytes",
+      "134217728",
+      "blocks of the store kept in memory; less by default beside a small heap"),
   MEMTABLE_BYTES(
       Section.RESOURCES,
       "memtable-bytes",
       "67108864",
-      "changes gathered in memory before the store writes them"),
+      "changes gathered in memory before the store writes them; less by default beside a small"
+          + " heap"),
   SNAPSHOT_SEND_RATE_BYTES(
       Section.RESOURCES,
       "snapshot-send-rate-bytes",

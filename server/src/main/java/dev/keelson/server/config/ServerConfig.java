@@ -266,12 +266,16 @@ public record ServerConfig(
       long snapshotSendBytesPerSecond,
       Scrub scrub,
       Optional<Backup> backup) {
-    /** What the JVM itself and connections take beside the heap. */
-    private static final long OTHER_MEMORY_BYTES = 256L << 20;
+    /** What the JVM itself takes beside the heap. */
+    private static final long JVM_BYTES = 96L << 20;
+
+    /** The buffers of connections beside the usual heap. */
+    private static final long NETWORK_BYTES = 160L << 20;
 
     /** The memory that a member may take with such a heap; memtables count as cached blocks. */
     public long memoryBytes(long heapBytes) {
-      return heapBytes + Math.max(blockCacheBytes, memtableBytes) + OTHER_MEMORY_BYTES;
+      long network = new HeapShare(heapBytes).of(NETWORK_BYTES);
+      return heapBytes + Math.max(blockCacheBytes, memtableBytes) + JVM_BYTES + network;
     }
 
     /** Without scrubbing and backups. */

@@ -51,7 +51,7 @@ public record ClientPortConfig(
         config.limits(),
         config.connections(),
         config.warnings().callNanos(),
-        CallBudget.fitting(Runtime.getRuntime().maxMemory()),
+        CallBudget.fitting(Runtime.getRuntime().maxMemory(), config.limits().maxRequestBytes()),
         new StreamTiming(config.timing().electionTimeoutMillis()),
         config.http(),
         PATIENCE_MILLIS,
