@@ -11,7 +11,6 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
-import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
@@ -36,12 +35,11 @@ record Call(boolean isRead, MethodDescriptor<Message, Message> method) {
           RangeRequest.getDefaultInstance(),
           RangeResponse.getDefaultInstance());
 
-  static final Call RANGE_STREAM =
-      of(
-          true,
-          KVGrpc.getRangeStreamMethod(),
-          RangeRequest.getDefaultInstance(),
-          RangeStreamResponse.getDefaultInstance());
+  /** A range whose keys are only counted. */
+  static final Call COUNTED_RANGE = counted(KVGrpc.getRangeMethod(), KeyCounter.OF_RANGE);
+
+  static final Call RANGE_STREAM = counted(KVGrpc.getRangeStreamMethod(), KeyCounter.OF_STREAM);
+
   static final Call TXN =
       of(
           false,
@@ -70,6 +68,11 @@ record Call(boolean isRead, MethodDescriptor<Message, Message> method) {
           WatchGrpc.getWatchMethod(),
           WatchRequest.getDefaultInstance(),
           WatchResponse.getDefaultInstance());
+
+  private static Call counted(MethodDescriptor<?, ?> method, KeyCounter counter) {
+    Message request = RangeRequest.getDefaultInstance();
+    return new Call(true, method.toBuilder(ProtoUtils.marshaller(request), counter).build());
+  }
 
   private static Call of(
       boolean isRead, MethodDescriptor<?, ?> method, Message request, Message response) {

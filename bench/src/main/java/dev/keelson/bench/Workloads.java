@@ -1,6 +1,7 @@
 package dev.keelson.bench;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
@@ -8,10 +9,8 @@ import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.keelson.api.etcdserverpb.PutRequest;
-import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
-import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -70,7 +69,7 @@ final class Workloads {
     return switch (plan.workload()) {
       case PUT -> new Mixed(0, random);
       case GET -> new Mixed(1, random);
-      case RANGE -> new WholeRange(Call.RANGE);
+      case RANGE -> new WholeRange(Call.COUNTED_RANGE);
       case RANGE_STREAM -> new WholeRange(Call.RANGE_STREAM);
       case MIXED -> new Mixed(plan.readRatio(), random);
       case TXN -> new GuardedPut(random);
@@ -86,10 +85,20 @@ final class Workloads {
     if (plan.expiringLeases() > 0) {
       return List.of(this::expiringLeases, this::leasedKeys);
     }
-    return List.of(
-        plan.workload() == WorkloadKind.LEASE_KEEPALIVE
-            ? Grants::new
-            : (lane, lanes) -> new Fill(lane, lanes, seeds.split()));
+    return List.of(plan.workload() == WorkloadKind.LEASE_KEEPALIVE ? Grants::new : this::fill);
+  }
+
+  private Workload fill(int lane, int lanes) {
+    var random = seeds.split();
+    IntFunction<PutRequest.Builder> puts =
+        plan.nodes() > 0
+            ? number ->
+                PutRequest.newBuilder()
+                    .setKey(objects.key(number))
+                    .setValue(objects.value(number, random))
+            : number ->
+                PutRequest.newBuilder().setKey(keys.key(number)).setValue(values.any(random));
+    return new Fill(plan, lane, lanes, puts, guarded);
   }
 
   /** The part of event loop {@code lane} of {@code lanes}: every {@code lanes}-th key or lease. */
@@ -218,54 +227,8 @@ final class Workloads {
 
     @Override
     public Outcome judge(int client, Message response) {
-      var part =
-          response instanceof RangeStreamResponse streamed
-              ? streamed.getRangeResponse()
-              : (RangeResponse) response;
-      keysOfClient[client] += part.getKvsCount();
+      keysOfClient[client] += ((Int32Value) response).getValue();
       return keysOfClient[client] < keys.size() ? Outcome.MISS : Outcome.DONE;
-    }
-  }
-
-  private final class Fill implements Workload {
-    private final int step;
-    private final SplittableRandom random;
-    private final int[] keyOfClient = new int[plan.clients()];
-    private int next;
-
-    Fill(int first, int step, SplittableRandom random) {
-      this.next = first;
-      this.step = step;
-      this.random = random;
-    }
-
-    @Override
-    public boolean exhausted() {
-      return next >= keys.size();
-    }
-
-    @Override
-    public Request next(int client) {
-      int number = next;
-      keyOfClient[client] = number;
-      next += step;
-      return plan.nodes() > 0
-          ? put(objects.key(number), objects.value(number, random))
-          : put(keys.key(number), random);
-    }
-
-    @Override
-    public Outcome judge(int client, Message response) {
-      if (plan.guardsKeys() && response instanceof PutResponse put) {
-        guarded.written(keyOfClient[client], put.getHeader().getRevision());
-      }
-      return Outcome.DONE;
-    }
-
-    /** Stops the run: a load on incomplete keys would measure something else. */
-    @Override
-    public void failed(int client) {
-      next = keys.size();
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.keelson.bench;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.Compare;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
@@ -244,7 +245,8 @@ final class FakeEtcd implements AutoCloseable {
   }
 
   private TxnResponse txn(TxnRequest request) {
-    var guard = request.getCompare(0);
+    var guard =
+        request.getCompareCount() == 0 ? Compare.getDefaultInstance() : request.getCompare(0);
     var found = store.getOrDefault(guard.getKey(), KeyValue.getDefaultInstance());
     boolean holds = found.getModRevision() == guard.getModRevision();
     var operations = holds ? request.getSuccessList() : request.getFailureList();

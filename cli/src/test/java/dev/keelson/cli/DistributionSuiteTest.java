@@ -29,7 +29,7 @@ class DistributionSuiteTest {
             "bench",
             "suite",
             "--peer=" + External.ETCD,
-            "--loads=put",
+            "--loads=put,leader-killed",
             "--rounds=1",
             "--seconds=1",
             "--out=found");
@@ -38,7 +38,8 @@ class DistributionSuiteTest {
       assertThat(suite.awaitExit()).as(String.join("\n", suite.lines())).isZero();
       assertThat(suite.lines())
           .anyMatch(line -> line.matches("puts +etcd +[0-9,]+ .*"))
-          .anyMatch(line -> line.matches(" +Keelson +[0-9,]+ .*"));
+          .anyMatch(line -> line.matches(" +Keelson +[0-9,]+ .*"))
+          .anyMatch(line -> line.matches("the same, p99 of 2 kills, ms: [0-9,]+ / [0-9,]+"));
     }
 
     assertThat(directory.resolve("found/results.json")).isNotEmptyFile();

@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 enum Load {
   IDLE("one read a second", true, "get --rate 1 --conns 3 --clients 3 --keys 1"),
   PUT_1000_START("1,000 puts/s from the start on", true, "put --rate 1000"),
-  PUT_START("puts from the start on", true, "put"),
+  PUT_START("puts soon after the start", true, "put"),
   PUT_5000("5,000 puts/s", false, "put --rate 5000"),
   GET("gets, linearizable", false, "get"),
   GET_SERIALIZABLE("gets, serializable", false, "get --serializable"),
@@ -35,8 +35,13 @@ enum Load {
   LEASE_KEEPALIVE("keepalives of 10,000 leases", false, "lease-keepalive"),
   PUT("puts", false, "put"),
   PUT_1000("1,000 puts/s", false, "put --rate 1000"),
-  LEADER_KILLED(
-      "100 puts/s while the leader is killed", false, "put --rate 100 --conns 60 --clients 1200");
+  FAN_OUT(
+      "a put a second to 172,000 watchers",
+      false,
+      "watch --watchers 172000 --streams 172 --conns 20 --clients 20 --rate 1"),
+  LEADER_KILLED("leaders are killed"),
+  MILLION("one member with 1,000,000 keys"),
+  LARGE("one member with 20 GB");
 
   private final String title;
   private final boolean fromStart;
@@ -48,11 +53,16 @@ enum Load {
     this.arguments = arguments;
   }
 
+  /** One of {@link Drills}. */
+  Load(String title) {
+    this(title, false, "");
+  }
+
   String title() {
     return title;
   }
 
-  /** Whether new members are started for it, and measured from their first second on. */
+  /** Whether new members are started for it. */
   boolean fromStart() {
     return fromStart;
   }
@@ -62,9 +72,14 @@ enum Load {
     return arguments;
   }
 
-  /** Whether its rate and latency tell something; the others have one figure of their own. */
+  /** Whether it is one of {@link Drills}, which have members of their own. */
+  boolean isDrill() {
+    return arguments.isEmpty();
+  }
+
+  /** Whether its rate and latency tell something; the others have figures of their own. */
   boolean isRow() {
-    return this != IDLE && this != LEADER_KILLED;
+    return this != IDLE && !isDrill();
   }
 
   /** The name on the command line. */

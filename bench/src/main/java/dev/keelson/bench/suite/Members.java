@@ -1,8 +1,6 @@
 package dev.keelson.bench.suite;
 
 import java.io.IOException;
-import java.net.Proxy;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Three running members of a store, on loopback. */
+/** Running members of a store, on loopback. They are numbered from 0. */
 final class Members {
-  private static final int COUNT = 3;
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
   private static final int LINES_TOLD = 3;
 
@@ -30,43 +27,45 @@ final class Members {
   /** The line of etcd or Keelson that tells it. */
   private static final Pattern COMMIT = Pattern.compile("(Git SHA:|commit) [0-9a-f]{7}.*");
 
-  private record Member(int port, Process process, Path log) {}
+  private record Member(int port, List<String> command, Process process, Path log) {}
 
   private final Store store;
+  private final Workspace workspace;
   private final List<Member> members;
   private final double startMillis;
 
-  private Members(Store store, List<Member> members, double startMillis) {
+  private Members(Store store, Workspace workspace, List<Member> members, double startMillis) {
     this.store = store;
+    this.workspace = workspace;
     this.members = members;
     this.startMillis = startMillis;
   }
 
   /** Starts new members without data, and returns when all of them serve. */
-  static Members start(Store store, Workspace workspace) throws SuiteException {
+  static Members start(Store store, Workspace workspace, int count) throws SuiteException {
     Path directory = workspace.directory("members");
-    int port = Ports.free(2 * COUNT);
+    int port = Ports.free(2 * count);
     long began = System.nanoTime();
     var members = new ArrayList<Member>();
-    for (int number = 0; number < COUNT; number++) {
+    for (int number = 0; number < count; number++) {
       Path log = directory.resolve("m" + number + ".log");
-      var process = workspace.start(command(store, port, number, directory), log);
-      members.add(new Member(port + 2 * number, process, log));
+      var command = command(store, port, number, count, directory);
+      members.add(new Member(port + 2 * number, command, workspace.start(command, log), log));
     }
     awaitRead(store, members.getFirst(), began);
     double millis = (System.nanoTime() - began) / 1e6;
     for (var member : members) {
       awaitRead(store, member, began);
     }
-    return new Members(store, List.copyOf(members), millis);
+    return new Members(store, workspace, members, millis);
   }
 
   /** The shell reads the command as it was typed, and adds the flags to it. */
-  static List<String> command(Store store, int port, int number, Path directory) {
+  static List<String> command(Store store, int port, int number, int count, Path directory) {
     String client = "http://127.0.0.1:" + (port + 2 * number);
     String peer = "http://127.0.0.1:" + (port + 2 * number + 1);
     String cluster =
-        IntStream.range(0, COUNT)
+        IntStream.range(0, count)
             .mapToObj(i -> "m%d=http://127.0.0.1:%d".formatted(i, port + 2 * i + 1))
             .collect(Collectors.joining(","));
     var command = new ArrayList<>(shell(store));
@@ -76,7 +75,7 @@ final class Members {
     command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
     command.addAll(List.of("--initial-cluster", cluster));
     if (!store.command().contains(QUOTA)) {
-      command.addAll(List.of(QUOTA, "8589934592"));
+      command.addAll(List.of(QUOTA, "34359738368"));
     }
     if (!store.command().contains("--log-level")) {
       command.addAll(List.of("--log-level", "warn"));
@@ -120,9 +119,8 @@ final class Members {
     };
   }
 
-  /** A health check is a linearizable read. */
   private static void awaitRead(Store store, Member member, long began) throws SuiteException {
-    while (!ask(member, "health").contains("\"health\":\"true\"")) {
+    while (!new Gateway(member.port()).serves()) {
       if (!member.process().isAlive()) {
         throw new SuiteException(
             "%s ended while it started: %s".formatted(store.name(), end(member.log())));
@@ -144,35 +142,20 @@ final class Members {
     }
   }
 
-  /** What the member answers at this path; empty if it refuses. */
-  private static String ask(Member member, String path) {
-    try {
-      var address = URI.create("http://127.0.0.1:%d/%s".formatted(member.port(), path)).toURL();
-      var connection = address.openConnection(Proxy.NO_PROXY);
-      connection.setConnectTimeout(1_000);
-      connection.setReadTimeout(5_000);
-      try (var answer = connection.getInputStream()) {
-        return new String(answer.readAllBytes(), StandardCharsets.UTF_8);
-      }
-    } catch (IOException e) {
-      return "";
-    }
-  }
-
   /** From the start of the first process until the first read was answered. */
   double startMillis() {
     return startMillis;
   }
 
   /** Joined by commas. */
-  String endpoints() {
+  private String endpoints() {
     return members.stream()
         .map(member -> "127.0.0.1:" + member.port())
         .collect(Collectors.joining(","));
   }
 
   /** The processes of all members, joined by commas; a shell may stand in front of each. */
-  String processes() {
+  private String processes() {
     return members.stream()
         .flatMap(
             member ->
@@ -182,13 +165,45 @@ final class Members {
         .collect(Collectors.joining(","));
   }
 
-  void killLeader() throws SuiteException {
-    var leader =
-        members.stream()
-            .filter(member -> ask(member, "metrics").contains("\netcd_server_is_leader 1"))
-            .findFirst()
-            .orElseThrow(() -> new SuiteException("no member of " + store.name() + " leads"));
-    Workspace.kill(leader.process());
+  /** The arguments of {@code keelson bench} for a load on these members. */
+  List<String> arguments(String load, int warmupSeconds, int seconds, int seed) {
+    var arguments = new ArrayList<>(List.of(load.split(" ", -1)));
+    arguments.addAll(List.of("--endpoints", endpoints()));
+    arguments.addAll(List.of("--warmup", Integer.toString(warmupSeconds)));
+    arguments.addAll(List.of("--seconds", Integer.toString(seconds)));
+    arguments.addAll(List.of("--seed", Integer.toString(seed)));
+    arguments.addAll(List.of("--server-pids", processes()));
+    return arguments;
+  }
+
+  Gateway gateway(int number) {
+    return new Gateway(members.get(number).port());
+  }
+
+  int leader() throws SuiteException {
+    return IntStream.range(0, members.size())
+        .filter(number -> gateway(number).leads())
+        .findFirst()
+        .orElseThrow(() -> new SuiteException("no member of " + store.name() + " leads"));
+  }
+
+  /** As {@code kill -9}; does not wait for the end. A shell in front of it ends by itself then. */
+  void kill(int number) {
+    var process = members.get(number).process();
+    var inside = process.descendants().toList();
+    (inside.isEmpty() ? List.of(process.toHandle()) : inside)
+        .forEach(ProcessHandle::destroyForcibly);
+  }
+
+  /** Starts a killed member with its data; the milliseconds until it has answered a read. */
+  double restart(int number) throws SuiteException {
+    var old = members.get(number);
+    Workspace.await(old.process().toHandle()); // it holds the lock of the directory until then
+    long began = System.nanoTime();
+    var process = workspace.start(old.command(), old.log());
+    members.set(number, new Member(old.port(), old.command(), process, old.log()));
+    awaitRead(store, members.get(number), began);
+    return (System.nanoTime() - began) / 1e6;
   }
 
   /** Why a load may have failed: the last lines of members that have ended; empty if none has. */

@@ -1,6 +1,7 @@
 package dev.keelson.bench.suite;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What is run for how long.
@@ -15,8 +16,16 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
 
   static final int QUICK_SECONDS = 2;
 
-  /** Long enough for an election after the leader was killed. */
-  private static final int FAILOVER_SECONDS = 6;
+  /** All but the one that takes much disk. */
+  static final List<Load> USUAL =
+      Stream.of(Load.values()).filter(load -> load != Load.LARGE).toList();
+
+  /** An election, and the start of the killed member. */
+  private static final double KILL_SECONDS = 1.7;
+
+  // About how long it takes to write the keys of these drills.
+  private static final double MILLION_SECONDS = 45;
+  private static final double LARGE_SECONDS = 400;
 
   private static final double START_SECONDS = 4;
 
@@ -58,15 +67,25 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
    * has more of it, since members compile their code then.
    */
   int warmupSeconds(Load load) {
-    return load.fromStart() ? 0 : load == Load.GET ? 3 * seconds : seconds;
+    return switch (load) {
+      case IDLE, PUT_1000_START -> 0;
+      case GET -> 3 * seconds;
+      default -> seconds;
+    };
   }
 
   int measuredSeconds(Load load) {
     return switch (load) {
-      case PUT_1000_START, PUT_START -> 3 * seconds;
-      case LEADER_KILLED -> Math.max(FAILOVER_SECONDS, seconds);
+      case PUT_1000_START -> 3 * seconds;
+      case PUT_START -> 9 * seconds;
+      case FAN_OUT, MILLION -> 2 * seconds;
       default -> seconds;
     };
+  }
+
+  /** How often a round kills the leader. The shortest plan only shows that all works. */
+  int kills() {
+    return seconds == 1 ? 2 : 20;
   }
 
   /** Load before the first round, until the load generator's own code is compiled. */
@@ -76,10 +95,17 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
 
   /** About how long a load takes on one store. */
   double secondsOf(Load load) {
-    return warmupSeconds(load)
-        + measuredSeconds(load)
-        + BESIDE_SECONDS
-        + (load.fromStart() || load.equals(loads.getFirst()) ? START_SECONDS : 0);
+    boolean starts = load.fromStart() || load.equals(loads.getFirst());
+    return switch (load) {
+      case LEADER_KILLED -> START_SECONDS + kills() * KILL_SECONDS;
+      case MILLION -> MILLION_SECONDS + 3 * measuredSeconds(load);
+      case LARGE -> LARGE_SECONDS;
+      default ->
+          warmupSeconds(load)
+              + measuredSeconds(load)
+              + BESIDE_SECONDS
+              + (starts ? START_SECONDS : 0);
+    };
   }
 
   double totalSeconds() {

@@ -19,7 +19,7 @@ record Result(
     Plan plan,
     List<Tested> stores,
     List<Trial> trials,
-    List<Start> starts,
+    List<Sample> samples,
     List<String> failures) {
 
   /** A store, and the version that it tells. */
@@ -36,8 +36,8 @@ record Result(
    */
   record Trial(Load load, String store, int round, double loopMicros, Measurement measured) {}
 
-  /** How long new members took until the first read was answered. */
-  record Start(String store, double millis) {}
+  /** One value of a reading. */
+  record Sample(Reading reading, String store, double millis) {}
 
   /** A figure that is no load's, with a value for each store. */
   record Single(String title, List<Double> values) {}
@@ -45,7 +45,7 @@ record Result(
   Result {
     stores = List.copyOf(stores);
     trials = List.copyOf(trials);
-    starts = List.copyOf(starts);
+    samples = List.copyOf(samples);
     failures = List.copyOf(failures);
   }
 
@@ -118,25 +118,30 @@ record Result(
     var all = new ArrayList<Single>();
     all.add(
         single(
-            "start of three members to the first read, ms",
-            store ->
-                median(
-                    starts.stream()
-                        .filter(start -> start.store().equals(store))
-                        .mapToDouble(Start::millis))));
-    all.add(
-        single(
             "memory of three idle members, MiB", store -> median(Load.IDLE, store, Figure.MEMORY)));
-    all.add(
-        single(
-            "no write after kill -9 of the leader, ms",
-            store ->
-                median(
-                    Load.LEADER_KILLED,
-                    store,
-                    trial -> trial.measured().course().longestGapMicros() / 1e3)));
+    for (var reading : Reading.values()) {
+      all.add(single(reading.title() + ", ms", store -> median(millis(reading, store))));
+      if (reading == Reading.FAILOVER) {
+        long kills = millis(reading, stores.getLast().name()).count();
+        all.add(
+            single(
+                "the same, p99 of " + kills + " kills, ms", store -> p99(millis(reading, store))));
+      }
+    }
     all.removeIf(single -> single.values().stream().allMatch(value -> value.isNaN()));
     return all;
+  }
+
+  private DoubleStream millis(Reading reading, String store) {
+    return samples.stream()
+        .filter(sample -> sample.reading() == reading && sample.store().equals(store))
+        .mapToDouble(Sample::millis);
+  }
+
+  /** The least value that 99 of 100 do not exceed; not a number if there is none. */
+  static double p99(DoubleStream values) {
+    double[] sorted = values.sorted().toArray();
+    return sorted.length == 0 ? Double.NaN : sorted[Math.ceilDiv(99 * sorted.length, 100) - 1];
   }
 
   private Single single(String title, ToDoubleFunction<String> value) {

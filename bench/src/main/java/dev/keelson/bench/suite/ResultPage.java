@@ -104,7 +104,7 @@ final class ResultPage {
   private void memory() {
     var marks = new ArrayList<Mark>();
     var loads = new ArrayList<>(result.plan().loads());
-    loads.remove(Load.LEADER_KILLED); // of which a process ends
+    loads.removeIf(Load::isDrill);
     int end = 0;
     for (var load : loads) {
       marks.add(new Mark(end, load.title()));
@@ -128,8 +128,8 @@ final class ResultPage {
     }
     text.append("<h2>Memory over time</h2>\n");
     text.append(
-        "<p>Of three members, in the measured seconds of all loads. Those “from the start on” and"
-            + " the first one have new members.</p>\n<div class=\"wide\">\n");
+        "<p>Of three members, in the measured seconds of all loads. The first one, and those named"
+            + " after the start, have new members.</p>\n<div class=\"wide\">\n");
     text.append(
         new Plot(
                 "Memory of three members",

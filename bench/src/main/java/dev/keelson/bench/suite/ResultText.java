@@ -19,7 +19,9 @@ final class ResultText {
     boolean alone = names.size() == 1;
     var figures = Stream.of(Figure.values()).filter(one -> alone || one != Figure.LOOPS).toList();
     String row = "%-" + longest(titles) + "s %-" + longest(names) + "s%s\n";
-    text.append(row.formatted("", "", cells(figures, Figure::title)));
+    if (!titles.isEmpty()) {
+      text.append(row.formatted("", "", cells(figures, Figure::title)));
+    }
     for (var load : result.rows()) {
       String title = load.title();
       for (String name : names) {

@@ -44,7 +44,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class SuiteCommand implements Callable<Integer> {
-  private static final int MINUTES_EACH = 10;
+  private static final int MINUTES_EACH = 20;
 
   /** As shells tell it of a program that Ctrl-C has ended. */
   private static final int INTERRUPTED = 130;
@@ -73,7 +73,7 @@ public final class SuiteCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      description = "About how long all of it takes (default: 10 for each store).")
+      description = "About how long all of it takes (default: 20 for each store).")
   private @Nullable Integer minutes;
 
   @Option(
@@ -95,7 +95,9 @@ public final class SuiteCommand implements Callable<Integer> {
       names = "--loads",
       paramLabel = "LOAD,...",
       split = ",",
-      description = "Some of them only: ${COMPLETION-CANDIDATES}.",
+      description =
+          "Some of them only: ${COMPLETION-CANDIDATES}. The last one takes 25 GB of"
+              + " disk, and runs only if it is named.",
       completionCandidates = LoadNames.class)
   private List<String> loads = List.of();
 
@@ -158,7 +160,7 @@ public final class SuiteCommand implements Callable<Integer> {
     if (wanted < 1 || wanted > 100) {
       throw new IllegalArgumentException("--rounds must be from 1 to 100, not " + wanted);
     }
-    List<Load> chosen = quick ? Plan.QUICK : List.of(Load.values());
+    List<Load> chosen = quick ? Plan.QUICK : Plan.USUAL;
     if (!loads.isEmpty()) {
       var named = loads.stream().map(name -> Load.of(name.strip())).toList();
       chosen = Stream.of(Load.values()).filter(named::contains).toList();
@@ -213,13 +215,13 @@ public final class SuiteCommand implements Callable<Integer> {
     if (!isGoingOn(atExit)) {
       return INTERRUPTED;
     }
-    if (end.isPresent() && run.trials().isEmpty()) {
+    if (end.isPresent() && run.trials().isEmpty() && run.samples().isEmpty()) {
       leave(workspace, results);
       throw end.get();
     }
     var failures = new ArrayList<>(run.failures());
     end.ifPresent(e -> failures.add("It ended early: " + e.getMessage()));
-    write(results, new Result(setting, plan, tested, run.trials(), run.starts(), failures));
+    write(results, new Result(setting, plan, tested, run.trials(), run.samples(), failures));
     return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 

@@ -1,18 +1,12 @@
 package dev.keelson.bench.suite;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
+import java.util.stream.Collectors;
 
 /** Runs a plan: round after round all loads on each store, of which only one is up at a time. */
 final class SuiteRun {
-  /** From the beginning of the measurement on. */
-  private static final int KILL_AFTER_SECONDS = 2;
-
   private final Plan plan;
   private final List<Store> stores;
   private final Workspace workspace;
@@ -20,7 +14,7 @@ final class SuiteRun {
   private final Progress progress;
   private final Calibration calibration = new Calibration();
   private final List<Result.Trial> trials = new ArrayList<>();
-  private final List<Result.Start> starts = new ArrayList<>();
+  private final List<Result.Sample> samples = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private double secondsLeft;
 
@@ -48,8 +42,8 @@ final class SuiteRun {
     return trials;
   }
 
-  List<Result.Start> starts() {
-    return starts;
+  List<Result.Sample> samples() {
+    return samples;
   }
 
   List<String> failures() {
@@ -61,8 +55,8 @@ final class SuiteRun {
     var store = stores.getFirst();
     progress.running("warming up the load generator on " + store.name(), secondsLeft);
     calibration.warmUp();
-    var members = Members.start(store, workspace);
-    generator.run(arguments("mixed --no-prefill", members, 0, plan.rehearsalSeconds(), 0));
+    var members = Members.start(store, workspace, 3);
+    generator.run(members.arguments("mixed --no-prefill", 0, plan.rehearsalSeconds(), 0));
     workspace.clear();
     secondsLeft -= plan.totalSeconds() - plan.rounds() * stores.size() * secondsOfATrial();
   }
@@ -78,25 +72,27 @@ final class SuiteRun {
           "round %d of %d: %s, %s".formatted(round, plan.rounds(), store.name(), load.title()),
           secondsLeft);
       double loop = calibration.micros();
-      if (load.fromStart() || members.isEmpty()) {
+      if (load.isDrill()) {
+        members = Optional.empty();
+      } else if (load.fromStart() || members.isEmpty()) {
         workspace.clear();
-        members = Optional.of(Members.start(store, workspace));
-        starts.add(new Result.Start(store.name(), members.get().startMillis()));
+        members = Optional.of(Members.start(store, workspace, 3));
+        samples.add(new Result.Sample(Reading.START, store.name(), members.get().startMillis()));
       }
       try {
-        var measured = measure(load, members.get(), round);
-        var trial = new Result.Trial(load, store.name(), round, loop, measured);
-        trials.add(trial);
-        progress.say(
-            "round %d  %-13s %-38s%s".formatted(round, store.name(), load.title(), found(trial)));
+        String found =
+            members.isPresent()
+                ? trial(load, store, members.get(), round, loop)
+                : drill(load, store);
+        progress.say("round %d  %-13s %-38s%s".formatted(round, store.name(), load.title(), found));
       } catch (SuiteException e) {
         if (workspace.isClosed()) {
           throw e;
         }
+        String endings = members.map(Members::endings).orElse("");
         String failure =
             "%s, %s, round %d: %s%s"
-                .formatted(
-                    store.name(), load.title(), round, e.getMessage(), members.get().endings());
+                .formatted(store.name(), load.title(), round, e.getMessage(), endings);
         failures.add(failure);
         progress.say("failed: " + failure);
         members = Optional.empty();
@@ -106,61 +102,35 @@ final class SuiteRun {
     workspace.clear();
   }
 
-  private static String found(Result.Trial trial) {
-    if (trial.load() == Load.LEADER_KILLED) {
-      return String.format(
-          Locale.ROOT,
-          "%,.0f ms without a write",
-          trial.measured().course().longestGapMicros() / 1e3);
-    }
-    return trial.load() == Load.IDLE
+  /** Runs a load; returns what it has found, in a few words. */
+  private String trial(Load load, Store store, Members members, int round, double loopMicros)
+      throws SuiteException {
+    var measured =
+        generator.run(
+            members.arguments(
+                load.arguments(), plan.warmupSeconds(load), plan.measuredSeconds(load), round));
+    var trial = new Result.Trial(load, store.name(), round, loopMicros, measured);
+    trials.add(trial);
+    return load == Load.IDLE
         ? Figure.MEMORY.text(Figure.MEMORY.of(trial)) + " MiB"
         : "%9s/s  p99 %8s ms"
             .formatted(
                 Figure.OPS.text(Figure.OPS.of(trial)), Figure.P99.text(Figure.P99.of(trial)));
   }
 
-  private Measurement measure(Load load, Members members, int round) throws SuiteException {
-    int warmup = plan.warmupSeconds(load);
-    var arguments = arguments(load.arguments(), members, warmup, plan.measuredSeconds(load), round);
-    if (load == Load.LEADER_KILLED) {
-      return withoutLeader(arguments, members, warmup + KILL_AFTER_SECONDS);
-    }
-    arguments.addAll(List.of("--server-pids", members.processes()));
-    return generator.run(arguments);
-  }
-
-  private Measurement withoutLeader(List<String> arguments, Members members, int killAfterSeconds)
-      throws SuiteException {
-    var killing =
-        new FutureTask<Boolean>(
-            () -> {
-              Members.pause(1_000L * killAfterSeconds);
-              members.killLeader();
-              return true;
-            });
-    Thread.ofVirtual().name("keelson-suite-kill").start(killing);
-    try {
-      var measured = generator.run(arguments);
-      killing.get();
-      return measured;
-    } catch (ExecutionException e) {
-      throw new SuiteException("the leader was not killed: " + e.getCause());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
-    } finally {
-      killing.cancel(true);
-    }
-  }
-
-  private static List<String> arguments(
-      String load, Members members, int warmup, int seconds, int seed) {
-    var arguments = new ArrayList<>(Arrays.asList(load.split(" ", -1)));
-    arguments.addAll(List.of("--endpoints", members.endpoints()));
-    arguments.addAll(List.of("--warmup", Integer.toString(warmup)));
-    arguments.addAll(List.of("--seconds", Integer.toString(seconds)));
-    arguments.addAll(List.of("--seed", Integer.toString(seed)));
-    return arguments;
+  /** Likewise a drill. */
+  private String drill(Load load, Store store) throws SuiteException {
+    int before = samples.size();
+    new Drills(
+            plan,
+            store,
+            workspace,
+            generator,
+            (reading, millis) -> samples.add(new Result.Sample(reading, store.name(), millis)))
+        .run(load);
+    return samples.stream()
+        .skip(before)
+        .map(sample -> ResultText.whole(sample.millis()))
+        .collect(Collectors.joining(" ", "", " ms"));
   }
 }

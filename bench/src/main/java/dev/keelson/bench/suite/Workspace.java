@@ -106,7 +106,7 @@ final class Workspace implements AutoCloseable {
     return all;
   }
 
-  private static void await(ProcessHandle process) throws SuiteException {
+  static void await(ProcessHandle process) throws SuiteException {
     try {
       process.onExit().get(END_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {

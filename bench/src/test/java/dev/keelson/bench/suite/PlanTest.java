@@ -7,15 +7,15 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
-  private static final List<Load> ALL = List.of(Load.values());
+  private static final List<Load> ALL = Plan.USUAL;
 
   @Test
   void longestMeasurementsThatFitAreChosen() {
-    var plan = Plan.lasting(20, ALL, 2, 3);
+    var plan = Plan.lasting(40, ALL, 2, 3);
     var longer = new Plan(ALL, 2, 3, plan.seconds() + 1);
 
-    assertThat(plan.totalSeconds()).isLessThanOrEqualTo(20 * 60);
-    assertThat(longer.totalSeconds()).isGreaterThan(20 * 60);
+    assertThat(plan.totalSeconds()).isLessThanOrEqualTo(40 * 60);
+    assertThat(longer.totalSeconds()).isGreaterThan(40 * 60);
     assertThat(plan.seconds()).isGreaterThanOrEqualTo(3);
   }
 
@@ -36,8 +36,8 @@ class PlanTest {
   void aStartIsMeasuredFromItsFirstSecond() {
     var plan = new Plan(ALL, 1, 1, 6);
 
-    assertThat(plan.warmupSeconds(Load.PUT_START)).isZero();
-    assertThat(plan.measuredSeconds(Load.PUT_START)).isEqualTo(18);
+    assertThat(plan.warmupSeconds(Load.PUT_1000_START)).isZero();
+    assertThat(plan.measuredSeconds(Load.PUT_1000_START)).isEqualTo(18);
     assertThat(plan.warmupSeconds(Load.PUT)).isEqualTo(6);
     assertThat(plan.measuredSeconds(Load.PUT)).isEqualTo(6);
   }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
@@ -48,6 +49,19 @@ class ResultTest {
   }
 
   @Test
+  void killsHaveAMedianAndATail() {
+    var kills =
+        IntStream.rangeClosed(1, 200)
+            .mapToObj(millis -> new Result.Sample(Reading.FAILOVER, Store.KEELSON, 2.0 * millis))
+            .toList();
+    var killed =
+        new Result(result.setting(), result.plan(), result.stores(), List.of(), kills, List.of());
+
+    assertThat(ResultText.markdown(killed))
+        .endsWith("next write, ms | – | 201 |\n| the same, p99 of 200 kills, ms | – | 396 |\n");
+  }
+
+  @Test
   void whatMakesFiguresDoubtfulIsSaid() {
     var plan = new Plan(List.of(Load.PUT), 2, 1, 2);
     var doubtful =
@@ -56,7 +70,7 @@ class ResultTest {
             plan,
             result.stores(),
             result.trials(),
-            result.starts(),
+            result.samples(),
             List.of("etcd, gets: nothing was answered"));
 
     assertThat(doubtful.warnings())
@@ -95,7 +109,7 @@ class ResultTest {
             new Plan(List.of(Load.PUT), 1, 3, 2),
             List.of(result.stores().getLast()),
             result.trials(),
-            result.starts(),
+            result.samples(),
             List.of());
 
     assertThat(ResultPage.of(alone)).contains("<h1>Keelson</h1>").doesNotContain(">ratio<");

@@ -35,7 +35,9 @@ final class Results {
         new Plan(List.of(Load.PUT), 2, 3, 2),
         stores,
         trials,
-        List.of(new Result.Start("etcd", 700), new Result.Start(Store.KEELSON, 900)),
+        List.of(
+            new Result.Sample(Reading.START, "etcd", 700),
+            new Result.Sample(Reading.START, Store.KEELSON, 900)),
         List.of());
   }
 }

@@ -37,7 +37,7 @@ class StoreTest {
   @Test
   void flagsFollowTheCommandAsItWasTyped() {
     var command =
-        Members.command(Store.peer("GOGC=50 etcd --name 'x y'"), 23_790, 1, Path.of("/d"));
+        Members.command(Store.peer("GOGC=50 etcd --name 'x y'"), 23_790, 1, 3, Path.of("/d"));
 
     assertThat(command)
         .startsWith("sh", "-c", "GOGC=50 etcd --name 'x y' \"$@\"", "sh", "--name", "m1")
@@ -54,7 +54,11 @@ class StoreTest {
   void whatTheUserHasSetStays() {
     var command =
         Members.command(
-            Store.peer("etcd --quota-backend-bytes=1 --log-level=info"), 23_790, 0, Path.of("/d"));
+            Store.peer("etcd --quota-backend-bytes=1 --log-level=info"),
+            23_790,
+            0,
+            3,
+            Path.of("/d"));
 
     assertThat(command).doesNotContain("--quota-backend-bytes", "--log-level");
   }

@@ -62,7 +62,7 @@ class WorkspaceTest {
   void memberThatEndsAtOnceIsToldWithItsLastLines() throws SuiteException {
     try (var workspace = Workspace.under(parent)) {
       assertThatExceptionOfType(SuiteException.class)
-          .isThrownBy(() -> Members.start(Store.peer("echo unknown flag; false"), workspace))
+          .isThrownBy(() -> Members.start(Store.peer("echo unknown flag; false"), workspace, 3))
           .withMessageContaining("echo ended while it started: unknown flag");
     }
   }
