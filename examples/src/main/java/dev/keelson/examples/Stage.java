@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 public final class Stage {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration CALL = Duration.ofSeconds(60);
-  private static final long LOOK_NANOS = 20_000_000;
+  private static final Duration LOOK = Duration.ofMillis(20);
 
   private final EmbeddedCluster cluster;
   private final Consumer<String> listener;
@@ -52,7 +52,7 @@ public final class Stage {
 
   /** Waits until the condition is true; long enough for every lease and election. */
   public void await(String what, Callable<Boolean> condition) throws Exception {
-    boolean come = waitFor(condition);
+    boolean come = waitFor(condition, LOOK);
     if (!come) {
       throw new IllegalStateException("waited in vain: " + what);
     }
@@ -69,13 +69,15 @@ public final class Stage {
             () -> {
               change.run();
               return true;
-            });
+            },
+            LOOK);
     if (!done) {
       throw new IllegalStateException("the store did not answer in time");
     }
   }
 
-  private static boolean waitFor(Callable<Boolean> condition) throws Exception {
+  /** Whether the condition comes true within two minutes, with such pauses between two looks. */
+  public static boolean waitFor(Callable<Boolean> condition, Duration pause) throws Exception {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (System.nanoTime() - deadline < 0) {
       try {
@@ -84,9 +86,9 @@ public final class Stage {
         }
       } catch (KeelsonException | IOException e) {
         // A member is down or an election is under way: try again.
-        LockSupport.parkNanos(LOOK_NANOS);
+        LockSupport.parkNanos(pause.toNanos());
       }
-      LockSupport.parkNanos(LOOK_NANOS);
+      LockSupport.parkNanos(pause.toNanos());
       if (Thread.interrupted()) {
         throw new InterruptedException("the example ends");
       }

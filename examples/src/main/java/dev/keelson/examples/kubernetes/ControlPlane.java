@@ -4,7 +4,9 @@ import dev.keelson.embedded.ClientCertificate;
 import dev.keelson.machine.net.ReservedPort;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The API server, the controller manager and the scheduler of Kubernetes, with the flags that have
@@ -44,13 +46,21 @@ final class ControlPlane implements AutoCloseable {
 
   /** Starts the API server on these members of a store with TLS. */
   void startApiServer(List<String> endpoints, ClientCertificate own) throws IOException {
-    scratch.start(
-        programs.apiServer(),
+    startApiServer(
+        endpoints,
         List.of(
-            "--etcd-servers=" + String.join(",", endpoints),
             "--etcd-cafile=" + own.authority(),
             "--etcd-certfile=" + own.certificate(),
-            "--etcd-keyfile=" + own.key(),
+            "--etcd-keyfile=" + own.key()));
+  }
+
+  /** Starts the API server on these members, with more flags. */
+  void startApiServer(List<String> endpoints, List<String> more) throws IOException {
+    start(
+        programs.apiServer(),
+        more,
+        List.of(
+            "--etcd-servers=" + String.join(",", endpoints),
             "--bind-address=127.0.0.1",
             "--secure-port=" + port.number(),
             "--advertise-address=" + ADVERTISED,
@@ -66,18 +76,22 @@ final class ControlPlane implements AutoCloseable {
 
   /**
    * Starts what needs the API server. Each is the only one of its kind, and need not be elected.
+   *
+   * @param more flags for both
    */
-  void startControllers() throws IOException {
-    scratch.start(
+  void startControllers(List<String> more) throws IOException {
+    start(
         programs.controllerManager(),
+        more,
         List.of(
             "--kubeconfig=" + credentials.config(),
             "--root-ca-file=" + credentials.authority(),
             "--service-account-private-key-file=" + credentials.accounts().key(),
             "--leader-elect=false",
             "--secure-port=0"));
-    scratch.start(
+    start(
         programs.scheduler(),
+        more,
         List.of("--kubeconfig=" + credentials.config(), "--leader-elect=false", "--secure-port=0"));
   }
 
@@ -89,12 +103,20 @@ final class ControlPlane implements AutoCloseable {
 
   /** Throws if a program has ended by itself. */
   void requireAlive() {
-    scratch
-        .ended()
-        .ifPresent(
-            reason -> {
-              throw new IllegalStateException(reason);
-            });
+    scratch.requireAlive();
+  }
+
+  /** How many pods of a deployment are ready. */
+  int readyPods(String deployment) throws IOException, InterruptedException {
+    requireAlive();
+    var status =
+        api.get("/apis/apps/v1/namespaces/default/deployments/" + deployment)
+            .getAsJsonObject("status");
+    return status.has("readyReplicas") ? status.get("readyReplicas").getAsInt() : 0;
+  }
+
+  private void start(Path program, List<String> more, List<String> flags) throws IOException {
+    scratch.start(program, Stream.concat(flags.stream(), more.stream()).toList());
   }
 
   @Override

@@ -42,7 +42,7 @@ public final class KubernetesExample {
       System.err.println(COMMAND + ": " + Programs.hint(root));
       return FAILED;
     }
-    endWithSignals(Thread.currentThread());
+    endWithSignals(Thread.currentThread(), COMMAND);
     show(programs.get(), System.out::println, KubernetesExample::stayUp);
     return FAILED;
   }
@@ -58,7 +58,7 @@ public final class KubernetesExample {
   }
 
   /** A signal interrupts this thread, which closes what it has opened. A failure is one line. */
-  private static void endWithSignals(Thread owner) {
+  static void endWithSignals(Thread owner, String command) {
     var hook =
         new Thread(
             () -> {
@@ -74,7 +74,7 @@ public final class KubernetesExample {
     owner.setUncaughtExceptionHandler(
         (_, failure) -> {
           if (hook.getState() == Thread.State.NEW) {
-            System.err.println(COMMAND + ": " + failure.getMessage());
+            System.err.println(command + ": " + failure.getMessage());
           }
         });
   }
@@ -98,7 +98,7 @@ public final class KubernetesExample {
       stage.say("three members serve at " + String.join(", ", cluster.endpoints()));
       plane.startApiServer(cluster.endpoints(), cluster.clientCertificate().orElseThrow());
       stage.await("the API server is ready at " + plane.server(), plane::isReady);
-      plane.startControllers();
+      plane.startControllers(List.of());
       try (var nodes = new PretendedNodes(plane.api(), List.of("node-1", "node-2", "node-3"))) {
         new KubernetesStory(plane, nodes).play(stage);
         sequel.play(stage, plane);

@@ -4,7 +4,6 @@ import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.examples.Stage;
 import dev.keelson.examples.Story;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,11 +28,11 @@ final class KubernetesStory implements Story {
   public void play(Stage stage) throws Exception {
     try (var client = stage.client()) {
       run(stage, "create", "deployment", "web", "--image=nginx", "--replicas=" + FIRST);
-      stage.await(FIRST + " pods are ready", () -> isReady(FIRST));
+      stage.await(FIRST + " pods are ready", () -> plane.readyPods("web") == FIRST);
 
       stage.killLeader();
       run(stage, "scale", "deployment", "web", "--replicas=" + MORE);
-      stage.await(MORE + " pods are ready", () -> isReady(MORE));
+      stage.await(MORE + " pods are ready", () -> plane.readyPods("web") == MORE);
       stage.cluster().restore();
       stage.say("the killed member is back");
 
@@ -54,16 +53,6 @@ final class KubernetesStory implements Story {
           return true;
         });
     stage.say(said.get());
-  }
-
-  private boolean isReady(int pods) throws IOException, InterruptedException {
-    plane.requireAlive();
-    var status =
-        plane
-            .api()
-            .get("/apis/apps/v1/namespaces/default/deployments/web")
-            .getAsJsonObject("status");
-    return status.has("readyReplicas") && status.get("readyReplicas").getAsInt() == pods;
   }
 
   /** What the store itself holds: each pod with the revision of its last change. */

@@ -58,20 +58,39 @@ final class Scratch implements AutoCloseable {
   }
 
   /** Starts a program, whose output goes into a file of the directory. */
-  synchronized void start(Path program, List<String> flags) throws IOException {
+  void start(Path program, List<String> flags) throws IOException {
+    var process = new ProcessBuilder(program.toString()).directory(directory.toFile());
+    process.command().addAll(flags);
+    var _ = start(String.valueOf(program.getFileName()), process);
+  }
+
+  /** The same under a name, in place of one of that name that has ended. */
+  synchronized Process start(String name, ProcessBuilder process) throws IOException {
     if (closed) {
       throw new IllegalStateException("all has ended");
     }
-    String name = String.valueOf(program.getFileName());
-    var process =
-        new ProcessBuilder(program.toString())
-            .directory(directory.toFile())
+    var started =
+        process
             .redirectErrorStream(true)
-            .redirectOutput(log(name).toFile());
-    process.command().addAll(flags);
-    var started = process.start();
+            .redirectOutput(Redirect.appendTo(log(name).toFile()))
+            .start();
     programs.put(name, started);
-    tell(Long.toString(started.pid()));
+    tell("none"); // the id of one that has ended may belong to another by now
+    for (var program : programs.values()) {
+      if (program.isAlive()) {
+        tell(Long.toString(program.pid()));
+      }
+    }
+    return started;
+  }
+
+  /** Throws if a program has ended by itself. */
+  void requireAlive() {
+    ended()
+        .ifPresent(
+            reason -> {
+              throw new IllegalStateException(reason);
+            });
   }
 
   /** The name of a program that has ended by itself, and its last words. */
