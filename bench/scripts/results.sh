@@ -11,8 +11,8 @@ Builds Keelson and measures it on this machine: beside etcd by `keelson bench su
 commands, its Java client beside jetcd, and short runs of the simulator and of chaos. Then it
 writes the whole page. It says first how long it will take.
 
-  --minutes N     about how long (30), but for snapshots and the nodes of Kubernetes; below 20 a single
-                  round, which only shows that all works
+  --minutes N     about how long (63), but for snapshots, 20 GB and Kubernetes. Five rounds from 63
+                  on, three from 30; below that a single one, which only shows that all works
   --etcd FILE     the etcd to compare with (etcd): take its newest release
   --etcdctl FILE  its client (etcdctl)
   --etcdutl FILE  what restores its snapshots (etcdutl)
@@ -29,7 +29,7 @@ fail() {
 }
 
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-scripts=bench/scripts minutes=30 etcd=etcd etcdctl=etcdctl etcdutl=etcdutl page=docs/results.md
+scripts=bench/scripts minutes=63 etcd=etcd etcdctl=etcdctl etcdutl=etcdutl page=docs/results.md
 while [ $# -gt 0 ]; do
   case "$1" in
     -h | --help) usage && exit 0 ;;
@@ -52,15 +52,14 @@ etcdutl=$(realpath -- "$(command -v "$etcdutl")") || fail "no such etcdutl: --et
 
 # Two thirds of it for the suite, and a unit of load in seconds so that all other steps take the rest. Most of
 # what does not grow with it is starts of servers and generators.
-rounds=3
-((minutes >= 20)) || rounds=1
+rounds=$((minutes >= 63 ? 5 : minutes >= 30 ? 3 : 1))
 suite=$((minutes * 2 / 3))
-((suite >= 4)) || suite=4
+((suite >= 6)) || suite=6
 fixed=$((rounds * 73 + 170)) for_unit=$((rounds * 52 + 90))
 unit=$(((minutes * 20 - fixed + for_unit / 2) / for_unit))
 ((unit >= 1)) || unit=1
 echo "This takes about $((suite + (fixed + unit * for_unit + 30) / 60)) minutes, up to 5 more to build," \
-  "and 16 for snapshots and the nodes of Kubernetes."
+  "and $((24 + 3 * rounds)) for snapshots, 20 GB and Kubernetes."
 
 work=$PWD/bench/target/results-$(date +%Y%m%d-%H%M%S)
 mkdir -p "$work/facts"
@@ -115,8 +114,8 @@ compare() {
 commit=$(git rev-parse --short HEAD)
 [ -z "$(git status --porcelain --untracked-files=no -- . ':!docs' ':!README.md')" ] || commit="$commit with changes"
 # The launcher builds these only where they are missing.
-rm -f {client-bench,simulation,chaos-tests}/target/quick/class-path
-for tool in bench-clients simulate chaos; do logged "build-$tool" ./keelson "$tool" --help; done
+rm -f {client-bench,examples,simulation,chaos-tests}/target/quick/class-path
+for tool in bench-clients bench-control-plane simulate chaos; do logged "build-$tool" ./keelson "$tool" --help; done
 logged build ./dev build
 # The first start after a build has no caches yet, and makes them.
 rm -f cli/target/dist/*.aot
@@ -132,6 +131,10 @@ stop_cluster
 logged suite ./keelson bench suite --peer "'$etcd'" --minutes "$suite" --rounds "$rounds" --out "$work/suite"
 compare secure --loads 'put get' --tls --first-warmup $((20 * unit))
 
+logged large ./keelson bench suite --loads large --rounds 1 --out "$work/large"
+sed '1,/^$/d' "$work/large/results.md" >"$work/facts/large"
+logged control-plane ./keelson bench-control-plane --peer "'$etcd'" --rounds "$rounds"
+sed -n '/^|/{s/| peer |/| etcd |/;p;}' "$work/control-plane.log" >"$work/facts/control-plane"
 logged nodes "$scripts/nodes.sh" --etcd "$etcd" --runs "$work/nodes.jsonl" --out "$work/facts/nodes"
 
 echo "$(date +%H:%M:%S)  starts"

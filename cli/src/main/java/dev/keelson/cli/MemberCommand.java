@@ -5,6 +5,7 @@ import dev.keelson.cli.service.ServiceManager;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
+import dev.keelson.server.config.HeapShare;
 import dev.keelson.server.config.ServerCommand;
 import java.io.IOException;
 import java.time.Duration;
@@ -75,6 +76,7 @@ final class MemberCommand {
     Logger log = LoggerFactory.getLogger("Member");
     log.info("starting {}", Version.line());
     run.warnings().forEach(log::warn);
+    HeapShare.ofThisProcess().warning().ifPresent(log::warn);
     // OV-oom: an unexpected error on any thread stops the member.
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, bug) -> {

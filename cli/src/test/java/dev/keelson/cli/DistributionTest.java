@@ -86,7 +86,12 @@ class DistributionTest {
 
   /** The JVM takes MaxRAM as it does a container's limit. */
   @ParameterizedTest
-  @CsvSource({"-XX:MaxRAM=384m, 154", "-XX:MaxRAM=1g, 410", "-XX:MaxRAM=64g, 512", "-Xmx4g, 4096"})
+  @CsvSource({
+    "-XX:MaxRAM=384m, 192",
+    "-XX:MaxRAM=512m, 256",
+    "-XX:MaxRAM=64g, 512",
+    "-Xmx4g, 4096"
+  })
   void theHeapOfAMemberFitsItsContainer(String option, long mib)
       throws IOException, InterruptedException {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

@@ -23,7 +23,7 @@ final class KeelsonProcess {
 
   /** The command that runs {@code keelson} with these arguments. */
   static List<String> command(String... args) {
-    var command = new ArrayList<>(Program.Keelson.ofThisClassPath("-Xmx128m").java());
+    var command = new ArrayList<>(Program.Keelson.ofThisClassPath("-Xmx256m").java());
     command.addAll(List.of(args));
     return command;
   }

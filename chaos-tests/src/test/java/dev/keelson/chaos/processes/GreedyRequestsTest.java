@@ -53,7 +53,7 @@ class GreedyRequestsTest {
   /** Less than the 250 MB of values that the test stores: a copy of them would end the member. */
   private static final Program SMALL = withHeap("160m");
 
-  /** The smallest heap that the manual allows. */
+  /** The smallest heap that the manual recommends. */
   private static final Program SMALLEST = withHeap("256m");
 
   private static Program withHeap(String size) {
@@ -91,7 +91,8 @@ class GreedyRequestsTest {
   @Tag("MEM-bound")
   void noLeaseTakesMoreKeysThanAMemberCanDeleteAtOnce(int keyBytes, int inEach, int requests)
       throws Exception {
-    var arguments = List.of(Clusters.PATIENT, "--max-txn-ops=10000");
+    // A request may take two election timeouts. The revocation takes seconds on an idle machine.
+    var arguments = List.of("--election-timeout=15000", "--max-txn-ops=10000");
     try (var cluster = ProcessCluster.start(SMALLEST, 1, arguments)) {
       MemberProcess member = cluster.member(0);
       try (var store = Store.connect(member.endpoint())) {

@@ -1,18 +1,35 @@
 package dev.keelson.server.config;
 
+import java.util.Optional;
+
 /**
- * Fits caches and queues to a small heap. The JVM takes two fifths of a container's memory for its
- * heap, so that all of a member shrinks with its container.
+ * Fits caches and queues to a small heap. The JVM takes half of a container's memory for its heap,
+ * so that all of a member shrinks with its container.
  */
 public record HeapShare(long heapBytes) {
   /** What the JVM reports of the usual heap of 512 MiB is a little less than that. */
   private static final long USUAL_HEAP_BYTES = 480L << 20;
+
+  /** What the JVM reports of 256 MiB, in which the largest delete that members allow fits. */
+  private static final long SAFE_HEAP_BYTES = 240L << 20;
 
   private static final long LEAST_BYTES = 4L << 20;
 
   /** That of this JVM. */
   public static HeapShare ofThisProcess() {
     return new HeapShare(Runtime.getRuntime().maxMemory());
+  }
+
+  /** What the operator must know if not every request fits into this heap. */
+  public Optional<String> warning() {
+    return heapBytes >= SAFE_HEAP_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            "a heap of "
+                + (heapBytes >> 20)
+                + " MiB is too small to delete 100,000 keys at once, by a request or at the end of"
+                + " a lease: that ends this member, at each start again, until it has 512 MiB of"
+                + " memory or KEELSON_JAVA_OPTS=-Xmx256m");
   }
 
   /** The size of something that takes so much beside the usual heap, or a larger one. */

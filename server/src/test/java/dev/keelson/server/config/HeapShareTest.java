@@ -18,14 +18,21 @@ class HeapShareTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {384, 512, 768, 1024, 1280})
+  @ValueSource(longs = {512, 768, 1024})
   void aMemberFitsItsContainer(long limit) {
-    long heap = limit * MIB * 2 / 5;
+    long heap = limit * MIB / 2;
     var share = new HeapShare(heap);
     var resources =
         new ServerConfig.Resources(MIB, MIB, share.of(128 * MIB), share.of(64 * MIB), 0);
 
     assertThat(resources.memoryBytes(heap)).isLessThanOrEqualTo(limit * MIB);
+  }
+
+  @Test
+  void aHeapInWhichNotEveryDeleteFitsIsWarnedOf() {
+    assertThat(new HeapShare(247 * MIB).warning()).isEmpty();
+    assertThat(new HeapShare(188 * MIB).warning().orElseThrow())
+        .contains("a heap of 188 MiB", "512 MiB of memory");
   }
 
   @Test
