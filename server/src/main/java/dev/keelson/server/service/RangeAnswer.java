@@ -7,6 +7,8 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.server.call.EncodedAnswer;
 import dev.keelson.storage.mvcc.EncodedRange;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
 /**
@@ -42,16 +44,26 @@ final class RangeAnswer implements EncodedAnswer {
     this.longestField = longest;
   }
 
-  /** All that the range has. */
+  /** All that the range has. Every get comes here, so no RangeResponse is built for its ends. */
   static RangeAnswer of(EncodedRange range, ResponseHeader header) {
-    return new RangeAnswer(
-        RangeResponse.newBuilder().setHeader(header).build().toByteArray(),
-        range,
-        RangeResponse.newBuilder()
-            .setMore(range.more())
-            .setCount(range.count())
-            .build()
-            .toByteArray());
+    byte[] before = new byte[fieldBytes(header.getSerializedSize())];
+    int moreBytes = range.more() ? 2 : 0;
+    int countBytes =
+        range.count() == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(range.count());
+    byte[] after = new byte[moreBytes + countBytes];
+    try {
+      CodedOutputStream.newInstance(before).writeMessage(RangeResponse.HEADER_FIELD_NUMBER, header);
+      var out = CodedOutputStream.newInstance(after);
+      if (moreBytes > 0) {
+        out.writeBool(RangeResponse.MORE_FIELD_NUMBER, true);
+      }
+      if (countBytes > 0) {
+        out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, range.count());
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("an array of the computed size is too small", e);
+    }
+    return new RangeAnswer(before, range, after);
   }
 
   /** The key-values alone, as in a piece of a stream that others follow (R20). */
