@@ -60,6 +60,11 @@ class BucketBackupTest {
         member.start();
         member.awaitServing();
         put(spec, "k", "1");
+        // The bucket has a backup before the log tells of it, and a kill loses queued lines.
+        await()
+            .atMost(Clusters.PATIENCE)
+            .untilAsserted(
+                () -> assertThat(member.logText()).contains("backup written place=" + PLACE));
         await()
             .atMost(Clusters.PATIENCE)
             .untilAsserted(
@@ -77,7 +82,6 @@ class BucketBackupTest {
         try (var client = KeelsonClient.connect(spec.endpoint())) {
           assertThat(client.kv().get("k").orElseThrow().text()).isEqualTo("1");
         }
-        assertThat(member.logText()).contains("backup written place=" + PLACE);
         assertThat(member.logText()).doesNotContain(SECRET);
         assertThat(Files.readString(Path.of("/proc/" + member.pid() + "/cmdline")))
             .doesNotContain(SECRET);
