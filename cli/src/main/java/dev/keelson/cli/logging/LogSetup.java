@@ -44,6 +44,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     root.setLevel(Level.INFO);
     // Netty's debug lines describe every buffer and no event of a member.
     context.getLogger("io.netty").setLevel(Level.INFO);
+    // Those of gRPC have every frame: passwords, tokens and values.
+    context.getLogger("io.grpc").setLevel(Level.INFO);
     // Those of the AWS SDK tell with what requests are signed.
     context.getLogger("software.amazon.awssdk").setLevel(Level.INFO);
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
