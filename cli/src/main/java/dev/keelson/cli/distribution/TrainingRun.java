@@ -1,5 +1,6 @@
 package dev.keelson.cli.distribution;
 
+import java.util.stream.Stream;
 import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.up.ConsoleTraining;
 import dev.keelson.server.KeelsonServer;
@@ -16,12 +17,12 @@ import java.util.Map;
 
 /**
  * Runs three members and their console in one process, so that the JVM records their classes and
- * hot methods: they elect a leader, and serve a {@link TrainingLoad}.
+ * hot methods: they elect a leader and serve a {@link TrainingLoad}. Then one is killed, and comes
+ * back from its log as {@code keelson server} does.
  */
 public final class TrainingRun {
-  /** What a member's process runs before the member; both use this package. */
-  private static final List<String> PROGRAMS =
-      List.of("dev.keelson.cli.Main", "dev.keelson.cli.MemberCommand");
+  /** By its name, as it uses this package. */
+  private static final String PROGRAM = "dev.keelson.cli.Main";
 
   private TrainingRun() {}
 
@@ -29,24 +30,38 @@ public final class TrainingRun {
    * The argument is a working directory. Exits with 0 only after a complete run, as an incomplete
    * one would make an incomplete cache.
    */
-  public static void main(String[] args)
-      throws IOException, InterruptedException, StartException, ClassNotFoundException {
-    for (String program : PROGRAMS) {
-      Class<?> _ = Class.forName(program);
-    }
+  public static void main(String[] args) throws IOException, InterruptedException, StartException {
     Deque<KeelsonServer> members = new ArrayDeque<>();
     try {
-      var consoleTraining = new ConsoleTraining(Path.of(args[0]));
+      var console = new ConsoleTraining(Path.of(args[0]));
       LogSetup.level(ServerConfig.LogLevel.INFO);
-      for (List<String> flags : consoleTraining.memberFlags()) {
+      for (List<String> flags : console.memberFlags()) {
         members.push(KeelsonServer.start(config(flags)));
       }
-      consoleTraining.perform();
-      load(consoleTraining.endpoints());
+      console.awaitServing();
+      load(console.endpoints());
+      members.pop().kill();
+      serve(console.memberFlags().getLast());
+      console.awaitServing();
+      console.perform();
     } finally {
       members.forEach(KeelsonServer::close);
     }
     System.exit(0);
+  }
+
+  /** Starts a member that ends with this process, and ends this process if it fails. */
+  private static void serve(List<String> flags) {
+    var line = Stream.concat(Stream.of("server"), flags.stream()).toArray(String[]::new);
+    Runnable program =
+        () -> {
+          try {
+            Class.forName(PROGRAM).getMethod("main", String[].class).invoke(null, (Object) line);
+          } catch (ReflectiveOperationException e) {
+            throw new LinkageError(PROGRAM, e);
+          }
+        };
+    Thread.ofPlatform().daemon().name("restarted-member").start(program);
   }
 
   private static void load(List<String> endpoints) throws IOException, InterruptedException {

@@ -65,10 +65,9 @@ public final class ConsoleTraining {
     return directory.plan().members().stream().map(directory::flags).toList();
   }
 
-  /** Waits until all members serve, then asks all for their status as the console does. */
+  /** Asks all members for their status as the console does, and gives up the directory. */
   public void perform() throws IOException, InterruptedException {
     var plan = directory.plan();
-    awaitServing(plan);
     var answers = new HashMap<String, Optional<MemberStatus>>();
     for (var member : plan.members()) {
       answers.put(member.name(), probe.status(member.clientPort()));
@@ -80,9 +79,10 @@ public final class ConsoleTraining {
     directory.close();
   }
 
-  private void awaitServing(ClusterPlan plan) throws IOException, InterruptedException {
+  /** Waits until all members answer a linearizable read. */
+  public void awaitServing() throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SERVING_TIMEOUT_SECONDS);
-    for (var member : plan.members()) {
+    for (var member : directory.plan().members()) {
       while (!probe.isHealthy(member.clientPort())) {
         if (System.nanoTime() - deadline > 0) {
           throw new IOException(member.name() + " does not serve");
