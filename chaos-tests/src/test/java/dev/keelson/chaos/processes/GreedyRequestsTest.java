@@ -31,6 +31,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -51,14 +52,16 @@ class GreedyRequestsTest {
   private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
   /** Less than the 250 MB of values that the test stores: a copy of them would end the member. */
-  private static final Program SMALL = withHeap("160m");
+  private static final Program SMALL = with("-Xmx160m");
 
-  /** The smallest heap that the manual recommends. */
-  private static final Program SMALLEST = withHeap("256m");
+  /** The heap in the smallest container that the image takes, divided as by member.jvm. */
+  private static final Program SMALLEST = with("-Xmx180m", "-Xmn32m");
 
-  private static Program withHeap(String size) {
+  private static Program with(String... heap) {
     // With all compilers: these members have much to do.
-    return Program.Keelson.ofThisClassPath("-Xmx" + size, "-XX:TieredStopAtLevel=4");
+    return Program.Keelson.ofThisClassPath(
+        Stream.concat(Stream.of(heap), Stream.of("-XX:TieredStopAtLevel=4"))
+            .toArray(String[]::new));
   }
 
   @Test

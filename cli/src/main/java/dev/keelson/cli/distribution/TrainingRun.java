@@ -1,6 +1,5 @@
 package dev.keelson.cli.distribution;
 
-import java.util.stream.Stream;
 import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.up.ConsoleTraining;
 import dev.keelson.server.KeelsonServer;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Runs three members and their console in one process, so that the JVM records their classes and

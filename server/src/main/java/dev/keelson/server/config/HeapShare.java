@@ -10,8 +10,8 @@ public record HeapShare(long heapBytes) {
   /** What the JVM reports of the usual heap of 512 MiB is a little less than that. */
   private static final long USUAL_HEAP_BYTES = 480L << 20;
 
-  /** What the JVM reports of 256 MiB, in which the largest delete that members allow fits. */
-  private static final long SAFE_HEAP_BYTES = 240L << 20;
+  /** What the JVM reports of 180 MiB, in which the largest delete that members allow fits. */
+  private static final long SAFE_HEAP_BYTES = 175L << 20;
 
   private static final long LEAST_BYTES = 4L << 20;
 
@@ -28,8 +28,8 @@ public record HeapShare(long heapBytes) {
             "a heap of "
                 + (heapBytes >> 20)
                 + " MiB is too small to delete 100,000 keys at once, by a request or at the end of"
-                + " a lease: that ends this member, at each start again, until it has 512 MiB of"
-                + " memory or KEELSON_JAVA_OPTS=-Xmx256m");
+                + " a lease: that ends this member, at each start again, until it has 384 MiB of"
+                + " memory or KEELSON_JAVA_OPTS=-Xmx192m");
   }
 
   /** The size of something that takes so much beside the usual heap, or a larger one. */

@@ -30,9 +30,9 @@ class HeapShareTest {
 
   @Test
   void aHeapInWhichNotEveryDeleteFitsIsWarnedOf() {
-    assertThat(new HeapShare(247 * MIB).warning()).isEmpty();
-    assertThat(new HeapShare(188 * MIB).warning().orElseThrow())
-        .contains("a heap of 188 MiB", "512 MiB of memory");
+    assertThat(new HeapShare(176 * MIB).warning()).isEmpty();
+    assertThat(new HeapShare(124 * MIB).warning().orElseThrow())
+        .contains("a heap of 124 MiB", "384 MiB of memory");
   }
 
   @Test

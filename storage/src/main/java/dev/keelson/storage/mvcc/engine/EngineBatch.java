@@ -1,12 +1,16 @@
 package dev.keelson.storage.mvcc.engine;
 
 import dev.keelson.raft.Invariant;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /**
  * Writes to several families that take effect together. Encoded as RocksDB's own write batch, so
- * that it crosses into native code in one call. Not thread-safe; {@link #clear} allows using it
- * again.
+ * that it crosses into native code in one call. A large one is kept in pieces, which are not copied
+ * again as it grows. Not thread-safe; {@link #clear} allows using it again.
  */
 public final class EngineBatch {
   // RocksDB's write_batch.cc: 8 bytes sequence, 4 bytes count, then tagged records.
@@ -17,9 +21,14 @@ public final class EngineBatch {
   private static final byte TAG_FAMILY_PUT = 0x5;
 
   private static final int INITIAL_BYTES = 4 << 10;
-  private static final int KEPT_BYTES = 4 << 20;
+  private static final int PIECE_BYTES = 4 << 20;
+  private static final int MAX_BYTES = 2_000 << 20;
   private static final int MAX_LENGTH_BYTES = 5;
 
+  /** The records before those in the buffer. */
+  private final List<byte[]> pieces = new ArrayList<>();
+
+  private int piecesBytes;
   private byte[] buffer;
   private int size = HEADER_BYTES;
   private int count;
@@ -94,25 +103,30 @@ public final class EngineBatch {
   }
 
   public int sizeBytes() {
-    return size;
+    return piecesBytes + size;
+  }
+
+  /** Whether {@link #serialized} would be a copy that a small heap may have no room for. */
+  boolean isLarge() {
+    return !pieces.isEmpty();
   }
 
   public void clear() {
-    if (buffer.length > KEPT_BYTES) {
+    if (buffer.length > PIECE_BYTES) {
       buffer = new byte[INITIAL_BYTES];
     }
+    pieces.clear();
+    piecesBytes = 0;
     size = HEADER_BYTES;
     count = 0;
   }
 
   /** The batch in RocksDB's format. */
   byte[] serialized() {
-    byte[] copy = Arrays.copyOf(buffer, size);
-    Arrays.fill(copy, 0, 8, (byte) 0);
-    for (int i = 0; i < 4; i++) {
-      copy[8 + i] = (byte) (count >>> (8 * i));
-    }
-    return copy;
+    var copy = ByteBuffer.allocate(sizeBytes()).order(ByteOrder.LITTLE_ENDIAN);
+    copy.putLong(0).putInt(count);
+    pieces.forEach(copy::put);
+    return copy.put(buffer, HEADER_BYTES, size - HEADER_BYTES).array();
   }
 
   /** Parses what {@link #serialized} returned. */
@@ -127,11 +141,15 @@ public final class EngineBatch {
 
   /** Shows every write, in order. */
   public void forEach(Visitor visitor) {
-    var cursor = new Cursor(buffer);
-    while (cursor.at < size) {
-      byte tag = buffer[cursor.at++];
+    pieces.forEach(piece -> visit(new Cursor(piece, 0), piece.length, visitor));
+    visit(new Cursor(buffer, HEADER_BYTES), size, visitor);
+  }
+
+  private static void visit(Cursor cursor, int end, Visitor visitor) {
+    while (cursor.at < end) {
+      byte tag = cursor.next();
       boolean named = tag == TAG_FAMILY_PUT || tag == TAG_FAMILY_DELETE;
-      Family family = named ? Family.byNumber().get(buffer[cursor.at++]) : Family.META;
+      Family family = named ? Family.byNumber().get(cursor.next()) : Family.META;
       byte[] key = cursor.bytes();
       if (tag == TAG_PUT || tag == TAG_FAMILY_PUT) {
         visitor.put(family, key, cursor.bytes());
@@ -160,26 +178,39 @@ public final class EngineBatch {
   }
 
   private void grow(int added) {
-    long needed = (long) size + added;
-    if (needed > buffer.length) {
-      Invariant.check(needed <= Integer.MAX_VALUE - 16, "a batch of %d bytes", needed);
-      long doubled = Math.max(needed, 2L * buffer.length);
-      buffer = Arrays.copyOf(buffer, (int) Math.min(doubled, Integer.MAX_VALUE - 16));
+    if (added <= buffer.length - size) {
+      return;
+    }
+    long total = (long) sizeBytes() + added;
+    Invariant.check(total <= MAX_BYTES, "a batch of %d bytes", total);
+    if (size + added > PIECE_BYTES && size > HEADER_BYTES) {
+      pieces.add(Arrays.copyOfRange(buffer, HEADER_BYTES, size));
+      piecesBytes += size - HEADER_BYTES;
+      size = HEADER_BYTES;
+    }
+    if (size + added > buffer.length) {
+      int doubled = (int) Math.min(2L * buffer.length, PIECE_BYTES);
+      buffer = Arrays.copyOf(buffer, Math.max(size + added, doubled));
     }
   }
 
   private static final class Cursor {
     private final byte[] source;
-    private int at = HEADER_BYTES;
+    private int at;
 
-    Cursor(byte[] source) {
+    Cursor(byte[] source, int at) {
       this.source = source;
+      this.at = at;
+    }
+
+    byte next() {
+      return source[at++];
     }
 
     byte[] bytes() {
       int length = 0;
       for (int shift = 0; ; shift += 7) {
-        byte part = source[at++];
+        byte part = next();
         length |= (part & 0x7f) << shift;
         if (part >= 0) {
           break;

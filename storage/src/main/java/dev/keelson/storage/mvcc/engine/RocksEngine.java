@@ -22,7 +22,6 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
@@ -246,7 +245,7 @@ public final class RocksEngine implements KvEngine {
 
   @Override
   public void write(EngineBatch batch) {
-    try (var nativeBatch = new WriteBatch(batch.serialized())) {
+    try (var nativeBatch = RocksBatch.of(batch, this)) {
       db.write(unlogged, nativeBatch);
     } catch (RocksDBException e) {
       throw failure("write", e);

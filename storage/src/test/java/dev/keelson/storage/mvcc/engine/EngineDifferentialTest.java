@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -43,6 +45,39 @@ class EngineDifferentialTest {
     }
     pair.closeSnapshots();
     pair.compare();
+    pair.close();
+  }
+
+  @Test
+  void aBatchOfManyPiecesIsWrittenWholeAndInOrder() throws IOException {
+    var pair = new Pair(1, directory);
+    var expected = EngineContent.empty();
+    var batch = new EngineBatch();
+    for (int i = 0; i < 400; i++) {
+      Family family = pair.batches.family();
+      byte[] key = pair.batches.key();
+      if (i % 4 == 3) {
+        batch.delete(family, key);
+        expected.entries().remove(EngineContent.name(family, key));
+      } else {
+        // One value is larger than a piece.
+        byte[] value = new byte[i == 200 ? 5 << 20 : pair.random.nextInt(60_000)];
+        pair.random.nextBytes(value);
+        batch.put(family, key, value);
+        expected.entries().put(EngineContent.name(family, key), HexFormat.of().formatHex(value));
+      }
+    }
+    assertThat(batch.isLarge()).isTrue();
+    assertThat(batch.serialized()).hasSize(batch.sizeBytes());
+
+    pair.rocks.write(batch);
+    pair.memory.write(EngineBatch.parse(batch.serialized()));
+
+    // Not isEqualTo, which would print megabytes.
+    assertThat(expected.equals(EngineContent.of(pair.rocks))).as("RocksDB").isTrue();
+    assertThat(expected.equals(EngineContent.of(pair.memory))).as("in memory").isTrue();
+    batch.clear();
+    assertThat(batch.serialized()).isEqualTo(new EngineBatch().serialized());
     pair.close();
   }
 
