@@ -9,17 +9,17 @@ bench/scripts/nodes.sh [options]
 Loads three members of each system, one after the other, with what two API servers send for so many
 nodes, and writes its section of docs/results.md.
 
-  --nodes "N ..."  numbers of nodes (10000 25000)
+  --nodes "N ..."  numbers of nodes (10000 15000 25000 50000)
   --systems "S ..." both, or one of them (etcd keelson)
-  --warmup N       seconds before (45: a Keelson member compiles its code in its first minute)
+  --warmup N       seconds before (45: a Keelson member optimizes its code in its first minutes)
   --seconds N      seconds measured (15)
   --etcd FILE      the etcd to run (etcd)
   --runs FILE      one JSON line a run; what it has already is not measured again
                    (bench/target/nodes-TIME.jsonl)
   --out FILE       only the text of the section, into this file
 
-Needs Linux and a quiet machine. All objects are written first, which takes most of the time: one to five
-minutes for each number.
+Needs Linux and a quiet machine. Each system takes two or three minutes for each number. With the same --runs
+and another --warmup, the table gets more rows.
 TXT
 }
 
@@ -29,7 +29,7 @@ fail() {
 }
 
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
-scripts=bench/scripts all="10000 25000" systems="etcd keelson" warmup=45 seconds=15 etcd=etcd out=""
+scripts=bench/scripts all="10000 15000 25000 50000" systems="etcd keelson" warmup=45 seconds=15 etcd=etcd out=""
 runs=bench/target/nodes-$(date +%Y%m%d-%H%M%S).jsonl
 while [ $# -gt 0 ]; do
   case "$1" in
@@ -55,7 +55,8 @@ touch "$runs"
 
 # measure SYSTEM NODES: one that cannot even write the objects, or answers none, is a result, too.
 measure() {
-  if grep "\"label\":\"$1\"" "$runs" | grep -qE "\"nodes\":$2[,}]"; then
+  if grep "\"label\":\"$1\"" "$runs" | grep -E "\"warmup\":${warmup}[,.}]" |
+    grep -qE "\"nodes\":$2[,}]"; then
     return
   fi
   echo "$(date +%H:%M:%S)  $1, $2 nodes"
@@ -77,7 +78,7 @@ done
   cat <<TXT
 What two API servers send for so many nodes with five pods each, to three new members of one system at a time, measured
 after so many seconds of the same load. Pairs are etcd / Keelson; – was not measured. With a median of seconds the members
-fall behind. A Keelson member compiles its code in its first minute, which takes CPU.
+fall behind. A Keelson member optimizes its code in its first minutes, which takes CPU.
 Written by \`bench/scripts/nodes.sh\` at $(git rev-parse --short HEAD) on $(date -u +%F).
 
 | nodes | after s | ops/s sent | answered | p50 ms | p99 ms | CPU, cores | memory MiB |
@@ -91,10 +92,11 @@ TXT
     function pair(name, form) { return cell("etcd", name, form) " / " cell("keelson", name, form) }
     {
       label = text("label")
-      row = sprintf("| %d | %d | %.0f |", figure("nodes"), figure("warmup"), figure("rate"))
+      row = sprintf("| %d | %d |", figure("nodes"), figure("warmup"))
       if (!(row in known)) { known[row]; order[++rows] = row }
       tried[label, row]
       if (figure("opsPerSecond") == "") next
+      sent[row] = sprintf("%.0f", figure("rate"))
       found[label, row, "ops"] = figure("opsPerSecond")
       found[label, row, "p50"] = figure("p50Micros") / 1000
       found[label, row, "p99"] = figure("p99Micros") / 1000
@@ -104,8 +106,8 @@ TXT
     END {
       for (i = 1; i <= rows; i++) {
         row = order[i]
-        print row, pair("ops", "%.0f"), "|", pair("p50", "%.0f"), "|", pair("p99", "%.0f"), "|",
-          pair("cores", "%.2f"), "|", pair("memory", "%.0f"), "|"
+        print row, (row in sent ? sent[row] : "–"), "|", pair("ops", "%.0f"), "|", pair("p50", "%.0f"), "|",
+          pair("p99", "%.0f"), "|", pair("cores", "%.2f"), "|", pair("memory", "%.0f"), "|"
       }
     }' "$runs" | sort -t '|' -k 2n -k 3n
 } >"$text/section"

@@ -19,6 +19,9 @@ final class Fill implements Workload {
   /** A transaction goes beyond it by one put at most. */
   private static final int TXN_BYTES = 32 << 10;
 
+  /** With hundreds under way, etcd lets requests time out and loses its leader. */
+  static final int MOST_TXNS = 16;
+
   private final LoadPlan plan;
   private final int step;
   private final IntFunction<PutRequest.Builder> puts;
@@ -29,6 +32,7 @@ final class Fill implements Workload {
 
   private final int[] to;
   private int next;
+  private int underWay;
 
   /**
    * The keys {@code first}, {@code first + step} and so on.
@@ -50,17 +54,22 @@ final class Fill implements Workload {
     this.to = new int[plan.clients()];
   }
 
+  /** Nothing may be sent now; an answer may make room. */
   @Override
   public boolean exhausted() {
-    return next >= plan.keys();
+    return next >= plan.keys() || (writesTxns() && underWay >= MOST_TXNS);
+  }
+
+  private boolean writesTxns() {
+    return plan.keys() >= MANY_KEYS;
   }
 
   @Override
   public Request next(int client) {
     from[client] = next;
-    var request =
-        plan.keys() < MANY_KEYS ? new Request(Call.PUT, put()) : new Request(Call.TXN, txn());
+    var request = writesTxns() ? new Request(Call.TXN, txn()) : new Request(Call.PUT, put());
     to[client] = next;
+    underWay++;
     return request;
   }
 
@@ -73,7 +82,7 @@ final class Fill implements Workload {
   private TxnRequest txn() {
     var txn = TxnRequest.newBuilder();
     int bytes = 0;
-    while (!exhausted() && bytes < TXN_BYTES && txn.getSuccessCount() < MOST_PUTS) {
+    while (next < plan.keys() && bytes < TXN_BYTES && txn.getSuccessCount() < MOST_PUTS) {
       var put = put();
       bytes += put.getSerializedSize();
       txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
@@ -83,6 +92,7 @@ final class Fill implements Workload {
 
   @Override
   public Outcome judge(int client, Message response) {
+    underWay--;
     if (plan.guardsKeys()) {
       var header =
           response instanceof PutResponse put

@@ -15,9 +15,6 @@ class FillTest {
 
   @Test
   void manyKeysAreWrittenByTransactionsWhoseRevisionsTheGuardsLearn() {
-    var plans = new ArrayList<LoadPlan>();
-    Main.commandLine(new BenchCommand((plan, _) -> plans.add(plan) ? 0 : 1))
-        .execute("txn", "--keys", Integer.toString(KEYS));
     var keys = new KeySpace(KEYS, 32);
     var guarded = new GuardedKeys(KEYS);
     var revisions = new HashMap<Object, Long>();
@@ -25,8 +22,7 @@ class FillTest {
 
     for (int lane = 0; lane < 2; lane++) {
       var fill =
-          new Fill(
-              plans.getFirst(), lane, 2, n -> PutRequest.newBuilder().setKey(keys.key(n)), guarded);
+          new Fill(plan(), lane, 2, n -> PutRequest.newBuilder().setKey(keys.key(n)), guarded);
       while (!fill.exhausted()) {
         var puts = ((TxnRequest) fill.next(lane).message()).getSuccessList();
         assertThat(puts).hasSizeBetween(1, 128);
@@ -42,5 +38,26 @@ class FillTest {
       var guard = ((TxnRequest) guarded.put(number, key, key).message()).getCompare(0);
       assertThat(guard.getModRevision()).isEqualTo(revisions.get(key));
     }
+  }
+
+  @Test
+  void fewTransactionsAreUnderWayAtOnce() {
+    var fill = new Fill(plan(), 0, 1, _ -> PutRequest.newBuilder(), new GuardedKeys(KEYS));
+    for (int client = 0; client < Fill.MOST_TXNS; client++) {
+      assertThat(fill.exhausted()).isFalse();
+      var _ = fill.next(client);
+    }
+    assertThat(fill.exhausted()).isTrue();
+
+    var _ = fill.judge(0, TxnResponse.getDefaultInstance());
+
+    assertThat(fill.exhausted()).isFalse();
+  }
+
+  private static LoadPlan plan() {
+    var plans = new ArrayList<LoadPlan>();
+    Main.commandLine(new BenchCommand((plan, _) -> plans.add(plan) ? 0 : 1))
+        .execute("txn", "--keys", Integer.toString(KEYS));
+    return plans.getFirst();
   }
 }
