@@ -42,13 +42,14 @@ final class LocatedRange implements EncodedRange {
    * @param memory is charged with the values too, as their encoding will take as much
    * @param known the keys of the range, if that is known
    */
-  void read(RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory, OptionalLong known) {
+  void read(
+      RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory, Supplier<OptionalLong> known) {
     while (!more && visibleKeys.next()) {
       count++;
       more = !add(query.limit(), visibleKeys, memory);
     }
     if (more) {
-      count = known.orElseGet(() -> count + RangeReader.count(visibleKeys));
+      count = known.get().orElseGet(() -> count + RangeReader.count(visibleKeys));
     }
   }
 

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.PriorityQueue;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Counts, filters, sorts and limits the visible keys of a range (R8 to R14). Holds at most one key
@@ -34,7 +35,7 @@ final class RangeReader {
       return new RangeOutcome.Found(List.of(), false, count(visibleKeys));
     }
     if (query.target() == SortTarget.KEY && query.order() != SortOrder.DESCEND) {
-      return reader.readInKeyOrder(visibleKeys, OptionalLong.empty());
+      return reader.readInKeyOrder(visibleKeys, OptionalLong::empty);
     }
     if (query.order() == SortOrder.NONE && isLimited(query) && !query.filters().isActive()) {
       return reader.readSortedHead(visibleKeys);
@@ -48,7 +49,7 @@ final class RangeReader {
    * @param count the keys of the range, if that is known
    */
   static RangeOutcome.Found readHead(
-      RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory, OptionalLong count) {
+      RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory, Supplier<OptionalLong> count) {
     return new RangeReader(query, memory).readInKeyOrder(visibleKeys, count);
   }
 
@@ -102,7 +103,7 @@ final class RangeReader {
     return count;
   }
 
-  private RangeOutcome.Found readInKeyOrder(VisibleKeys visibleKeys, OptionalLong known) {
+  private RangeOutcome.Found readInKeyOrder(VisibleKeys visibleKeys, Supplier<OptionalLong> known) {
     long limit = isLimited(query) ? query.limit() : Long.MAX_VALUE;
     boolean filtered = query.filters().isActive();
     boolean more = false;
@@ -115,8 +116,9 @@ final class RangeReader {
       if (kvs.size() < limit && addIfItFits(project(query, fetch(visibleKeys)))) {
         continue;
       }
-      if (known.isPresent()) {
-        return new RangeOutcome.Found(kvs, true, known.getAsLong());
+      var all = known.get();
+      if (all.isPresent()) {
+        return new RangeOutcome.Found(kvs, true, all.getAsLong());
       }
       more = true;
     }

@@ -5,6 +5,7 @@ import dev.keelson.raft.Invariant;
 import dev.keelson.storage.mvcc.engine.EngineReader;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -53,8 +54,7 @@ public final class StoreView implements ReadView {
       return RangeReader.read(query, visibleKeys, memory);
     }
     long revision = query.revision() > 0 ? query.revision() : revision();
-    var count = pageCounts.find(query.range(), revision);
-    var page = RangeReader.readHead(query, visibleKeys, memory, count);
+    var page = RangeReader.readHead(query, visibleKeys, memory, () -> known(query, revision));
     if (page.more()) {
       long left = page.count() - page.kvs().size();
       pageCounts.pageRead(query.range(), revision, page.kvs().getLast().key(), left);
@@ -72,13 +72,25 @@ public final class StoreView implements ReadView {
     operations.ranged(1);
     var located = new LocatedRange(this::reader, cache);
     try (var visibleKeys = visibleKeys(query.range(), revision == revision(), revision)) {
-      located.read(query, visibleKeys, memory, pageCounts.find(query.range(), revision));
+      located.read(query, visibleKeys, memory, () -> known(query, revision));
     }
     if (located.more()) {
       long left = located.count() - located.size();
       pageCounts.pageRead(query.range(), revision, located.lastKey(), left);
     }
     return Optional.of(located);
+  }
+
+  /** The keys of a page's range, if they need not all be counted. */
+  private OptionalLong known(RangeQuery query, long revision) {
+    return pageCounts.find(
+        query.range(),
+        revision,
+        range -> {
+          try (var visibleKeys = visibleKeys(range, revision == revision(), revision)) {
+            return RangeReader.count(visibleKeys);
+          }
+        });
   }
 
   @Override

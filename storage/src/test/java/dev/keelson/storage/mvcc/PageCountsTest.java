@@ -8,6 +8,7 @@ import dev.keelson.raft.LogPosition;
 import dev.keelson.storage.mvcc.engine.WatchedEngine;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +47,43 @@ class PageCountsTest {
     assertThat(engine.steps() - before).isLessThan(4 * KEYS);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void pagesThatOtherMembersAnsweredAreCountedInPlaceOfTheRest(boolean located) {
+    long revision = store.revision();
+    put("key-500-new");
+    long before = engine.steps();
+    for (int first = 0; first < KEYS; first += 3 * PAGE) {
+      var rest = new KeyRange.HalfOpen(bytes("key-%03d".formatted(first)), bytes("key."));
+      long count = located ? locatedCount(rest, revision) : page(rest, revision).count();
+      assertThat(count).isEqualTo(KEYS - first);
+    }
+    assertThat(engine.steps() - before).isLessThan(4 * KEYS);
+  }
+
+  /** Few revisions and ends, so that most pages meet a count that is nearly theirs. */
+  @Test
+  void pagesInAnyOrderHaveTheCountsOfTheirRanges() {
+    long seed = Long.getLong("keelson.seed", 1);
+    var random = new Random(seed);
+    long first = store.revision();
+    IntStream.range(0, 3).forEach(i -> put("key-" + (i + 1) + "50-new"));
+    for (int i = 0; i < 300; i++) {
+      var from = bytes("key-%03d".formatted(random.nextInt(KEYS)));
+      var range =
+          random.nextBoolean()
+              ? new KeyRange.From(from)
+              : new KeyRange.HalfOpen(from, bytes("key-" + random.nextInt(7, 10)));
+      long revision = first + random.nextInt(4);
+      try (var view = store.openView()) {
+        var whole = (RangeOutcome.Found) view.range(RangeQuery.all(range).withRevision(revision));
+        assertThat(page(range, revision).count())
+            .as("seed %d: %s at %d", seed, range, revision)
+            .isEqualTo(whole.kvs().size());
+      }
+    }
+  }
+
   @Test
   void otherRevisionsHaveTheirOwnCounts() {
     var all = new KeyRange.From(Bytes.EMPTY);
@@ -62,6 +100,13 @@ class PageCountsTest {
     try (var view = store.openView()) {
       var query = RangeQuery.all(range).withLimit(PAGE).withRevision(revision);
       return (RangeOutcome.Found) view.range(query);
+    }
+  }
+
+  private long locatedCount(KeyRange range, long revision) {
+    try (var view = store.openView()) {
+      var query = RangeQuery.all(range).withLimit(PAGE).withRevision(revision);
+      return view.locate(query, ReadMemory.UNBOUNDED).orElseThrow().count();
     }
   }
 
