@@ -15,7 +15,7 @@ deploy/kubernetes-test.sh storage       the storage layer of a newer API server,
 The programs are taken from the path, or by micromamba from conda-forge; `storage` is compiled with Go, which
 takes minutes at first. Ends with 0 if all worked, with 1 if something did not, and with 77 and one line if
 this machine cannot run it.
-PORT_BASE=N: the ports are N to N+32 (default 23790).
+PORT_BASE=N: the ports are N to N+32 (default 23790; with another version 23830).
 TXT
 }
 
@@ -38,7 +38,12 @@ newest=1.34.3
 release=${2:-$newest}
 storage=$root/.keelson/kubernetes-storage
 place=$root/.keelson/kubernetes-$release
-base=${PORT_BASE:-23790}
+# Two versions may be tested at once.
+if [ "$release" = "$newest" ]; then
+  base=${PORT_BASE:-23790}
+else
+  base=${PORT_BASE:-23830}
+fi
 api_port=$((base + 2))
 state=
 endpoints=
