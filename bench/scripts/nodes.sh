@@ -78,7 +78,8 @@ done
   cat <<TXT
 What two API servers send for so many nodes with five pods each, to three new members of one system at a time, measured
 after so many seconds of the same load. Pairs are etcd / Keelson; – was not measured. With a median of seconds the members
-fall behind. A Keelson member optimizes its code in its first minutes, which takes CPU.
+fall behind, and with more answers than were sent they catch up. Both systems write smaller batches as long as there
+is CPU left, so that members which share a small machine take nearly all of it at each size. One run each.
 Written by \`bench/scripts/nodes.sh\` at $(git rev-parse --short HEAD) on $(date -u +%F).
 
 | nodes | after s | ops/s sent | answered | p50 ms | p99 ms | CPU, cores | memory MiB |

@@ -59,7 +59,7 @@ fixed=$((rounds * 73 + 170)) for_unit=$((rounds * 52 + 90))
 unit=$(((minutes * 20 - fixed + for_unit / 2) / for_unit))
 ((unit >= 1)) || unit=1
 echo "This takes about $((suite + (fixed + unit * for_unit + 30) / 60)) minutes, up to 5 more to build," \
-  "and $((24 + 3 * rounds)) for snapshots, 20 GB and Kubernetes."
+  "and $((50 + 4 * rounds)) for snapshots, 20 GB and Kubernetes."
 
 work=$PWD/bench/target/results-$(date +%Y%m%d-%H%M%S)
 mkdir -p "$work/facts"
@@ -136,6 +136,10 @@ sed '1,/^$/d' "$work/large/results.md" >"$work/facts/large"
 logged control-plane ./keelson bench-control-plane --peer "'$etcd'" --rounds "$rounds"
 sed -n '/^|/{s/| peer |/| etcd |/;p;}' "$work/control-plane.log" >"$work/facts/control-plane"
 logged nodes "$scripts/nodes.sh" --etcd "$etcd" --runs "$work/nodes.jsonl" --out "$work/facts/nodes"
+logged nodes-later "$scripts/nodes.sh" --etcd "$etcd" --runs "$work/nodes.jsonl" --out "$work/facts/nodes" \
+  --nodes 10000 --warmup 360 --seconds 30
+logged objects "$scripts/large-cluster.sh" --rounds "$rounds" --etcd "$etcd" --etcdctl "$etcdctl" --etcdutl "$etcdutl"
+sed -n '/^|/p' "$work/objects.log" >"$work/facts/objects"
 
 echo "$(date +%H:%M:%S)  starts"
 for ((round = 0; round < rounds; round++)); do
