@@ -38,6 +38,7 @@ final class ConfigFile {
   private final String fileName;
   private final IgnoredSettings ignored;
   private final Map<Flag, Settings.Given> given = new EnumMap<>(Flag.class);
+  private final Map<Flag, Settings.Given> byFormerName = new EnumMap<>(Flag.class);
 
   private ConfigFile(Dialect dialect, String fileName, IgnoredSettings ignored) {
     this.dialect = dialect;
@@ -56,7 +57,7 @@ final class ConfigFile {
     for (Map.Entry<?, ?> entry : file.mapping(text).entrySet()) {
       file.read(String.valueOf(entry.getKey()), entry.getValue());
     }
-    return new Settings(file.given);
+    return new Settings(file.given).over(new Settings(file.byFormerName));
   }
 
   /**
@@ -75,14 +76,18 @@ final class ConfigFile {
       return;
     }
     var flag = FileKey.flagName(path).flatMap(Flag::named);
+    var renamed = FormerName.flag(dialect, path);
     if (flag.isPresent()) {
-      set(flag.get(), key, value);
+      set(given, flag.get(), key, value);
+    } else if (renamed.isPresent()) {
+      set(byFormerName, renamed.get(), key, value);
     } else {
       readEtcds(key, path, value);
     }
   }
 
-  private void set(Flag flag, String key, @Nullable Object value) throws ConfigException {
+  private void set(Map<Flag, Settings.Given> into, Flag flag, String key, @Nullable Object value)
+      throws ConfigException {
     if (flag.isCommandLineOnly() || flag == Flag.CONFIG_FILE) {
       if (dialect == Dialect.ETCD) {
         ignored.addUnknown(key);
@@ -94,7 +99,7 @@ final class ConfigFile {
     if (text.isEmpty()) {
       return;
     }
-    var former = given.put(flag, new Settings.Given(withUnit(flag, text), fileName + ": " + key));
+    var former = into.put(flag, new Settings.Given(withUnit(flag, text), fileName + ": " + key));
     if (former != null) {
       throw refuse("'" + key + "' is there twice");
     }
@@ -116,7 +121,7 @@ final class ConfigFile {
     }
     if (etcds.isEmpty() && !inSection) {
       String nearest =
-          FlagSuggestion.nearest(path, Flag.visibleNames())
+          FlagSuggestion.nearest(FormerName.today(path).orElse(path), Flag.visibleNames())
               .map(known -> "; did you mean '" + known + "'?")
               .orElse("");
       throw refuse("unknown key '" + key + "'" + nearest);

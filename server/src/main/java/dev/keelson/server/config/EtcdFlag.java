@@ -76,6 +76,13 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
           Map.entry("downgrade-check-time", value("5s")),
           Map.entry("enable-pprof", OFF),
           Map.entry("enable-v2", NEVER_ON),
+          // Feature gates, as etcd 3.5 names them.
+          Map.entry("experimental-compact-hash-check-enabled", OFF),
+          Map.entry("experimental-enable-lease-checkpoint", OFF),
+          Map.entry("experimental-enable-lease-checkpoint-persist", OFF),
+          Map.entry("experimental-initial-corrupt-check", OFF),
+          Map.entry("experimental-stop-grpc-service-on-defrag", OFF),
+          Map.entry("experimental-txn-mode-write-with-shared-buffer", ON),
           Map.entry("feature-gates", NONE),
           Map.entry("initial-election-tick-advance", ON),
           Map.entry("logger", only("zap")),
@@ -108,7 +115,7 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
 
   /** The setting of this name; empty if etcd has none, or if it is supported here. */
   static Optional<EtcdFlag> named(String name) {
-    return Optional.ofNullable(BY_NAME.get(name));
+    return Optional.ofNullable(BY_NAME.get(FormerName.today(name).orElse(name)));
   }
 
   /** The same for a flag on the command line of a program. */

@@ -36,11 +36,10 @@ final class Flags {
         ignored.add("--" + name);
         continue;
       }
-      Flag flag = find(name);
+      Flag flag = find(dialect, name);
       boolean isSwitch = flag.isBoolean();
       String value = equals < 0 ? valueAfter(name, isSwitch, words) : word.substring(equals + 1);
-      given.put(
-          flag, new Settings.Given(isSwitch ? bool(flag, value) : value, "--" + flag.flagName()));
+      given.put(flag, new Settings.Given(isSwitch ? bool(flag, value) : value, "--" + name));
     }
     return new Settings(given);
   }
@@ -53,11 +52,11 @@ final class Flags {
     return word.startsWith("--") ? word.substring(2) : word.substring(1);
   }
 
-  private static Flag find(String name) throws ConfigException {
+  private static Flag find(Dialect dialect, String name) throws ConfigException {
     if (name.equals("h")) {
       return Flag.HELP;
     }
-    var known = Flag.named(name);
+    var known = Flag.named(name).or(() -> FormerName.flag(dialect, name));
     if (known.isPresent()) {
       return known.get();
     }
@@ -65,7 +64,7 @@ final class Flags {
   }
 
   private static String didYouMean(String name) {
-    return FlagSuggestion.nearest(name, Flag.visibleNames())
+    return FlagSuggestion.nearest(FormerName.today(name).orElse(name), Flag.visibleNames())
         .map(nearest -> "; did you mean --" + nearest + "?")
         .orElse("");
   }

@@ -63,7 +63,8 @@ final class SettingsReader {
             ? Settings.of(Flag.CONFIG_FILE, variables.text(Flag.CONFIG_FILE), variable)
             : flags;
     if (naming.text(Flag.CONFIG_FILE).isEmpty()) {
-      return withDefaults(Variables.join(flags, variables.read(ignored, warnings)));
+      Settings given = Variables.join(flags, variables.read(ignored, warnings));
+      return withDefaults(given.over(variables.byFormerNames()));
     }
     warnings.add(
         "all settings come from %s; other flags and variables are passed over"

@@ -3,6 +3,7 @@ package dev.keelson.server.config;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -70,6 +71,7 @@ final class Variables {
     }
     others.keySet().removeAll(OF_OTHERS);
     others.keySet().removeAll(OF_ETCDS_PROGRAM);
+    others.keySet().removeIf(variable -> renamed(variable).isPresent());
     for (var other : others.entrySet()) {
       if (dialect == Dialect.ETCD) {
         readEtcds(other.getKey(), other.getValue(), ignored);
@@ -78,6 +80,20 @@ final class Variables {
       }
     }
     return new Settings(settings);
+  }
+
+  /** What variables set by a {@link FormerName}; it yields to any setting by today's name. */
+  Settings byFormerNames() {
+    var settings = new EnumMap<Flag, Settings.Given>(Flag.class);
+    given.forEach(
+        (variable, value) ->
+            renamed(variable)
+                .ifPresent(flag -> settings.put(flag, new Settings.Given(value, variable))));
+    return new Settings(settings);
+  }
+
+  private Optional<Flag> renamed(String variable) {
+    return FormerName.flag(dialect, dialect.flagName(variable));
   }
 
   private void readEtcds(String variable, String value, IgnoredSettings ignored)

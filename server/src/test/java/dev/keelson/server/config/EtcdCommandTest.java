@@ -88,7 +88,7 @@ class EtcdCommandTest {
         "--feature-gates=InitialCorruptChek=true | did you mean 'InitialCorruptCheck'?",
         "--feature-gates=LeaseCheckpoint | must have the form LeaseCheckpoint=true or",
         "--feature-gates=LeaseCheckpointPersist=true | which needs LeaseCheckpoint=true",
-        "--experimental-initial-corrupt-check=true | unknown flag"
+        "--experimental-enable-v2v3=/v2 | unknown flag"
       })
   void whatWouldMakeAnotherMemberIsRefused(String flag, String reason) {
     var refused = refused(List.of(flag), Map.of());
@@ -194,9 +194,9 @@ class EtcdCommandTest {
     assertThat(run.warnings())
         .containsExactly(
             "all settings come from m.yml; other flags and variables are passed over",
-            "settings of etcd without effect here: logger, max-wals",
-            "unknown settings: experimental-initial-corrupt-check,"
-                + " peer-transport-security.unknown.a");
+            "settings of etcd without effect here: experimental-initial-corrupt-check, logger,"
+                + " max-wals",
+            "unknown settings: peer-transport-security.unknown.a");
   }
 
   @Test
