@@ -11,10 +11,11 @@ deploy/kubernetes-test.sh test VERSION  the same with another version of Kuberne
 deploy/kubernetes-test.sh up            leaves all of it running until Ctrl-C, for kubectl
 deploy/kubernetes-test.sh programs      only gets the programs of Kubernetes
 deploy/kubernetes-test.sh storage       the storage layer of a newer API server, by Kubernetes' own tests of it
+deploy/kubernetes-test.sh k3s           kine, by which k3s connects and keeps its bootstrap data
 
-The programs are taken from the path, or by micromamba from conda-forge; `storage` is compiled with Go, which
-takes minutes at first. Ends with 0 if all worked, with 1 if something did not, and with 77 and one line if
-this machine cannot run it.
+The programs are taken from the path, or by micromamba from conda-forge; the last two are compiled with Go,
+which takes minutes at first. Ends with 0 if all worked, with 1 if something did not, and with 77 and one line
+if this machine cannot run it.
 PORT_BASE=N: the ports are N to N+32 (default 23790; with another version 23830).
 TXT
 }
@@ -36,7 +37,7 @@ fail() {
 
 newest=1.34.3
 release=${2:-$newest}
-storage=$root/.keelson/kubernetes-storage
+go_tests=$root/.keelson/kubernetes-${1:-test}
 place=$root/.keelson/kubernetes-$release
 # Two versions may be tested at once.
 if [ "$release" = "$newest" ]; then
@@ -80,11 +81,13 @@ programs() {
   has_programs || fail "kubernetes-server $release lacks a program"
 }
 
-compile_storage() {
+# compile_go_tests MODULE
+compile_go_tests() {
   command -v go >/dev/null || skip 'needs Go'
-  cd "$root/deploy/kubernetes/storage"
-  go list -m >"$storage.log" 2>&1 || skip "needs another Go: $(tail -n 1 "$storage.log")"
-  go test -c -ldflags='-s -w' -o "$storage" . || fail 'the storage layer does not compile'
+  mkdir -p "$root/.keelson"
+  cd "$root/deploy/kubernetes/$1"
+  go list -m >"$go_tests.log" 2>&1 || skip "needs another Go: $(tail -n 1 "$go_tests.log")"
+  CGO_ENABLED=0 go test -c -ldflags='-s -w' -o "$go_tests" . || fail "the tests of $1 do not compile"
   cd "$root"
 }
 
@@ -392,13 +395,12 @@ use() {
   say 'an event ended with its lease, and a namespace was deleted with its content'
 }
 
-use_storage() {
-  local pki=$state/m1/pki version
-  version=$(cd "$root/deploy/kubernetes/storage" && sed -n 's,^\tk8s.io/apiserver v0,1,p' go.mod)
+run_go_tests() {
+  local pki=$state/m1/pki
   ETCDCTL_ENDPOINTS=$endpoints ETCDCTL_CACERT=$pki/etcd/ca.crt ETCDCTL_CERT=$pki/apiserver-etcd-client.crt \
-    ETCDCTL_KEY=$pki/apiserver-etcd-client.key "$storage" -test.v >"$state/storage.log" 2>&1 ||
-    fail "$(grep -e '--- FAIL' -A 9 "$state/storage.log")"
-  say "$(grep -c -e '--- PASS' "$state/storage.log") tests of Kubernetes $version passed"
+    ETCDCTL_KEY=$pki/apiserver-etcd-client.key "$go_tests" -test.v >"$state/go.log" 2>&1 ||
+    fail "$(grep -e '--- FAIL' -A 9 "$state/go.log")"
+  say "tests that passed: $(grep -c -e '--- PASS' "$state/go.log")"
 }
 
 event_has_ended() { ! kube get event one --namespace=kinds; }
@@ -465,14 +467,14 @@ case ${1:-test} in
     use
     say 'passed'
     ;;
-  storage)
+  storage | k3s)
     programs
     if [ -z "${OWN_NETWORK:-}" ]; then
-      compile_storage
+      compile_go_tests "$1"
       own_network "$@"
     fi
     start_store
-    use_storage
+    run_go_tests
     ;;
   -h | --help | help) usage ;;
   *) usage >&2 && fail "no step $1" ;;
