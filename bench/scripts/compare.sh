@@ -174,6 +174,9 @@ out=${out:-$repository/bench/target/compare-$(date +%Y%m%d-%H%M%S).jsonl}
 mkdir -p "$(dirname "$out")"
 out=$(cd "$(dirname "$out")" && pwd)/$(basename "$out")
 
+# What --keelson names may be installed, or older than that command.
+[[ $systems != *keelson* || $keelson != "$repository/keelson" ]] || "$keelson" prepare
+
 work=$(mktemp -d "$data_parent/keelson-compare.XXXXXX")
 started=() # servers of this script
 members=() # of the cluster that was started last

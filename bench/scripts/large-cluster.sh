@@ -67,6 +67,7 @@ command -v kube-apiserver >/dev/null || fail "no kube-apiserver: --kubernetes na
 jdk=$(find_jdk25)
 [ -n "$jdk" ] || fail "no JDK 25 in $JDK_PLACES"
 
+./keelson prepare
 work=$(mktemp -d /var/tmp/keelson-large-cluster.XXXXXX)
 saved=${saved:-$work/saved}
 declare -A server=() first_port=([etcd]=26990 [keelson]=27000)

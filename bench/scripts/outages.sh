@@ -208,20 +208,7 @@ member_id() {
   "$etcdctl" --endpoints "$(client "$1")" member list | sed -n "s/^\([0-9a-f]*\), .*, m$1, .*/\1/p"
 }
 
-# Without its caches, which the first `keelson up` after a build makes, Keelson starts half as fast.
-make_caches() {
-  local home=cli/target/dist
-  [ ! -e "$home/keelson.aot" ] || return 0
-  ./keelson up --port-base "$port" --data-dir "$work/first" >"$work/up.log" 2>&1 &
-  server[up]=$!
-  until_true 300 test -e "$home/keelson.aot"
-  kill "${server[up]}"
-  wait "${server[up]}" || true
-  unset 'server[up]'
-  rm -rf "$work/first"
-}
-
-make_caches
+./keelson prepare
 echo "longest time without a write, ms"
 for fault in disk quorum space; do
   for system in etcd keelson; do

@@ -61,6 +61,7 @@ if [[ " $systems " == *" etcd "* ]]; then
   etcdutl=$(command -v "$etcdutl") || fail "no such etcdutl: --etcdutl names one"
 fi
 
+./keelson prepare
 work=$(mktemp -d /var/tmp/keelson-snapshots.XXXXXX)
 server="" saver="" port=26890
 endpoint=127.0.0.1:$port peer=http://127.0.0.1:$((port + 1))

@@ -19,7 +19,7 @@ interface Workload {
     CONFLICT
   }
 
-  /** Whether there is nothing left to send; most loads never end by themselves. */
+  /** Whether there is nothing to send, for now or for good; most loads always have something. */
   default boolean exhausted() {
     return false;
   }

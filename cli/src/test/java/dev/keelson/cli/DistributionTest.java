@@ -84,6 +84,31 @@ class DistributionTest {
     }
   }
 
+  @Test
+  void prepareMakesTheCacheThatIsMissing() throws IOException, InterruptedException {
+    Path dist = Files.createDirectories(scratch.resolve("tree/cli/target/dist"));
+    try (var parts = Files.list(DIST)) {
+      for (Path part : parts.filter(part -> !part.toString().contains("command.aot")).toList()) {
+        Path copy = dist.resolve(DIST.relativize(part));
+        // A lock is written to, and must not be that of the real distribution.
+        if (!part.toString().endsWith(".lock")) {
+          Files.createSymbolicLink(copy, part);
+        }
+      }
+    }
+    Files.createSymbolicLink(scratch.resolve("tree/build-rules"), ROOT.resolve("build-rules"));
+    Path launcher = Files.copy(ROOT.resolve("keelson"), scratch.resolve("tree/keelson"));
+
+    try (var keelson = launch(THIS_JDK, launcher, "prepare")) {
+      assertThat(keelson.awaitExit()).as(String.join("\n", keelson.lines())).isZero();
+    }
+    assertThat(dist.resolve("command.aot")).isNotEmptyFile();
+    try (var again = launch(THIS_JDK, launcher, "prepare")) {
+      assertThat(again.awaitExit()).isZero();
+      assertThat(again.lines()).isEmpty();
+    }
+  }
+
   /** The JVM takes MaxRAM as it does a container's limit. */
   @ParameterizedTest
   @CsvSource({

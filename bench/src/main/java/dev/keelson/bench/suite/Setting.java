@@ -45,8 +45,7 @@ record Setting(Instant startedAt, String command, String machine, List<String> n
     }
     String home = System.getProperty("keelson.home", "");
     if (!home.isEmpty() && Files.notExists(Path.of(home, "keelson.aot"))) {
-      notes.add(
-          "Keelson started without its caches of classes, which the first 'keelson up' makes.");
+      notes.add("Keelson started without its caches of classes, which './keelson prepare' makes.");
     }
     return new Setting(now, command, machine, notes);
   }

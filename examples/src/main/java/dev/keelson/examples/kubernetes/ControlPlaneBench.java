@@ -54,8 +54,7 @@ public final class ControlPlaneBench {
       if (given.containsKey("--peer")) {
         stores.put("peer", given.get("--peer"));
       }
-      String launcher = root.resolve("keelson").toAbsolutePath().toString();
-      stores.put("Keelson", "'" + launcher.replace("'", "'\\''") + "' server");
+      stores.put("Keelson", "'" + launcher(root).replace("'", "'\\''") + "' server");
       int nodes = number(given, "--nodes", 200, 5_000);
       return new Options(
           stores,
@@ -97,8 +96,17 @@ public final class ControlPlaneBench {
       System.err.println(COMMAND + ": " + Programs.hint(root));
       System.exit(FAILED);
     }
+    // As members are installed: without their caches they take twice as long to start.
+    var prepare = new ProcessBuilder(launcher(root), "prepare").inheritIO();
+    if (prepare.start().waitFor() != 0) {
+      System.exit(FAILED);
+    }
     KubernetesExample.endWithSignals(Thread.currentThread(), COMMAND);
     System.out.print(table(measure(programs.orElseThrow(), options)));
+  }
+
+  private static String launcher(Path root) {
+    return root.resolve("keelson").toAbsolutePath().toString();
   }
 
   /** The figures of each round, by store. */
