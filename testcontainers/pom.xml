@@ -58,4 +58,32 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Only for the order of a parallel build: the image is made of the distribution, and the chaos
+           tests make the same one. -->
+      <id>after-chaos-tests</id>
+      <activation>
+        <property>
+          <name>keelson.compose</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.keelson</groupId>
+          <artifactId>keelson-chaos-tests</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

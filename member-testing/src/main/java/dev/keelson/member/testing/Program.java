@@ -74,6 +74,8 @@ public sealed interface Program {
         Optional.ofNullable(System.getProperty(property))
             .ifPresent(value -> java.add("-D" + property + "=" + value));
       }
+      // Without a cache, verifying classes is much of a start; the tests' own JVMs verify them.
+      java.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote"));
       java.addAll(List.of(jvm));
       java.addAll(List.of("-cp", System.getProperty("java.class.path"), MAIN));
       return new Keelson(java);
@@ -89,7 +91,12 @@ public sealed interface Program {
               "-Xmx384m",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
-              "--enable-native-access=ALL-UNNAMED"));
+              "--enable-native-access=ALL-UNNAMED",
+              // Netty as in the distribution's member.jvm, which has the reasons.
+              "--sun-misc-unsafe-memory-access=allow",
+              "-Dio.netty.noUnsafe=false",
+              "-XX:MaxDirectMemorySize=1g",
+              "-Dio.netty.jfr.enabled=false"));
     }
 
     @Override
