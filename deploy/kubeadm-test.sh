@@ -122,12 +122,12 @@ remove_machines() {
 # Of one node, in the file for init or for join.
 registration() { echo "nodeRegistration: {imagePullPolicy: Never, ignorePreflightErrors: $ignored}"; }
 
-# complete RELEASE: the page's file, with what only this test needs: no image comes from outside.
-complete() {
-  local kind
-  while IFS= read -r kind; do
-    echo "$kind"
-    case $kind in
+# for_this_test RELEASE: the page's file, with what only this test needs: no image comes from outside.
+for_this_test() {
+  local line
+  while IFS= read -r line; do
+    echo "$line"
+    case $line in
       'kind: InitConfiguration')
         registration
         echo "bootstrapTokens: [{token: $token}]"
@@ -210,7 +210,7 @@ external() {
   on 21 install /shared/certs/root.crt /etc/kubernetes/pki/apiserver-etcd-client.crt
   on 21 install /shared/certs/root.key /etc/kubernetes/pki/apiserver-etcd-client.key
   { printf 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\n---\n' && block 'external:'; } |
-    sed "s/10\.0\.0\./$subnet.1/g" | complete "$newest" | init
+    sed "s/10\.0\.0\./$subnet.1/g" | for_this_test "$newest" | init
   deploy
   say "kubeadm $newest has installed a node on members of their own, and pods run"
   number=$(leader 11 12 13) || fail 'no member leads'
@@ -242,7 +242,7 @@ upgrade() {
     sed "s/imageTag: .*/imageTag: ${image##*:}/" >"$state/changed.yaml"
   quietly kube replace -f /shared/changed.yaml
   install_release 21 "$newest"
-  # There is no CoreDNS, and the pause image is not the one that the job expects.
+  # There is no CoreDNS, and the pause image lacks the program that kubeadm's health check runs.
   quietly on 21 kubeadm upgrade apply "v$newest" --yes --patches /etc/kubernetes/patches \
     --ignore-preflight-errors CoreDNSUnsupportedPlugins,CoreDNSMigration,CreateJob
   for number in 22 23; do
@@ -259,7 +259,7 @@ stacked() {
     on "$number" mkdir -p /etc/kubernetes/patches
     block securityContext | on "$number" tee /etc/kubernetes/patches/etcd.yaml >/dev/null
   done
-  block 'local:' | complete "$older" | init
+  block 'local:' | for_this_test "$older" | init
   join 22
   join 23
   within 60 voters_are 3
