@@ -29,6 +29,7 @@ public final class Compactor {
 
   private final KvEngine engine;
   private final MvccConfig config;
+  private final Runnable afterRemoval;
   private final EngineBatch removals = new EngineBatch();
   private final List<Waiting> waiting = new ArrayList<>(); // guarded by itself, never held for long
   private Optional<Compactor> successor = Optional.empty(); // guarded by waiting
@@ -36,7 +37,6 @@ public final class Compactor {
   private volatile long scheduled;
   private volatile CompactionProgress progress;
   private volatile List<HashOutcome.Hashed> hashes = List.of();
-  private volatile boolean removed;
   private volatile boolean stopped;
   private final LongAdder removedVersions = new LongAdder();
   private Optional<HashOutcome.Hashed> runningHash = Optional.empty();
@@ -45,7 +45,8 @@ public final class Compactor {
 
   private record Waiting(long revision, Runnable action) {}
 
-  Compactor(KvEngine engine, MvccConfig config, long scheduled) {
+  Compactor(KvEngine engine, MvccConfig config, long scheduled, Runnable afterRemoval) {
+    this.afterRemoval = afterRemoval;
     this.engine = engine;
     this.config = config;
     this.scheduled = scheduled;
@@ -75,16 +76,6 @@ public final class Compactor {
   /** Sets the action that runs when there is more to remove; called on the apply thread. */
   public void whenScheduled(Runnable action) {
     wakeUp = action;
-  }
-
-  /**
-   * Whether removals have ended since the last call: the caller may then release old snapshots,
-   * which hold back disk space.
-   */
-  boolean takeRemoved() {
-    boolean was = removed;
-    removed = false;
-    return was;
   }
 
   /** The last compacted revision, whose removal may be still to come; -1 if none. */
@@ -177,6 +168,7 @@ public final class Compactor {
     removedVersions.add(stepRemovedVersions);
     if (reached.isIdle()) {
       engine.flush();
+      afterRemoval.run();
     }
     progress = reached;
     if (reached.isIdle()) {
@@ -250,7 +242,6 @@ public final class Compactor {
         hash ->
             hashes = Stream.concat(Stream.of(hash), hashes.stream()).limit(KEPT_HASHES).toList());
     runningHash = Optional.empty();
-    removed = true;
     var due = new ArrayList<Runnable>();
     synchronized (waiting) {
       waiting.removeIf(waiter -> waiter.revision <= progress.finished() && due.add(waiter.action));

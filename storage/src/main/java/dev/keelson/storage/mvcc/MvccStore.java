@@ -33,6 +33,10 @@ public final class MvccStore implements AutoCloseable {
   private final Compactor compactor;
   private final OperationCounts operations = new OperationCounts();
   private final PageCounts pageCounts = new PageCounts();
+
+  /** Held from an engine write until it is published, so that state and snapshot always match. */
+  private final Object publishing = new Object();
+
   private volatile PublishedState published;
   private volatile LogPosition applied;
 
@@ -42,7 +46,7 @@ public final class MvccStore implements AutoCloseable {
     this.batch = new PendingBatch(engine, cache, state);
     this.published = new PublishedState(state, engine.snapshot(), cache.updates());
     this.applied = state.applied();
-    this.compactor = new Compactor(engine, config, state.compactRevision());
+    this.compactor = new Compactor(engine, config, state.compactRevision(), this::republish);
   }
 
   /** Takes ownership of the engine and resumes from its data (M8, C6). */
@@ -212,29 +216,33 @@ public final class MvccStore implements AutoCloseable {
         "applied moves from %s to %s",
         applied,
         position);
-    engine.write(batch.seal(position));
-    boolean leasesChanged = batch.leases().recordsChanged();
+    long compactedBefore = compactRevision();
     var written = batch.state(position);
-    batch.updateCache();
+    synchronized (publishing) {
+      engine.write(batch.seal(position));
+      batch.updateCache();
+      publish(written);
+    }
     var changes = batch.takeChanges();
     batch.clear(written);
-    publish(written, leasesChanged);
+    if (written.compactRevision() > compactedBefore) {
+      compactor.schedule(written.compactRevision());
+    }
     applied = position;
     return changes;
   }
 
-  private void publish(StoreState state, boolean leasesChanged) {
-    var old = published;
-    boolean compacts = state.compactRevision() > old.state().compactRevision();
-    boolean changed = state.revision() > old.state().revision() || leasesChanged || compacts;
-    if (!changed && !compactor.takeRemoved()) {
-      return;
+  /** Replaces the engine snapshot, which would keep removed versions on disk in an idle store. */
+  private void republish() {
+    synchronized (publishing) {
+      publish(published.state());
     }
+  }
+
+  private void publish(StoreState state) {
+    var old = published;
     published = new PublishedState(state, engine.snapshot(), cache.updates());
     old.release();
-    if (compacts) {
-      compactor.schedule(state.compactRevision());
-    }
   }
 
   /** Removes compacted versions, driven by a thread of its own or step by step. */

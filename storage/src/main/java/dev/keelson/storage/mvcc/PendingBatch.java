@@ -337,7 +337,7 @@ final class PendingBatch {
   /** Updates the cache, after the write and before readers see the batch. */
   void updateCache() {
     if (changed.isEmpty()) {
-      return; // nothing is published either: readers may go on adding
+      return; // the cache is still current, so readers may keep adding to it
     }
     cache.beginUpdate();
     for (var change : changed.entrySet()) {

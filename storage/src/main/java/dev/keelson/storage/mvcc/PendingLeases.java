@@ -41,11 +41,6 @@ final class PendingLeases {
     return records.isEmpty() && attachments.isEmpty();
   }
 
-  /** Whether a lease was granted, changed or removed. */
-  boolean recordsChanged() {
-    return !records.isEmpty();
-  }
-
   Optional<StoredLease> find(long id) {
     var change = records.get(id);
     return switch (change) {

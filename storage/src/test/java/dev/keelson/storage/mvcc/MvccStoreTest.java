@@ -89,6 +89,32 @@ class MvccStoreTest {
     return found;
   }
 
+  /** Users, roles and alarms are stored this way, and snapshots read them from a view. */
+  @Test
+  void viewIncludesBatchThatChangesOnlyMetadata() {
+    put("key", "value");
+    store.putMeta(bytes("auth"), bytes("enabled"));
+    commit();
+
+    try (var view = store.openView()) {
+      assertThat(view.content().meta(bytes("auth"))).contains(bytes("enabled"));
+    }
+  }
+
+  /** A view that still had them would keep the engine from freeing their disk space. */
+  @Test
+  void idleStoreReleasesCompactedVersions() {
+    put("key", "old");
+    compact(put("key", "new"));
+    while (store.compactor().step(100)) {}
+
+    var revisions = new ArrayList<Long>();
+    try (var view = store.openView()) {
+      view.content().forEachChange((revision, _, _) -> revisions.add(revision.main()));
+    }
+    assertThat(revisions).containsExactly(3L);
+  }
+
   @Test
   @Tag("M1")
   void aFreshStoreHasRevisionOneAndWasNeverCompacted() {
