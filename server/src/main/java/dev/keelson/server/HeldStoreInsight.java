@@ -2,12 +2,19 @@ package dev.keelson.server;
 
 import dev.keelson.server.apply.LiveStore;
 import dev.keelson.server.service.StoreInsight;
+import dev.keelson.server.space.SpaceReclaimer;
 import dev.keelson.storage.mvcc.HashOutcome;
 import dev.keelson.storage.mvcc.StoreStats;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** Looks at the current store, which stays open meanwhile. */
-record HeldStoreInsight(LiveStore store) implements StoreInsight {
+record HeldStoreInsight(LiveStore store, SpaceReclaimer reclaimer) implements StoreInsight {
+  @Override
+  public void defragment(Consumer<SpaceReclaimer.Result> done) {
+    reclaimer.defragment(done);
+  }
+
   @Override
   public StoreStats stats() {
     try (var held = store.hold()) {

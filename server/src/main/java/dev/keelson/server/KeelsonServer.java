@@ -12,7 +12,6 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
-import dev.keelson.server.compaction.AutoCompactor;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.http.ApiVersions;
@@ -27,8 +26,6 @@ import dev.keelson.server.rejoin.FalseStart;
 import dev.keelson.server.scrub.Scrub;
 import dev.keelson.server.security.CertificateWatch;
 import dev.keelson.server.service.Monitoring;
-import dev.keelson.server.space.DiskWatch;
-import dev.keelson.server.space.SpaceGuard;
 import dev.keelson.server.tracing.Tracing;
 import dev.keelson.server.transport.MemberTransport;
 import dev.keelson.server.transport.NettyPeerTransport;
@@ -60,7 +57,6 @@ public final class KeelsonServer implements AutoCloseable {
   private static final long REMOVED_STAYS_MILLIS = 1_000;
 
   private static final String WATCHDOG = "keelson-watchdog";
-  private static final String SCRUB = "keelson-scrub";
   private static final String CERTIFICATES = "keelson-certificates";
 
   /** A worker without progress for so long is reported; a slow disk alone takes less. */
@@ -342,10 +338,9 @@ public final class KeelsonServer implements AutoCloseable {
     core = opened;
     closeStack.add(opened);
     listenToPeers(opened);
-    watchDisk(opened.space());
-    var scrub = scrub(opened);
-    startAutoCompaction(opened);
-    agreeOnVersion(opened);
+    var tasks = new BackgroundTasks(config, machine.with(workers), opened, this::memberFailed);
+    tasks.start(transport(), closeStack);
+    var scrub = tasks.scrub();
     var watchdog = watchdog();
     var backups =
         MemberBackups.open(
@@ -460,17 +455,6 @@ public final class KeelsonServer implements AutoCloseable {
         machine.workers().worker(WATCHDOG));
   }
 
-  private void watchDisk(SpaceGuard space) {
-    var watch =
-        new DiskWatch(
-            machine.space(),
-            space,
-            cause -> memberFailed("keelson-disk", cause),
-            workers.worker("keelson-disk"));
-    closeStack.add(watch);
-    watch.start();
-  }
-
   private NettyPeerTransport transport() {
     return requireNonNull(transport, "made while the core is opened");
   }
@@ -483,43 +467,6 @@ public final class KeelsonServer implements AutoCloseable {
     } catch (IOException e) {
       throw ListenFailure.of("listen-peer-urls", config.listeners().listenPeerUrls(), e);
     }
-  }
-
-  private void startAutoCompaction(MemberCore core) {
-    closeStack.add(
-        AutoCompactor.start(
-            config.autoCompaction(),
-            core.replica(),
-            () -> core.store().current().revision(),
-            machine.clock(),
-            cause -> memberFailed("keelson-autocompact", cause),
-            workers));
-  }
-
-  private void agreeOnVersion(MemberCore core) {
-    var agreement =
-        new VersionAgreement(
-            core.identity().memberId(),
-            core.store().members()::table,
-            core.store().version()::current,
-            transport()::spokenBy,
-            core.replica(),
-            this::memberFailed,
-            workers.worker(VersionAgreement.WORKER));
-    closeStack.add(agreement);
-    agreement.start();
-  }
-
-  private Scrub scrub(MemberCore core) {
-    var setting = config.resources().scrub();
-    return new Scrub(
-        core.store(),
-        core::auditLog,
-        new Scrub.Pace(setting.intervalNanos(), setting.bytesPerSecond()),
-        machine.clock(),
-        machine.random(),
-        cause -> memberFailed(SCRUB, cause),
-        workers.worker(SCRUB));
   }
 
   private Monitoring monitoring(

@@ -43,6 +43,7 @@ import dev.keelson.server.snapshot.OutgoingSnapshots;
 import dev.keelson.server.space.DiskSpace;
 import dev.keelson.server.space.QuotaRule;
 import dev.keelson.server.space.SpaceGuard;
+import dev.keelson.server.space.SpaceReclaimer;
 import dev.keelson.server.transport.MemberTransport;
 import dev.keelson.server.transport.PeerListener;
 import dev.keelson.server.watch.StoreHistory;
@@ -78,6 +79,7 @@ public final class MemberCore implements AutoCloseable {
   private final ReplicaInbox inbox;
   private final LeaseLoop leases;
   private final SpaceGuard space;
+  private final SpaceReclaimer reclaimer;
   private final MetricSources.Stages stages;
   private final ReconfigurationRules rules;
   private final ReturningMembers returning;
@@ -138,6 +140,7 @@ public final class MemberCore implements AutoCloseable {
             machine.random().nextLong());
     var diskBytes = sizesOf(machine.space());
     this.space = spaceGuard(quotaRule(config, diskBytes.getFirst()));
+    this.reclaimer = new SpaceReclaimer(store(), machine.space(), machine.clock());
     this.leases = leaseKeeper(limits);
     this.stages = stages(pending, diskBytes.getLast());
     this.rules =
@@ -380,6 +383,10 @@ public final class MemberCore implements AutoCloseable {
     return space;
   }
 
+  SpaceReclaimer reclaimer() {
+    return reclaimer;
+  }
+
   /** Where what is under way can be counted. */
   public MetricSources.Stages stages() {
     return stages;
@@ -431,7 +438,7 @@ public final class MemberCore implements AutoCloseable {
         () -> store().current().revision(),
         store().members()::table,
         (revision, done) -> store().current().compactor().whenFinished(revision, done),
-        new HeldStoreInsight(store()),
+        new HeldStoreInsight(store(), reclaimer),
         inbox::transferLeadership,
         space,
         store().alarms()::raised,

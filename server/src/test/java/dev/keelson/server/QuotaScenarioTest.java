@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.api.etcdserverpb.DefragmentRequest;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.status.EtcdError;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
@@ -80,6 +82,30 @@ class QuotaScenarioTest {
               () ->
                   assertThat(client.alarm(AlarmAction.GET, 0, AlarmType.NOSPACE).getAlarmsCount())
                       .isEqualTo(1));
+    }
+  }
+
+  @Test
+  void defragmentationFreesTheDiskSpaceOfCompactedData() throws StartException {
+    try (var cluster = new TestCluster(directory, 1).startAll()) {
+      var client = cluster.client(0);
+      for (int i = 0; i < 30; i++) {
+        client.put("big " + i, LARGE);
+      }
+      cluster.stop(0); // flushes the values to disk
+      cluster.start(0);
+      client = cluster.client(0);
+      for (int i = 1; i < 30; i++) {
+        client.delete("big " + i);
+      }
+      compact(client);
+
+      var _ =
+          MaintenanceGrpc.newBlockingStub(client.channel())
+              .defragment(DefragmentRequest.getDefaultInstance());
+
+      assertThat(client.status().getDbSize()).isLessThan(2L * LARGE.length());
+      assertThat(client.get("big 0")).isEqualTo(LARGE);
     }
   }
 

@@ -108,13 +108,18 @@ final class MaintenanceCommands {
 
   /** One after the other: a member may answer slowly meanwhile. */
   private static int defragment(Arguments arguments, Session session) throws CtlException {
+    // A large store takes longer than the default timeout.
+    var unhurried =
+        arguments.isGiven("command-timeout")
+            ? session
+            : session.with(session.settings().within(Duration.ofHours(1)));
     int exitCode = 0;
     for (String endpoint : Endpoints.of(arguments, session)) {
       long start = System.nanoTime();
       var done =
           Endpoints.ask(
               endpoint,
-              session,
+              unhurried,
               (_, one) ->
                   one.await(
                       one.client()

@@ -34,6 +34,7 @@ import dev.keelson.server.call.CallContext.Extent;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.http.ApiVersions;
 import dev.keelson.server.replica.Replica;
+import dev.keelson.server.space.SpaceReclaimer;
 import dev.keelson.server.version.ClusterVersion;
 import dev.keelson.storage.mvcc.HashOutcome;
 import dev.keelson.storage.mvcc.ReadView;
@@ -211,9 +212,17 @@ final class MaintenanceService {
         });
   }
 
-  /** The store needs none: space is given back as it goes. */
+  /** MT7, except that reads and writes continue. It completes even if the client gives up. */
   void defragment(DefragmentRequest request, CallContext call, Answer<DefragmentResponse> answer) {
-    answer.success(DefragmentResponse.getDefaultInstance());
+    store.defragment(
+        result -> {
+          switch (result) {
+            case SpaceReclaimer.Result.Done _ ->
+                answer.success(DefragmentResponse.getDefaultInstance());
+            case SpaceReclaimer.Result.Refused(var reason) ->
+                answer.fail(StatusCode.RESOURCE_EXHAUSTED, reason);
+          }
+        });
   }
 
   void moveLeader(MoveLeaderRequest request, CallContext call, Answer<MoveLeaderResponse> answer) {

@@ -1,8 +1,10 @@
 package dev.keelson.server.service;
 
+import dev.keelson.server.space.SpaceReclaimer;
 import dev.keelson.storage.mvcc.HashOutcome;
 import dev.keelson.storage.mvcc.StoreStats;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** What can be said about the store as a whole. May take long; thread-safe. */
 public interface StoreInsight {
@@ -15,4 +17,7 @@ public interface StoreInsight {
    * @param wanted asked again and again, whether to go on
    */
   HashOutcome hashAt(long revision, BooleanSupplier wanted);
+
+  /** See {@link SpaceReclaimer#defragment}. */
+  void defragment(Consumer<SpaceReclaimer.Result> done);
 }

@@ -27,6 +27,7 @@ import dev.keelson.server.service.Monitoring;
 import dev.keelson.server.service.Reconfiguration;
 import dev.keelson.server.service.ServiceDependencies;
 import dev.keelson.server.service.StoreInsight;
+import dev.keelson.server.space.SpaceReclaimer;
 import dev.keelson.server.version.ClusterVersion;
 import dev.keelson.server.watch.WatchHistory;
 import dev.keelson.server.watch.WatchHub;
@@ -46,6 +47,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** A client port on loopback, over a store in memory. */
 public final class TestPort implements AutoCloseable {
@@ -325,6 +327,11 @@ public final class TestPort implements AutoCloseable {
     public volatile boolean hashing;
 
     public final AtomicInteger hashes = new AtomicInteger();
+
+    @Override
+    public void defragment(Consumer<SpaceReclaimer.Result> done) {
+      done.accept(new SpaceReclaimer.Result.Done());
+    }
 
     @Override
     public StoreStats stats() {

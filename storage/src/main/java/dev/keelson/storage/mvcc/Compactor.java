@@ -94,7 +94,7 @@ public final class Compactor {
   }
 
   /** {@link Footprint} of all that was ever removed. */
-  long removedBytes() {
+  public long removedBytes() {
     return progress.removedBytes();
   }
 

@@ -334,6 +334,16 @@ public final class MvccStore implements AutoCloseable {
     engine.requireSound();
   }
 
+  /** See {@link KvEngine#rewriteFiles}. */
+  public boolean rewriteFiles() {
+    return engine.rewriteFiles();
+  }
+
+  /** See {@link KvEngine#cancelRewrites}. */
+  public void cancelRewrites() {
+    engine.cancelRewrites();
+  }
+
   /** Copies the store into a new directory; the copy holds at least what is committed now. */
   public void checkpoint(Path directory) {
     engine.checkpoint(directory);

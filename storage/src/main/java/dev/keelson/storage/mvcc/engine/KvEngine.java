@@ -33,6 +33,19 @@ public interface KvEngine extends EngineReader, AutoCloseable {
   /** Makes everything written before the call durable. */
   void flush();
 
+  /**
+   * Rewrites the files without deleted records, which frees their disk space. Takes as long as it
+   * takes to copy all data. Reads and writes continue.
+   *
+   * @return false if {@link #cancelRewrites} stopped it
+   */
+  default boolean rewriteFiles() {
+    return true;
+  }
+
+  /** Stops {@link #rewriteFiles} soon, now and in later calls. */
+  default void cancelRewrites() {}
+
   /** Fails if a background write has failed, which no call may have reported. */
   default void requireSound() {}
 

@@ -14,6 +14,8 @@ import java.util.function.Supplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -38,6 +40,11 @@ public final class RocksEngine implements KvEngine {
   private final ReadOptions newest = new ReadOptions();
   private final ReadOptions durable = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
   private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
+  private final CompactRangeOptions rewrite =
+      new CompactRangeOptions()
+          .setExclusiveManualCompaction(false) // or new files pile up until writes stall
+          .setBottommostLevelCompaction(BottommostLevelCompaction.kForceOptimized)
+          .setCanceled(false);
   // Users of the native memory: one for the owner, one for each snapshot. The last one frees it.
   private final AtomicInteger users = new AtomicInteger(1);
 
@@ -302,6 +309,28 @@ public final class RocksEngine implements KvEngine {
   }
 
   @Override
+  public boolean rewriteFiles() {
+    return use(
+        () -> {
+          try {
+            for (var handle : handles) {
+              db.compactRange(handle, null, null, rewrite);
+            }
+          } catch (RocksDBException e) {
+            if (!rewrite.canceled()) {
+              throw failure("compaction", e);
+            }
+          }
+          return !rewrite.canceled();
+        });
+  }
+
+  @Override
+  public void cancelRewrites() {
+    use(() -> rewrite.setCanceled(true));
+  }
+
+  @Override
   public void requireSound() {
     use(
         () -> {
@@ -416,6 +445,7 @@ public final class RocksEngine implements KvEngine {
       newest.close();
       durable.close();
       unlogged.close();
+      rewrite.close();
       db.close();
       resources.close();
     }

@@ -41,6 +41,8 @@ final class RocksResources implements AutoCloseable {
   static final int LATEST_FILES_BEFORE_COMPACTION = 2;
   private static final long LATEST_FIRST_LEVEL_BYTES = 32L << 20;
   private static final long LATEST_FILE_BYTES = 16L << 20;
+  // A merge needs free disk space for its output until it deletes its input.
+  private static final long MAX_COMPACTION_BYTES = 512L << 20;
   // Lets a memtable start its search for a key's position at the last one with the same first byte:
   // changes arrive in order, and so do a batch's index entries. The Java API has no setter for it.
   private static final String INSERT_HINTS = "memtable_insert_with_hint_prefix_extractor";
@@ -140,6 +142,7 @@ final class RocksResources implements AutoCloseable {
         familyOptions()
             .setWriteBufferSize(config.writeBufferBytes())
             .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
+            .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
             .setCompressionType(CompressionType.NO_COMPRESSION);
     switch (family) {
       case META, HISTORY, LEASES -> {}

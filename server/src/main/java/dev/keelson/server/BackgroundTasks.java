@@ -1,0 +1,73 @@
+package dev.keelson.server;
+
+import dev.keelson.server.compaction.AutoCompactor;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replica.MemberFailure;
+import dev.keelson.server.scrub.Scrub;
+import dev.keelson.server.space.DiskWatch;
+import dev.keelson.server.space.SpaceReclaimer;
+import dev.keelson.server.transport.NettyPeerTransport;
+
+/** Wires the periodic maintenance of a running member. */
+record BackgroundTasks(
+    ServerConfig config, Machine machine, MemberCore core, MemberFailure failure) {
+  private static final String DISK = "keelson-disk";
+  private static final String SCRUB = "keelson-scrub";
+
+  /** Starts all tasks except the scrub. */
+  void start(NettyPeerTransport transport, CloseStack closeStack) {
+    watchDisk(closeStack);
+    closeStack.add(core.reclaimer());
+    core.reclaimer()
+        .start(
+            machine.workers().worker(SpaceReclaimer.WORKER),
+            cause -> failure.memberFailed(SpaceReclaimer.WORKER, cause));
+    closeStack.add(
+        AutoCompactor.start(
+            config.autoCompaction(),
+            core.replica(),
+            () -> core.store().current().revision(),
+            machine.clock(),
+            cause -> failure.memberFailed("keelson-autocompact", cause),
+            machine.workers()));
+    agreeOnVersion(transport, closeStack);
+  }
+
+  /** Creates the scrub, which starts once the member serves. */
+  Scrub scrub() {
+    var setting = config.resources().scrub();
+    return new Scrub(
+        core.store(),
+        core::auditLog,
+        new Scrub.Pace(setting.intervalNanos(), setting.bytesPerSecond()),
+        machine.clock(),
+        machine.random(),
+        cause -> failure.memberFailed(SCRUB, cause),
+        machine.workers().worker(SCRUB));
+  }
+
+  private void watchDisk(CloseStack closeStack) {
+    var watch =
+        new DiskWatch(
+            machine.space(),
+            core.space(),
+            cause -> failure.memberFailed(DISK, cause),
+            machine.workers().worker(DISK));
+    closeStack.add(watch);
+    watch.start();
+  }
+
+  private void agreeOnVersion(NettyPeerTransport transport, CloseStack closeStack) {
+    var agreement =
+        new VersionAgreement(
+            core.identity().memberId(),
+            core.store().members()::table,
+            core.store().version()::current,
+            transport::spokenBy,
+            core.replica(),
+            failure,
+            machine.workers().worker(VersionAgreement.WORKER));
+    closeStack.add(agreement);
+    agreement.start();
+  }
+}
