@@ -63,9 +63,15 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use a certificate file: its log says which"
       - alert: KeelsonBackupFails
-        expr: increase(keelson_backup_failures_total[1h]) > 0
+        expr: >-
+          increase(keelson_backup_failures_total[1h]) > 0
+          or keelson_backup_failing_since_timestamp_seconds > 0
         annotations:
           summary: "{{ $labels.instance }} cannot write backups: its log says why"
+      - alert: KeelsonBackupLags
+        expr: keelson_backup_last_saved_change_age_seconds > 120
+        annotations:
+          summary: "{{ $labels.instance }} has changes that have not reached the backup location"
       - alert: KeelsonBackupUnreadable
         expr: increase(keelson_backup_trial_failures_total[2h]) > 0
         annotations:

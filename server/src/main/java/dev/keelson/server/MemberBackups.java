@@ -10,12 +10,16 @@ import dev.keelson.server.backup.RestoreTrial;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Wires the backups of a member. */
 final class MemberBackups {
   static final String WORKER = "keelson-backup";
+
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private MemberBackups() {}
 
@@ -34,8 +38,9 @@ final class MemberBackups {
     var source =
         new Backups.Source(
             core.store()::openView,
-            () -> leadsInTerm(core.replica().status()),
-            new Backups.Disks(core.identity().incarnation(), core.peerDisks()::isOfMember),
+            () -> termAs(RaftStatus::isLeader, core),
+            () -> termAs(status -> status.hasLeader() && !status.isLeader(), core),
+            disks(core),
             new ReadRate(config.limits().snapshotSaveBytesPerSecond(), machine.clock()),
             machine.clock(),
             machine.epochSeconds(),
@@ -49,13 +54,30 @@ final class MemberBackups {
             new RestoreTrial(place, machine.disk(), config.identity().dataDir()),
             failed,
             // Unwatched, since a round lasts as long as a backup.
-            machine.workers().wrapping((_, round) -> LowPriority.round(round)).worker(WORKER));
+            machine
+                .workers()
+                .wrapping((_, round) -> LowPriority.round(round))
+                .abandonable(WORKER, CLOSE_TIMEOUT));
     core.store().removeIf(backups::letsGo);
     return Optional.of(backups);
   }
 
-  private static long leadsInTerm(RaftStatus status) {
-    return status.isLeader() ? status.term() : 0;
+  /** 0 until an entry of the term is applied: before that the store may be empty or far behind. */
+  private static long termAs(Predicate<RaftStatus> role, MemberCore core) {
+    var status = core.replica().status();
+    boolean isCurrent = core.store().current().applied().term() == status.term();
+    return isCurrent && role.test(status) ? status.term() : 0;
+  }
+
+  /** A data directory of the first release has no number. The member's id stands in for it. */
+  private static Backups.Disks disks(MemberCore core) {
+    var identity = core.identity();
+    var peers = core.peerDisks();
+    return new Backups.Disks(
+        identity.incarnation() != 0 ? identity.incarnation() : identity.memberId(),
+        disk ->
+            peers.isOfMember(disk)
+                || peers.membersAsMet().find(disk).filter(m -> m.incarnation() == 0).isPresent());
   }
 
   private static BackupPlace place(BackupLocation location, Machine machine) throws StartException {

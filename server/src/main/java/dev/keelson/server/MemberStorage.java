@@ -215,7 +215,8 @@ final class MemberStorage implements AutoCloseable {
         store,
         members,
         around.machine().workers(),
-        cause -> around.events().memberFailed("keelson-compact", cause));
+        cause -> around.events().memberFailed("keelson-compact", cause),
+        config.resources().backup().isEmpty());
   }
 
   private static void requireKnown(ClusterVersion written, ServerConfig config)

@@ -2,6 +2,7 @@ package dev.keelson.machine.work;
 
 import static java.util.Objects.requireNonNull;
 
+import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -14,12 +15,23 @@ final class WorkerThread implements Worker {
   private final Doorbell bell = new Doorbell();
   private final BooleanSupplier mustStayAwake = this::mustStayAwake;
   private final Thread thread;
+
+  /** 0 for no limit. */
+  private final long closeMillis;
+
   private @Nullable Round started;
   private volatile boolean open = true;
   private volatile boolean ended;
 
   WorkerThread(String name) {
     this.thread = Thread.ofPlatform().name(name).unstarted(this::run);
+    this.closeMillis = 0;
+  }
+
+  /** See {@link Workers#abandonable}. */
+  WorkerThread(String name, Duration closeTimeout) {
+    this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::run);
+    this.closeMillis = Math.max(1, closeTimeout.toMillis());
   }
 
   @Override
@@ -57,7 +69,8 @@ final class WorkerThread implements Worker {
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {
-        thread.join();
+        thread.join(closeMillis);
+        break;
       } catch (InterruptedException e) {
         interrupted = true;
       }

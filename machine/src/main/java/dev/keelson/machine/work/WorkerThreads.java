@@ -1,5 +1,6 @@
 package dev.keelson.machine.work;
 
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** A thread for each worker, but for those that can share an event loop. */
@@ -7,6 +8,11 @@ public final class WorkerThreads implements Workers {
   @Override
   public Worker worker(String name) {
     return new WorkerThread(name);
+  }
+
+  @Override
+  public Worker abandonable(String name, Duration closeTimeout) {
+    return new WorkerThread(name, closeTimeout);
   }
 
   @Override

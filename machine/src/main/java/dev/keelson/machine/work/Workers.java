@@ -1,5 +1,6 @@
 package dev.keelson.machine.work;
 
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 
@@ -19,6 +20,14 @@ public interface Workers {
    * @param loop has one thread
    */
   default Worker worker(String name, ScheduledExecutorService loop) {
+    return worker(name);
+  }
+
+  /**
+   * A worker whose rounds can block indefinitely, as on a network file system that is gone. Its
+   * {@link Worker#close} returns after the timeout, and its thread does not keep the JVM alive.
+   */
+  default Worker abandonable(String name, Duration closeTimeout) {
     return worker(name);
   }
 

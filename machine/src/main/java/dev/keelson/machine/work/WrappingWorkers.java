@@ -1,5 +1,6 @@
 package dev.keelson.machine.work;
 
+import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiFunction;
 
@@ -14,6 +15,11 @@ record WrappingWorkers(Workers workers, BiFunction<String, Round, Round> wrapper
   @Override
   public Worker worker(String name, ScheduledExecutorService loop) {
     return wrapped(name, workers.worker(name, loop));
+  }
+
+  @Override
+  public Worker abandonable(String name, Duration closeTimeout) {
+    return wrapped(name, workers.abandonable(name, closeTimeout));
   }
 
   private Worker wrapped(String name, Worker worker) {

@@ -16,6 +16,9 @@ final class CompactionRounds implements Round, AutoCloseable {
   private final Worker worker;
   private volatile boolean scheduled;
 
+  /** Stays until its removal is done, so that ever newer compactions cannot postpone it. */
+  private long revision = -1;
+
   /**
    * Starts the worker.
    *
@@ -39,11 +42,13 @@ final class CompactionRounds implements Round, AutoCloseable {
   @Override
   public long run() {
     scheduled = false;
-    long revision = compactor.scheduledRevision();
+    if (revision <= compactor.finishedRevision()) {
+      revision = compactor.scheduledRevision();
+    }
     if (revision > compactor.finishedRevision() && !ready.test(revision)) {
       return ASK_AGAIN_NANOS;
     }
-    return compactor.step() ? compactor.pauseNanos() : WHEN_WOKEN;
+    return compactor.stepUpTo(revision) ? compactor.pauseNanos() : WHEN_WOKEN;
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class LiveStore implements AutoCloseable {
   private final Consumer<Throwable> failed;
   private volatile Generation generation;
   private volatile ChangeListener listener = new NoListener();
-  private volatile LongPredicate removable = _ -> true;
+  private volatile LongPredicate removable;
 
   /**
    * Takes ownership of the store.
@@ -33,6 +33,21 @@ public final class LiveStore implements AutoCloseable {
    */
   public LiveStore(
       MvccStore store, MemberRegister members, Workers workers, Consumer<Throwable> failed) {
+    this(store, members, workers, failed, true);
+  }
+
+  /**
+   * The same, with a choice for the time before {@link #removeIf} is called.
+   *
+   * @param removesAtOnce whether compacted versions are removed until then
+   */
+  public LiveStore(
+      MvccStore store,
+      MemberRegister members,
+      Workers workers,
+      Consumer<Throwable> failed,
+      boolean removesAtOnce) {
+    this.removable = _ -> removesAtOnce;
     this.workers = workers;
     this.failed = failed;
     this.generation = generation(store);

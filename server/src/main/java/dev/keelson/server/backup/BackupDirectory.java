@@ -6,18 +6,20 @@ import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.DiskFile;
 import java.io.BufferedOutputStream;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,8 +38,12 @@ public final class BackupDirectory implements BackupPlace {
   private final Path directory;
   private Optional<Growing> growing = Optional.empty();
 
-  /** The file that grows. */
-  private record Growing(String name, Appending end) {}
+  /**
+   * The file that grows.
+   *
+   * @param key identifies the file, whatever its name
+   */
+  private record Growing(String name, Appending end, Optional<Object> key) {}
 
   public BackupDirectory(Disk disk, Path directory) {
     this.disk = disk;
@@ -51,15 +57,26 @@ public final class BackupDirectory implements BackupPlace {
 
   @Override
   public List<Stored> list(String prefix) throws IOException {
-    return disk.list(directory).stream()
-        .filter(name -> name.startsWith(prefix))
-        .map(name -> stored(name, directory.resolve(name).toFile()))
-        .toList();
+    var found = new ArrayList<Stored>();
+    for (String name : disk.list(directory)) {
+      if (name.startsWith(prefix)) {
+        // Only regular files: opening a FIFO would block.
+        attributes(name)
+            .filter(BasicFileAttributes::isRegularFile)
+            .map(file -> new Stored(name, file.size(), file.lastModifiedTime().toInstant()))
+            .ifPresent(found::add);
+      }
+    }
+    return found;
   }
 
-  /** Zeros where another member has deleted it in this moment. */
-  private static Stored stored(String name, File file) {
-    return new Stored(name, file.length(), Instant.ofEpochMilli(file.lastModified()));
+  /** Empty if the file does not exist: another member may have deleted it just now. */
+  private Optional<BasicFileAttributes> attributes(String name) throws IOException {
+    try {
+      return Optional.of(Files.readAttributes(directory.resolve(name), BasicFileAttributes.class));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
   }
 
   /** What was begun is deleted if it fails. */
@@ -70,7 +87,7 @@ public final class BackupDirectory implements BackupPlace {
     deleteIfThere(part);
     try {
       try (var file = create(part)) {
-        deleteAbandoned(stored(name, part.toFile()).written());
+        deleteAbandoned(Files.getLastModifiedTime(part).toInstant());
         requireRoom(image.bytes());
         write(image, file);
       }
@@ -109,9 +126,14 @@ public final class BackupDirectory implements BackupPlace {
 
   private DiskFile create(Path path) throws IOException {
     var file = disk.open(path, Disk.Mode.CREATE);
-    // It holds all data and the hashes of passwords.
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
-    return file;
+    try {
+      // It holds all data and the hashes of passwords.
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
+      return file;
+    } catch (IOException | RuntimeException e) {
+      file.close();
+      throw e;
+    }
   }
 
   /**
@@ -187,7 +209,13 @@ public final class BackupDirectory implements BackupPlace {
     if (growing.isEmpty() || !growing.get().name.equals(name)) {
       endGrowing();
       DataDirectoryLock.createDurably(disk, directory);
-      growing = Optional.of(new Growing(name, new Appending(create(directory.resolve(name)))));
+      var key = Optional.<Object>empty();
+      var file = new Appending(create(directory.resolve(name)));
+      try {
+        key = attributes(name).map(BasicFileAttributes::fileKey);
+      } finally {
+        growing = Optional.of(new Growing(name, file, key));
+      }
       disk.syncDirectory(directory);
     }
     var end = growing.get().end;
@@ -197,6 +225,25 @@ public final class BackupDirectory implements BackupPlace {
     } catch (IOException e) {
       endGrowing();
       throw e;
+    }
+    checkGrowingFile();
+  }
+
+  @Override
+  public void checkGrowingFile() throws IOException {
+    if (growing.isEmpty()) {
+      return;
+    }
+    var expected = growing.get();
+    var found = attributes(expected.name);
+    if (found.isEmpty()
+        || found.get().size() != expected.end.position
+        || !found.map(BasicFileAttributes::fileKey).equals(expected.key)) {
+      endGrowing();
+      String what = found.isEmpty() ? "deleted" : "replaced or modified";
+      throw new IOException(
+          "%s was %s while changes were added to it"
+              .formatted(directory.resolve(expected.name), what));
     }
   }
 

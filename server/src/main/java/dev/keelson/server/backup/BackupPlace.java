@@ -45,6 +45,13 @@ public interface BackupPlace extends AutoCloseable {
    */
   void append(String name, byte[] part) throws IOException;
 
+  /**
+   * Checks that the file which {@link #append} used last still has everything that was added to it.
+   *
+   * @throws IOException if it was deleted, replaced or truncated
+   */
+  default void checkGrowingFile() throws IOException {}
+
   InputStream read(String name) throws IOException;
 
   /** The file itself, if it is on this machine. */

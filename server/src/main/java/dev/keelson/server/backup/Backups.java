@@ -4,16 +4,18 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.raft.RandomSource;
+import dev.keelson.server.backup.ChangeStream.Outcome;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.storage.mvcc.ReadView;
+import dev.keelson.storage.mvcc.StoreContent;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -22,20 +24,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the store at intervals while its member leads, and each change in between
- * ("keelson-backup"). Writes go on meanwhile. Members may share the place: a new leader goes by
- * what it finds there.
+ * Saves the store at intervals, and each change in between ("keelson-backup"). In a location that
+ * the members share only the leader writes, and a new leader continues what it finds there. A
+ * follower writes only if no other member uses its location.
+ *
+ * <p>No failure of a backup stops the member. It is logged, counted and retried.
  */
 public final class Backups implements Round, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Backups.class);
 
-  private static final long AFTER_FAILURE_SECONDS = 60;
+  private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long LONGEST_RETRY_SECONDS = 60;
 
   /** Shorter pauses would cost more than they spread. */
   private static final long LEAST_PAUSE_NANOS = 5_000_000;
 
-  /** Compactions wait no longer for changes to be written. */
-  private static final long COMPACTION_WAITS_NANOS = TimeUnit.SECONDS.toNanos(30);
+  /** A leader has this many intervals of changes to show followers that it uses their location. */
+  private static final int LEADER_HEAD_START = 3;
+
+  /** Listings in each interval of changes, while a follower's compaction waits for the leader. */
+  private static final int LOOKS_WHILE_WAITING = 10;
 
   private final ServerConfig.Backup rule;
   private final BackupPlace place;
@@ -43,42 +51,71 @@ public final class Backups implements Round, AutoCloseable {
   private final RestoreTrial trial;
   private final Consumer<Throwable> failed;
   private final Worker worker;
+  private final CompactionHold hold;
+  private final BackupHealth health;
+  private final StoreAccess store;
+  private final ChangeStream.Context context;
   private final CountDownLatch closing = new CountDownLatch(1);
-  private final LongAdder failures = new LongAdder();
   private volatile Latest latest = new Latest(0, 0);
-  private volatile Saved saved;
   private volatile boolean asked;
+  private volatile Sharing sharing = Sharing.UNKNOWN;
 
-  /** In which this member leads; 0 while it does not. */
-  private long term;
+  private Role role = new Role(false, 0);
+  private long roleSinceNanos;
+  private long lookDueNanos;
 
-  /** Of this term: another leader may have gone on with the stream before it. */
+  /** Opened in the present role: another member may have continued the stream before that. */
   private Optional<ChangeStream> changes = Optional.empty();
 
+  private String lastStream = "";
   private long changesDueNanos;
+
+  /** A location that has never worked is probably misconfigured, and is retried slowly. */
+  private long retrySeconds = LONGEST_RETRY_SECONDS;
+
+  /** When a full backup is retried; 0 unless the last attempt failed. */
+  private long backupRetryEpochSeconds;
 
   /**
    * What backups are made of.
    *
-   * @param leadsInTerm the term in which this member leads, and so is the one that saves; or 0
+   * @param leadsInTerm the term in which this member leads and has applied all earlier ones; or 0
+   * @param followsInTerm the term in which this member follows a leader and has caught up; or 0
    */
   public record Source(
       Supplier<ReadView> views,
       LongSupplier leadsInTerm,
+      LongSupplier followsInTerm,
       Disks disks,
       ReadRate rate,
       Clock clock,
       LongSupplier epochSeconds,
-      RandomSource random) {}
+      RandomSource random) {
+    /** Of a member that writes only while it leads. */
+    public Source(
+        Supplier<ReadView> views,
+        LongSupplier leadsInTerm,
+        Disks disks,
+        ReadRate rate,
+        Clock clock,
+        LongSupplier epochSeconds,
+        RandomSource random) {
+      this(views, leadsInTerm, () -> 0, disks, rate, clock, epochSeconds, random);
+    }
+  }
 
   /**
-   * The numbers of data directories, by which the members of this cluster know each other.
+   * The numbers of data directories, by which the members of this cluster recognize their files.
    *
    * @param own that of this member; 0 if it has none
    */
   public record Disks(long own, LongPredicate ofPeer) {
     boolean isKnown(long disk) {
       return disk != 0 && (disk == own || ofPeer.test(disk));
+    }
+
+    boolean mayBePeer(long disk) {
+      return disk == 0 || (disk != own && ofPeer.test(disk));
     }
   }
 
@@ -89,14 +126,21 @@ public final class Backups implements Round, AutoCloseable {
    */
   public record Latest(long epochSeconds, long bytes) {}
 
-  /** Up to where changes were written, and when. */
-  private record Saved(long revision, long nanos) {}
+  /** The term is 0 while this member neither leads nor follows. */
+  private record Role(boolean leads, long term) {}
 
-  /** The member closes, or leads no more. */
-  private static final class BrokenOffException extends IOException {
+  /** What a follower knows about its location in the present term. */
+  private enum Sharing {
+    UNKNOWN,
+    SHARED,
+    EXCLUSIVE
+  }
+
+  /** The member is stopping, or it is no longer the one that writes. */
+  private static final class CancelledException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    BrokenOffException(String why) {
+    CancelledException(String why) {
       super(why);
     }
   }
@@ -106,7 +150,7 @@ public final class Backups implements Round, AutoCloseable {
    *
    * @param place is closed with this
    * @param trial of the same place
-   * @param failed is told why the worker ended before it was closed
+   * @param failed is called if the member's own store turns out to be unreadable
    */
   public Backups(
       ServerConfig.Backup rule,
@@ -121,11 +165,11 @@ public final class Backups implements Round, AutoCloseable {
     this.trial = trial;
     this.failed = failed;
     this.worker = worker;
-    this.saved = nothingToSave();
-  }
-
-  private Saved nothingToSave() {
-    return new Saved(Long.MAX_VALUE, source.clock().nanoTime());
+    this.hold = new CompactionHold(source.clock());
+    this.health = new BackupHealth(source.clock(), source.epochSeconds());
+    this.store = new StoreAccess(source.views());
+    this.context = new ChangeStream.Context(place, source, store, health);
+    this.lookDueNanos = source.clock().nanoTime();
   }
 
   public void start() {
@@ -136,9 +180,27 @@ public final class Backups implements Round, AutoCloseable {
     return latest;
   }
 
-  /** Backups that could not be made, and additions of changes to them. */
+  /** Failed attempts to write a backup, to add changes, or to use the location at all. */
   public long failures() {
-    return failures.sum();
+    return health.failures();
+  }
+
+  /** The epoch second since which backups fail or the location hangs; 0 while they work. */
+  public long failingSinceEpochSeconds() {
+    return health.failingSince();
+  }
+
+  /**
+   * The time since this member last saved changes. 0 if it has no unsaved revision, or if another
+   * member does the saving.
+   */
+  public double lastSavedChangeAgeSeconds() {
+    if (source.leadsInTerm().getAsLong() == 0 && sharing != Sharing.EXCLUSIVE) {
+      return 0;
+    }
+    try (var view = source.views().get()) {
+      return health.savedAgeSeconds(view.revision());
+    }
   }
 
   /** The newest backup was read this many times as a restore does. */
@@ -151,69 +213,139 @@ public final class Backups implements Round, AutoCloseable {
   }
 
   /**
-   * Whether a compaction may remove what it has given up: not before that is saved, unless the
-   * place hangs. Thread-safe.
+   * Whether a compaction may remove the versions that it has given up. Followers wait too, because
+   * the next leader must have the changes that the present one has not saved. Thread-safe.
    */
   public boolean letsGo(long compactRevision) {
-    var now = saved;
-    if (now.revision >= compactRevision
-        || source.clock().nanoTime() - now.nanos > COMPACTION_WAITS_NANOS) {
-      return true;
+    if (hold.request(compactRevision)) {
+      asked = true;
+      worker.wake();
     }
-    asked = true;
-    worker.wake();
-    return false;
+    boolean allowed = hold.allows(compactRevision);
+    if (allowed && health.isStalled()) {
+      // Not on the caller's thread: closing the last view of a replaced store joins that thread.
+      var _ = CompletableFuture.runAsync(store::revoke);
+    }
+    return allowed;
   }
 
   @Override
   public long run() {
     asked = false;
-    return TimeUnit.SECONDS.toNanos(step());
-  }
-
-  /** Saves what is due; returns the seconds until it should be asked again. */
-  private long step() {
+    health.progress();
     try {
-      long now = source.epochSeconds().getAsLong();
-      // Followers look, too, so that the metrics of any member tell of a shared place.
-      var backups = backups(now);
-      long present = source.leadsInTerm().getAsLong();
-      if (present != term) {
-        changes = Optional.empty();
-        term = present;
+      long nanos = step();
+      retrySeconds = 1;
+      if (backupRetryEpochSeconds == 0 && health.recovered()) {
+        log.info("backups work again place={}", place);
       }
-      if (term == 0) {
-        saved = nothingToSave();
-        return place.pace().lookSeconds();
-      }
-      String stream = goOn(backups).id();
-      long last =
-          backups.stream()
-              .filter(backup -> backup.stream().equals(stream))
-              .mapToLong(BackupFile::epochSeconds)
-              .max()
-              .orElse(0);
-      long due = last + rule.intervalSeconds() - now;
-      if (due <= 0) {
-        if (last > 0) {
-          trial.runIfDue(latest.bytes(), now, this::pace); // now, as most changes follow it
-        }
-        save();
-        return 1;
-      }
-      return Math.min(due, place.pace().changesSeconds());
-    } catch (BrokenOffException e) {
-      log.info("backup broken off place={} reason={}", place, e.getMessage());
-      return 1;
-    } catch (IOException e) {
-      failures.increment();
-      saved = nothingToSave();
-      log.error("backup failed place={} reason={}", place, e.toString());
-      return AFTER_FAILURE_SECONDS;
+      return nanos;
+    } catch (CancelledException e) {
+      log.info("backup cancelled place={} reason={}", place, e.getMessage());
+      return SECOND_NANOS;
+    } catch (IOException | RuntimeException | LinkageError e) {
+      report(e);
+      changes = Optional.empty();
+      lookDueNanos = source.clock().nanoTime();
+      hold.fallBehind();
+      long seconds = hold.isWaiting() ? 1 : retrySeconds;
+      retrySeconds = Math.min(2 * retrySeconds, LONGEST_RETRY_SECONDS);
+      return seconds * SECOND_NANOS;
+    } finally {
+      health.idle();
     }
   }
 
-  /** Those that were begun until now: a clock may have been set back since another. */
+  private void report(Throwable cause) {
+    if (cause instanceof EngineException ofStore) {
+      throw ofStore;
+    }
+    health.failed();
+    log.error("backup failed place={} reason={}", place, cause.toString());
+  }
+
+  /** Does what is due; returns the nanoseconds until the next step. */
+  private long step() throws IOException {
+    var present = presentRole();
+    if (!present.equals(role)) {
+      role = present;
+      roleSinceNanos = source.clock().nanoTime();
+      lookDueNanos = roleSinceNanos;
+      changes = Optional.empty();
+      sharing = Sharing.UNKNOWN;
+    }
+    return role.leads || isOnlyWriter() ? write() : follow();
+  }
+
+  private Role presentRole() {
+    long term = source.leadsInTerm().getAsLong();
+    return term != 0 ? new Role(true, term) : new Role(false, source.followsInTerm().getAsLong());
+  }
+
+  /** Whether this follower has the location to itself. Its history would have gaps otherwise. */
+  private boolean isOnlyWriter() throws IOException {
+    long headStart = LEADER_HEAD_START * place.pace().changesSeconds() * SECOND_NANOS;
+    if (role.term == 0
+        || sharing == Sharing.SHARED
+        || source.clock().nanoTime() - roleSinceNanos < headStart) {
+      return false;
+    }
+    boolean shared =
+        ChangesFile.list(place).stream().anyMatch(file -> source.disks().mayBePeer(file.writer()));
+    sharing = shared ? Sharing.SHARED : Sharing.EXCLUSIVE;
+    return !shared;
+  }
+
+  /** Watches what the leader writes, for the metrics and for compactions. */
+  private long follow() throws IOException {
+    changes = Optional.empty();
+    backupRetryEpochSeconds = 0;
+    health.saved(-1);
+    long now = source.clock().nanoTime();
+    boolean looks = now - lookDueNanos >= 0;
+    if (looks) {
+      var _ = backups(source.epochSeconds().getAsLong());
+      lookDueNanos = now + place.pace().lookSeconds() * SECOND_NANOS;
+    }
+    if (hold.isWaiting() || (looks && hold.isUnsaved())) {
+      long applied = store.read(StoreContent::revision);
+      hold.saved(
+          ChangesFile.list(place).stream()
+              .filter(file -> source.disks().isKnown(file.writer()))
+              .mapToLong(ChangesFile::after)
+              .max()
+              .orElse(applied));
+    }
+    long whileWaiting = place.pace().changesSeconds() * SECOND_NANOS / LOOKS_WHILE_WAITING;
+    return hold.isWaiting() ? whileWaiting : SECOND_NANOS;
+  }
+
+  private long write() throws IOException {
+    long now = source.epochSeconds().getAsLong();
+    var backups = backups(now);
+    if (saveChanges(backups) == Outcome.BEHIND) {
+      return SECOND_NANOS;
+    }
+    long last =
+        backups.stream()
+            .filter(backup -> backup.stream().equals(lastStream))
+            .mapToLong(BackupFile::epochSeconds)
+            .max()
+            .orElse(0);
+    long due = last + rule.intervalSeconds() - now;
+    if (due > 0) {
+      backupRetryEpochSeconds = 0;
+      return Math.min(due, place.pace().changesSeconds()) * SECOND_NANOS;
+    }
+    long untilRetry = backupRetryEpochSeconds - now;
+    if (untilRetry > 0 && untilRetry <= LONGEST_RETRY_SECONDS) {
+      return place.pace().changesSeconds() * SECOND_NANOS;
+    }
+    tryBackup(last > 0, now);
+    return SECOND_NANOS;
+  }
+
+  /** The backups that were begun until now: a clock may have been set back since another. */
   private List<BackupFile> backups(long now) throws IOException {
     var newest = new Latest(0, 0);
     var found = new ArrayList<BackupFile>();
@@ -228,65 +360,102 @@ public final class Backups implements Round, AutoCloseable {
     return found;
   }
 
-  /** Writes the changes since the last call, or begins anew if some of them are gone. */
-  private ChangeStream goOn(List<BackupFile> backups) throws IOException {
+  /** Writes the changes since the last call, into a new stream if the old one cannot continue. */
+  private Outcome saveChanges(List<BackupFile> backups) throws IOException {
     if (changes.isEmpty()) {
-      var newest = backups.stream().max(Comparator.comparingLong(BackupFile::epochSeconds));
-      if (newest.isPresent()) {
-        changes = ChangeStream.resume(place, source, newest.get());
+      changes = ChangeStream.resume(context, backups, lastStream);
+    }
+    if (changes.isPresent()) {
+      var stream = changes.get();
+      var outcome = append(stream);
+      if (outcome == Outcome.SAVED || outcome == Outcome.BEHIND) {
+        return outcome;
       }
+      health.failedOnce();
+      log.warn(
+          "backup history ends at revision {} and a new one starts place={} reason={}",
+          stream.revision(),
+          place,
+          outcome == Outcome.COMPACTED
+              ? "a compaction removed changes that were not saved in time"
+              : "the store was recovered or reset to an older state");
     }
-    if (changes.isPresent() && append(changes.get())) {
-      return changes.get();
-    }
-    var begun = ChangeStream.begin(place, source);
-    changes = Optional.of(begun);
-    boolean _ = append(begun);
-    return begun;
+    return append(ChangeStream.begin(context));
   }
 
-  private boolean append(ChangeStream stream) throws IOException {
-    boolean whole = stream.append();
-    long now = source.clock().nanoTime();
-    changesDueNanos = now + TimeUnit.SECONDS.toNanos(place.pace().changesSeconds());
-    saved = new Saved(stream.revision(), now);
-    return whole;
+  private Outcome append(ChangeStream stream) throws IOException {
+    changes = Optional.empty(); // stays empty if the stream fails
+    var outcome = stream.append();
+    changes = Optional.of(stream);
+    lastStream = stream.id();
+    changesDueNanos = source.clock().nanoTime() + place.pace().changesSeconds() * SECOND_NANOS;
+    if (outcome == Outcome.SAVED || outcome == Outcome.BEHIND) {
+      hold.saved(stream.revision());
+      health.saved(stream.revision());
+    }
+    return outcome;
   }
 
-  private void save() throws IOException {
-    var stream = changes.orElseThrow();
-    BackupFile backup;
-    try (var view = source.views().get()) {
-      long begun = source.epochSeconds().getAsLong();
-      backup = new BackupFile(begun, view.revision(), stream.id());
-      place.save(backup.name(), EtcdImage.of(view.content(), this::pace), _ -> appendMeanwhile());
+  /** Changes are still saved while full backups fail, as on a nearly full disk. */
+  private void tryBackup(boolean hasEarlier, long now) throws CancelledException {
+    try {
+      requireSameWriter();
+      if (hasEarlier) {
+        trial.runIfDue(latest.bytes(), now, this::pace); // now, as most changes follow it
+      }
+      var written = store.read(this::save);
+      backupRetryEpochSeconds = 0;
+      log.info("backup written place={} file={}", place, written.name());
+      new Retention(place, rule, source.disks(), health::progress).apply(written);
+      var _ = backups(source.epochSeconds().getAsLong());
+    } catch (CancelledException e) {
+      throw e;
+    } catch (IOException | RuntimeException | LinkageError e) {
+      report(e);
+      backupRetryEpochSeconds = source.epochSeconds().getAsLong() + LONGEST_RETRY_SECONDS;
     }
-    stream.beginFile();
-    log.info("backup written place={} file={}", place, backup.name());
-    new Retention(place, rule.keep()).apply();
-    var _ = backups(source.epochSeconds().getAsLong());
+  }
+
+  private BackupFile save(StoreContent content) throws IOException {
+    var backup = new BackupFile(source.epochSeconds().getAsLong(), content.revision(), lastStream);
+    var image = store.guarded(EtcdImage.of(content, this::pace));
+    store.inLocation(() -> place.save(backup.name(), image, _ -> keepUp()));
+    changes.ifPresent(ChangeStream::beginFile);
+    return backup;
   }
 
   private void pace(long bytes) throws IOException {
     long nanos = source.rate().read(bytes);
     try {
-      if (closing.await(nanos < LEAST_PAUSE_NANOS ? 0 : nanos, TimeUnit.NANOSECONDS)) {
-        throw new BrokenOffException("the member closes");
-      }
+      var _ = closing.await(nanos < LEAST_PAUSE_NANOS ? 0 : nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new BrokenOffException("the member closes");
+      throw new CancelledException("the member is stopping");
     }
-    appendMeanwhile();
+    keepUp();
   }
 
-  /** A large store takes its time: what is written meanwhile must not wait for its backup. */
-  private void appendMeanwhile() throws IOException {
-    if (source.leadsInTerm().getAsLong() != term) {
-      throw new BrokenOffException("this member leads no more");
+  /** Saves changes during a full backup, which can take long. */
+  private void keepUp() throws IOException {
+    health.progress();
+    if (closing.getCount() == 0) {
+      throw new CancelledException("the member is stopping");
     }
-    if (source.clock().nanoTime() - changesDueNanos >= 0 && !append(changes.orElseThrow())) {
-      throw new IOException("a compaction has removed changes that were not saved");
+    if (!presentRole().equals(role)) {
+      throw new CancelledException("the leader has changed");
+    }
+    if (asked || source.clock().nanoTime() - changesDueNanos >= 0) {
+      asked = false;
+      requireSameWriter();
+      if (append(changes.orElseThrow()) != Outcome.SAVED) {
+        throw new IOException("a compaction removed changes that were not saved in time");
+      }
+    }
+  }
+
+  private void requireSameWriter() throws IOException {
+    if (!role.leads && !isOnlyWriter()) {
+      throw new CancelledException("another member writes to this location");
     }
   }
 
@@ -295,13 +464,15 @@ public final class Backups implements Round, AutoCloseable {
     return asked;
   }
 
+  /** Saves the last changes: this may be the last time that the member runs. */
   @Override
   public void end() {
-    saved = nothingToSave();
-    try {
-      place.close();
-    } catch (IOException e) {
-      log.warn("backups could not be closed place={} reason={}", place, e.toString());
+    try (place) {
+      if (changes.isPresent() && (sharing == Sharing.EXCLUSIVE || presentRole().equals(role))) {
+        var _ = changes.get().append();
+      }
+    } catch (IOException | RuntimeException e) {
+      log.warn("failed to save the last changes place={} reason={}", place, e.toString());
     }
   }
 
@@ -310,10 +481,16 @@ public final class Backups implements Round, AutoCloseable {
     failed.accept(cause);
   }
 
-  /** Breaks off a backup that is under way. */
+  /**
+   * Cancels a backup in progress. The worker decides how long to wait for a location that hangs.
+   */
   @Override
   public void close() {
     closing.countDown();
     worker.close();
+    if (health.isWorking()) {
+      log.warn("stopping without waiting for the backup location place={}", place);
+    }
+    store.revoke();
   }
 }

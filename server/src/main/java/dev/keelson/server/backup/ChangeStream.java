@@ -13,26 +13,31 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Writes what was changed since a backup, in revision order, so that each state between two backups
- * can be restored. The leader does it; a new one goes on where the last one has stopped. Used by
- * one thread.
+ * Writes the changes since a backup in revision order, so that each state between two backups can
+ * be restored. A new leader continues where the previous one stopped. Used by one thread, and not
+ * after a failure: the stream is then resumed from what the location really has.
  */
 final class ChangeStream {
-  /** A part is written once it has so much: no more is in memory but for one change. */
+  /** A part is written once it has this size, which limits memory use. */
   private static final int PART_BYTES = 1 << 20;
 
-  /** Tells that nothing was written meanwhile, which a time to restore may ask for. */
+  /** An empty part records that nothing was written, which a restore to a time needs to know. */
   private static final long LONGEST_SILENCE_SECONDS = 60;
 
-  /** The part of its time that the thread may read leases, of which there may be many. */
+  /** Limits the share of time spent on reading leases, of which there may be many. */
   private static final int LEASE_SHARE = 50;
 
-  private final BackupPlace place;
-  private final Source source;
-  private final String id;
+  /** A follower that stays behind the saved changes for longer was reset to an older state. */
+  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final Context context;
+  private final long openedNanos;
   private ChangesFile file;
 
   /** Whether the file exists and can grow. */
@@ -41,54 +46,70 @@ final class ChangeStream {
   /** All changes up to here are written. */
   private long revision;
 
+  /** Of a resumed stream, until the store has been compared with it. */
+  private Optional<StreamEnd> unchecked = Optional.empty();
+
   private long writtenBefore;
   private byte[] stateDigest = new byte[0];
   private long nextStateNanos;
 
-  private ChangeStream(BackupPlace place, Source source, ChangesFile file, long revision) {
-    this.place = place;
-    this.source = source;
-    this.id = file.stream();
-    this.file = file;
-    this.revision = revision;
-    this.nextStateNanos = source.clock().nanoTime();
+  /** What a stream reads from and writes to. */
+  record Context(BackupPlace place, Source source, StoreAccess store, BackupHealth health) {}
+
+  /** The result of {@link #append}. */
+  enum Outcome {
+    SAVED,
+    /** The location is ahead of this follower, which has not applied everything yet. */
+    BEHIND,
+    /** A compaction has removed unsaved changes. The stream has ended. */
+    COMPACTED,
+    /** The store has another history than the stream. The stream has ended. */
+    DIVERGED
   }
 
-  /** A new stream, for which a backup is due: from the newest revision on. */
-  static ChangeStream begin(BackupPlace place, Source source) {
-    String id = "%08x".formatted(source.random().nextInt(Integer.MAX_VALUE));
-    try (var view = source.views().get()) {
-      long revision = view.revision();
-      return new ChangeStream(
-          place, source, new ChangesFile(id, revision, 0, source.disks().own()), revision);
-    }
+  private ChangeStream(Context context, String id, long revision, int fileNumber) {
+    this.context = context;
+    this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
+    this.revision = revision;
+    this.openedNanos = context.source.clock().nanoTime();
+    this.nextStateNanos = openedNanos;
+  }
+
+  /** A new stream from the newest revision on. It needs a backup. */
+  static ChangeStream begin(Context context) throws IOException {
+    String id = "%08x".formatted(context.source.random().nextInt(Integer.MAX_VALUE));
+    return new ChangeStream(context, id, context.store.read(StoreContent::revision), 0);
   }
 
   /**
-   * The stream that a backup belongs to, from its end on.
+   * Continues the stream of this cluster's newest backup.
    *
-   * @return empty if it has none, or if that is of another cluster than ours: one that was restored
-   *     goes on with the revisions of the one that was lost, but with other changes
+   * @param lastUsed the stream that this process wrote last, whose files may have been deleted
+   * @return empty if all streams are of other clusters. A restored cluster is another one: it
+   *     reuses revisions of the lost cluster for different changes
    */
-  static Optional<ChangeStream> resume(BackupPlace place, Source source, BackupFile backup)
+  static Optional<ChangeStream> resume(Context context, List<BackupFile> backups, String lastUsed)
       throws IOException {
-    var last = SavedStream.files(place, backup.stream()).stream().max(ChangesFile.ORDER);
-    if (last.isEmpty() || !source.disks().isKnown(last.get().writer())) {
-      return Optional.empty();
-    }
-    long revision = last.get().after();
-    try (var parts = PartReader.open(place, last.get())) {
-      for (var part = parts.next(); part.isPresent(); part = parts.next()) {
-        revision = Math.max(revision, part.get().head().getRevision());
+    var all = ChangesFile.list(context.place);
+    var newestFirst = Comparator.comparingLong(BackupFile::epochSeconds).reversed();
+    for (var backup : backups.stream().sorted(newestFirst).distinct().toList()) {
+      String id = backup.stream();
+      var files = all.stream().filter(file -> file.stream().equals(id)).toList();
+      if (files.isEmpty() && !id.isEmpty() && id.equals(lastUsed)) {
+        return Optional.of(new ChangeStream(context, id, backup.revision(), 0));
+      }
+      if (!files.isEmpty() && context.source.disks().isKnown(files.getLast().writer())) {
+        var end = StreamEnd.read(context.place, files, context.health::progress);
+        var stream = new ChangeStream(context, id, end.revision(), files.getLast().number());
+        stream.unchecked = Optional.of(end);
+        return Optional.of(stream);
       }
     }
-    var next =
-        new ChangesFile(backup.stream(), revision, last.get().number(), source.disks().own());
-    return Optional.of(new ChangeStream(place, source, next, revision));
+    return Optional.empty();
   }
 
   String id() {
-    return id;
+    return file.stream();
   }
 
   /** All changes up to here are written. */
@@ -96,47 +117,62 @@ final class ChangeStream {
     return revision;
   }
 
-  /** What follows goes into another file, so that this one can be deleted some day. */
+  /**
+   * Continues in another file, so that this one can be deleted some day. The file starts with the
+   * whole state, because the backup may have seen one that the stream has missed.
+   */
   void beginFile() {
     begun = false;
+    stateDigest = new byte[0];
   }
 
-  /**
-   * Writes all changes since the last call.
-   *
-   * @return false if a compaction has removed some of them: then the stream has ended
-   */
-  boolean append() throws IOException {
-    try (var view = source.views().get()) {
-      if (view.compactRevision() > revision + 1) {
-        return false;
-      }
-      long newest = view.revision();
-      if (newest < revision) {
-        return true; // A new leader that has not applied all yet.
-      }
-      var gathered = new Gathered(source.epochSeconds().getAsLong() + 1);
-      var content = view.content();
-      if (newest > revision) {
-        content.forEachChange(revision + 1, gathered::add);
-      }
-      var state = changedState(content);
-      if (newest > revision
-          || state.isPresent()
-          || gathered.before - writtenBefore >= LONGEST_SILENCE_SECONDS) {
-        state.ifPresent(gathered.part::setState);
-        gathered.write(newest);
-      }
-      return true;
-    } catch (IOException e) {
-      begun = false;
-      stateDigest = new byte[0];
-      throw e;
+  /** Writes all changes since the last call. */
+  Outcome append() throws IOException {
+    if (begun) {
+      context.place.checkGrowingFile();
     }
+    return context.store.read(this::append);
+  }
+
+  private Outcome append(StoreContent content) throws IOException {
+    long newest = content.revision();
+    if (newest < revision) {
+      long waited = context.source.clock().nanoTime() - openedNanos;
+      boolean leads = context.source.leadsInTerm().getAsLong() != 0;
+      return leads || waited > CATCH_UP_NANOS ? Outcome.DIVERGED : Outcome.BEHIND;
+    }
+    if (content.completeFromRevision() > revision + 1) {
+      return Outcome.COMPACTED;
+    }
+    if (unchecked.isPresent() && unchecked.get().isContradictedBy(content)) {
+      return Outcome.DIVERGED;
+    }
+    unchecked = Optional.empty();
+    var gathered = new Gathered(context.source.epochSeconds().getAsLong() + 1);
+    if (newest > revision) {
+      content.forEachChange(revision + 1, gathered::add);
+    }
+    if (gathered.lastMain < newest) {
+      gathered.write(gathered.lastMain); // a recovery has raised the revision
+      return Outcome.DIVERGED;
+    }
+    var state = changedState(content);
+    if (newest > revision
+        || state.isPresent()
+        || gathered.before - writtenBefore >= LONGEST_SILENCE_SECONDS) {
+      state.ifPresent(gathered.part::setState);
+      gathered.write(newest);
+    }
+    if (content.compactRevision() > file.after()) {
+      // Followers learn from the name of a new file that they may remove the compacted versions.
+      begun = false;
+      gathered.write(newest);
+    }
+    return Outcome.SAVED;
   }
 
   private Optional<SavedState> changedState(StoreContent content) throws IOException {
-    long start = source.clock().nanoTime();
+    long start = context.source.clock().nanoTime();
     if (start - nextStateNanos < 0 && stateDigest.length > 0) {
       return Optional.empty();
     }
@@ -144,7 +180,7 @@ final class ChangeStream {
     var digest = SnapshotDigest.sha256();
     state.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
     byte[] found = digest.digest();
-    long end = source.clock().nanoTime();
+    long end = context.source.clock().nanoTime();
     nextStateNanos = end + LEASE_SHARE * (end - start);
     if (Arrays.equals(found, stateDigest)) {
       return Optional.empty();
@@ -159,11 +195,18 @@ final class ChangeStream {
     final long before;
     private int bytes;
 
+    /** The newest revision that follows the saved ones without a gap. */
+    long lastMain = revision;
+
     Gathered(long before) {
       this.before = before;
     }
 
     void add(Revision at, boolean delete, byte[] keyValue) throws IOException {
+      if (at.main() > lastMain + 1) {
+        return;
+      }
+      lastMain = at.main();
       if (bytes >= PART_BYTES) {
         // More changes of this revision may follow.
         write(Math.max(revision, at.main() - 1));
@@ -178,15 +221,17 @@ final class ChangeStream {
     }
 
     void write(long complete) throws IOException {
-      if (!begun || !place.filesGrow()) {
-        file = new ChangesFile(id, revision, file.number() + 1, source.disks().own());
+      if (!begun || !context.place.filesGrow()) {
+        file = new ChangesFile(file.stream(), revision, file.number() + 1, file.writer());
       }
       var head =
           PartHead.newBuilder()
               .setAfterRevision(revision)
               .setRevision(complete)
               .setBeforeEpochSeconds(before);
-      place.append(file.name(), Parts.encode(head.build(), part.build()));
+      byte[] encoded = Parts.encode(head.build(), part.build());
+      context.store.inLocation(() -> context.place.append(file.name(), encoded));
+      context.health.progress();
       begun = true;
       revision = complete;
       writtenBefore = before;

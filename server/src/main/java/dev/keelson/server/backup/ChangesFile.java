@@ -1,6 +1,8 @@
 package dev.keelson.server.backup;
 
+import java.io.IOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -27,6 +29,14 @@ record ChangesFile(String stream, long after, int number, long writer) {
 
   String name() {
     return PREFIX + stream + "-" + after + "-" + number + "-" + Long.toHexString(writer);
+  }
+
+  /** The files of all streams in a location, in {@link #ORDER}. */
+  static List<ChangesFile> list(BackupPlace place) throws IOException {
+    return place.list(PREFIX).stream()
+        .flatMap(stored -> of(stored.name()).stream())
+        .sorted(ORDER)
+        .toList();
   }
 
   /** Empty for other files. */

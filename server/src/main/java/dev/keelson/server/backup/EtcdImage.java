@@ -21,10 +21,23 @@ import java.util.ArrayList;
  * what belongs to one cluster alone. Reads the store once to measure it and once to write it.
  */
 public final class EtcdImage {
-  private final BoltWriter writer;
+  private final long bytes;
+  private final Writing writing;
 
-  private EtcdImage(BoltWriter writer) {
-    this.writer = writer;
+  /** Writes an image. */
+  @FunctionalInterface
+  interface Writing {
+    void write(OutputStream out) throws IOException;
+  }
+
+  private EtcdImage(long bytes, Writing writing) {
+    this.bytes = bytes;
+    this.writing = writing;
+  }
+
+  /** An image of the same size, for code that wraps {@link #write}. */
+  EtcdImage writtenBy(Writing wrapper) {
+    return new EtcdImage(bytes, wrapper);
   }
 
   /**
@@ -35,7 +48,8 @@ public final class EtcdImage {
    */
   public static EtcdImage of(StoreContent content, ReadListener reads) throws IOException {
     var changes = new Changes(content, reads);
-    return new EtcdImage(BoltWriter.measured(EtcdBuckets.of(changes, stateOf(content))));
+    var writer = BoltWriter.measured(EtcdBuckets.of(changes, stateOf(content)));
+    return new EtcdImage(writer.bytes(), writer::write);
   }
 
   /** All but the keys. */
@@ -57,12 +71,12 @@ public final class EtcdImage {
 
   /** The size of what {@link #write} writes. */
   public long bytes() {
-    return writer.bytes();
+    return bytes;
   }
 
   /** Writes the image from front to back. */
   public void write(OutputStream out) throws IOException {
-    writer.write(out);
+    writing.write(out);
   }
 
   /** The history. The store has each change encoded as etcd has it. */

@@ -1,80 +1,110 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.server.backup.BackupPlace.Stored;
+import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Deletes old backups, and changes from which no backup that is left can go on. */
-record Retention(BackupPlace place, int keep) {
+/**
+ * Deletes this cluster's expired backups, and the changes that no remaining backup needs. Backups
+ * of other clusters are never deleted: a cluster that started empty by mistake must not replace the
+ * backups of the real one.
+ *
+ * @param progress runs after each deletion
+ */
+record Retention(
+    BackupPlace place, ServerConfig.Backup rule, Backups.Disks disks, Runnable progress) {
   /**
-   * A stream has no backup while its first one is being made by another member, and meanwhile is
-   * written to at least once a minute.
+   * A stream has no backup while another member writes its first one. That member adds changes at
+   * least once a minute.
    */
   private static final Duration SILENCE_OF_ENDED = Duration.ofHours(1);
 
-  void apply() throws IOException {
-    var backups =
-        place.list(BackupFile.PREFIX).stream()
-            .flatMap(stored -> BackupFile.of(stored.name()).stream())
-            .sorted(Comparator.comparingLong(BackupFile::epochSeconds))
-            .toList();
-    int old = Math.max(0, backups.size() - keep);
-    for (BackupFile backup : backups.subList(0, old)) {
-      place.delete(backup.name());
+  /** Applies the rule after a backup was written. */
+  void apply(BackupFile written) throws IOException {
+    Map<String, Changes> streams = new HashMap<>();
+    Set<String> ours = new HashSet<>(Set.of(written.stream()));
+    for (var stored : place.list(ChangesFile.PREFIX)) {
+      var file = ChangesFile.of(stored.name());
+      if (file.isPresent()) {
+        streams.computeIfAbsent(file.get().stream(), _ -> new Changes()).add(file.get(), stored);
+        if (disks.isKnown(file.get().writer())) {
+          ours.add(file.get().stream());
+        }
+      }
     }
-    deleteChanges(backups.subList(old, backups.size()));
+    Map<String, Long> oldestKept = new HashMap<>();
+    int newer = 0;
+    for (var backup : newestFirst()) {
+      // A backup from the future, after the clock was set back, must not displace the newest one.
+      boolean counts =
+          ours.contains(backup.stream()) && backup.epochSeconds() <= written.epochSeconds();
+      long age = written.epochSeconds() - backup.epochSeconds();
+      if (counts && newer++ >= rule.keep() && age > 0 && age >= rule.retentionSeconds()) {
+        delete(backup.name());
+      } else {
+        oldestKept.merge(backup.stream(), backup.revision(), Math::min);
+      }
+    }
+    deleteChanges(streams, ours, oldestKept);
   }
 
-  private void deleteChanges(List<BackupFile> kept) throws IOException {
-    Map<String, Long> oldest = new HashMap<>();
-    kept.forEach(backup -> oldest.merge(backup.stream(), backup.revision(), Math::min));
-    Map<String, Written> streams = new HashMap<>();
-    for (var stored : place.list(ChangesFile.PREFIX)) {
-      ChangesFile.of(stored.name())
-          .ifPresent(
-              file ->
-                  streams
-                      .computeIfAbsent(file.stream(), _ -> new Written())
-                      .add(file, stored.written()));
-    }
-    // By the place's clock, as some member has just written there.
-    var now = streams.values().stream().map(Written::last).max(Comparator.naturalOrder());
+  private List<BackupFile> newestFirst() throws IOException {
+    return place.list(BackupFile.PREFIX).stream()
+        .flatMap(stored -> BackupFile.of(stored.name()).stream())
+        .sorted(Comparator.comparingLong(BackupFile::epochSeconds).reversed())
+        .toList();
+  }
+
+  private void deleteChanges(
+      Map<String, Changes> streams, Set<String> ours, Map<String, Long> oldestKept)
+      throws IOException {
+    // By the location's clock: this member has just written there.
+    var now = streams.values().stream().map(Changes::last).max(Comparator.naturalOrder());
     for (var stream : streams.entrySet()) {
-      Written written = stream.getValue();
-      if (oldest.containsKey(stream.getKey())) {
-        delete(written.before(oldest.getOrDefault(stream.getKey(), 0L)));
-      } else if (written.last.isBefore(now.orElseThrow().minus(SILENCE_OF_ENDED))) {
-        delete(written.files);
+      Changes changes = stream.getValue();
+      Long oldest = oldestKept.get(stream.getKey());
+      List<ChangesFile> unneeded = List.of();
+      if (oldest != null && ours.contains(stream.getKey())) {
+        unneeded = changes.before(oldest);
+      } else if (oldest == null
+          && changes.last.isBefore(now.orElseThrow().minus(SILENCE_OF_ENDED))) {
+        unneeded = changes.files;
+      }
+      for (var file : unneeded) {
+        delete(file.name());
       }
     }
   }
 
-  private void delete(List<ChangesFile> files) throws IOException {
-    for (ChangesFile file : files) {
-      place.delete(file.name());
-    }
+  private void delete(String name) throws IOException {
+    place.delete(name);
+    progress.run();
   }
 
   /** The files of a stream. */
-  private static final class Written {
+  private static final class Changes {
     final List<ChangesFile> files = new ArrayList<>();
     Instant last = Instant.MIN;
 
-    void add(ChangesFile file, Instant written) {
+    void add(ChangesFile file, Stored stored) {
       files.add(file);
-      last = written.isAfter(last) ? written : last;
+      last = stored.written().isAfter(last) ? stored.written() : last;
     }
 
     Instant last() {
       return last;
     }
 
-    /** Those that a later one replaces for whoever goes on from this revision. */
+    /** The files that a restore from this revision does not read. */
     List<ChangesFile> before(long revision) {
       long next =
           files.stream()

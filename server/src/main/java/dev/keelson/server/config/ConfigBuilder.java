@@ -267,7 +267,16 @@ final class ConfigBuilder {
     }
     int keep = (int) typed.number(Flag.BACKUP_KEEP, 1, 1_000_000);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(nanos);
-    return backupLocation().map(location -> new ServerConfig.Backup(location, seconds, keep));
+    if (settings.text(Flag.BACKUP_RETENTION).isBlank()) {
+      return backupLocation().map(location -> new ServerConfig.Backup(location, seconds, keep));
+    }
+    long retention = TimeUnit.NANOSECONDS.toSeconds(typed.nanos(Flag.BACKUP_RETENTION).orElse(-1));
+    if (retention < 1) {
+      throw settings.refuse(
+          Flag.BACKUP_RETENTION, "must be a time such as 48h, or 168h for a week");
+    }
+    int least = settings.has(Flag.BACKUP_KEEP) ? keep : 1;
+    return backupLocation().map(at -> new ServerConfig.Backup(at, seconds, least, retention));
   }
 
   private Optional<BackupLocation> backupLocation() throws ConfigException {

@@ -359,7 +359,18 @@ public enum Flag {
       "directory or s3://BUCKET/PREFIX for backups that the leader writes; the members of a cluster"
           + " may share it. Without it none are written"),
   BACKUP_INTERVAL(Section.BACKUP, "backup-interval", "1h", "time from one backup to the next"),
-  BACKUP_KEEP(Section.BACKUP, "backup-keep", "24", "backups that stay; older ones are deleted"),
+  BACKUP_KEEP(
+      Section.BACKUP,
+      "backup-keep",
+      "24",
+      "number of newest backups that are kept regardless of age; 1 if only --backup-retention is"
+          + " set"),
+  BACKUP_RETENTION(
+      Section.BACKUP,
+      "backup-retention",
+      "",
+      "how long each backup is kept, such as 168h; by default --backup-keep times"
+          + " --backup-interval"),
 
   LOG_LEVEL(Section.LOG, "log-level", "info", "'debug', 'info', 'warn' or 'error'"),
   LOG_FORMAT(

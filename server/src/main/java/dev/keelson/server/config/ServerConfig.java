@@ -245,8 +245,17 @@ public record ServerConfig(
     record Revisions(long count) implements AutoCompaction {}
   }
 
-  /** Where backups go, the time from one to the next, and how many are kept. */
-  public record Backup(BackupLocation location, long intervalSeconds, int keep) {}
+  /**
+   * Where backups go, and how often. A backup is deleted once it is at least {@code
+   * retentionSeconds} old and not among the newest {@code keep}.
+   */
+  public record Backup(
+      BackupLocation location, long intervalSeconds, int keep, long retentionSeconds) {
+    /** Backups stay for as long as {@code keep} regular ones take, however many are written. */
+    public Backup(BackupLocation location, long intervalSeconds, int keep) {
+      this(location, intervalSeconds, keep, intervalSeconds * keep);
+    }
+  }
 
   /**
    * Resources that the member may use. All in bytes.

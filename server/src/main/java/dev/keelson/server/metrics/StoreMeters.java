@@ -98,6 +98,14 @@ record StoreMeters(MetricSources sources) {
         "keelson_backup_last_bytes", "Size of the newest backup", () -> backups.latest().bytes());
     families.counter(
         "keelson_backup_failures_total", "Backups that could not be made", backups::failures);
+    families.gauge(
+        "keelson_backup_failing_since_timestamp_seconds",
+        "Since when backups fail or their location hangs; 0 while they work",
+        backups::failingSinceEpochSeconds);
+    families.gauge(
+        "keelson_backup_last_saved_change_age_seconds",
+        "Time since changes were last saved; 0 if none is unsaved or another member saves them",
+        backups::lastSavedChangeAgeSeconds);
     families.counter(
         "keelson_backup_trials_total",
         "Times that the newest backup was read as a restore does",

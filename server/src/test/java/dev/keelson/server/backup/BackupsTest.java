@@ -241,20 +241,49 @@ class BackupsTest {
     assertThat(backups.letsGo(3)).as("a place that hangs holds nothing up for long").isTrue();
   }
 
+  private void removeCompacted() {
+    while (store.compactor().step()) {}
+  }
+
+  @Test
+  void compactionsKeepOneHistoryAndWriteNoBackups() throws IOException {
+    var backups = start(3);
+    worker.run();
+    for (int i = 0; i < 6; i++) {
+      put("1");
+      put("2");
+      put("3");
+      compact(store.revision());
+      assertThat(backups.letsGo(store.revision())).isFalse();
+      now += 2;
+      worker.run();
+      assertThat(backups.letsGo(store.revision())).isTrue();
+      removeCompacted();
+    }
+
+    assertThat(names()).hasSize(1);
+    assertThat(spans()).hasSize(1);
+    assertThat(span()).returns(1L, Coverage.Span::firstRevision);
+    assertThat(span()).returns(19L, Coverage.Span::lastRevision);
+    assertThat(backups.failures()).isZero();
+  }
+
   @Test
   void changesThatAreGoneLeadToAnotherBackup() throws IOException {
-    start(9);
+    var backups = start(9);
     worker.run();
     put("1");
     put("2");
     put("3");
     compact(4);
+    removeCompacted();
     now++;
 
     worker.run();
 
     assertThat(names()).containsExactly("keelson-20260102T030405Z-1", "keelson-20260102T030406Z-4");
     assertThat(spans()).hasSize(2);
+    assertThat(backups.failures()).isEqualTo(1);
   }
 
   @Test

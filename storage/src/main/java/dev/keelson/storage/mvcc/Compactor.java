@@ -146,8 +146,16 @@ public final class Compactor {
    * @return whether there was work
    */
   public boolean step(int maxChanges) {
+    return step(maxChanges, scheduled);
+  }
+
+  /** As {@link #step()}, for a revision that was scheduled: later compactions are left alone. */
+  public boolean stepUpTo(long revision) {
+    return step(config.compactionBatchChanges(), revision);
+  }
+
+  private boolean step(int maxChanges, long target) {
     if (progress.isIdle()) {
-      long target = scheduled;
       if (target <= progress.finished()) {
         return false;
       }

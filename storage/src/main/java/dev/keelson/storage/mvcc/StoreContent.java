@@ -58,12 +58,20 @@ public final class StoreContent {
     return state.compactRevision();
   }
 
+  /**
+   * The changes from this revision on are complete. It is below {@link #compactRevision} until the
+   * removal of the compacted versions has begun.
+   */
+  public long completeFromRevision() {
+    return CompactionProgress.load(reader).target();
+  }
+
   /** Visits all changes that no compaction has removed yet, oldest first. */
   public <E extends Exception> void forEachChange(ChangeVisitor<E> visitor) throws E {
     forEachChange(0, visitor);
   }
 
-  /** The same from a revision on; complete only from the compacted one on (C5). */
+  /** The same from a revision on; complete only from {@link #completeFromRevision} on (C5). */
   public <E extends Exception> void forEachChange(long first, ChangeVisitor<E> visitor) throws E {
     var batch = new ArrayList<Entry>();
     byte[] from = KeyCodec.changeKey(first, 0);
