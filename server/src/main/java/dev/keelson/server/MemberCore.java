@@ -54,6 +54,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +81,7 @@ public final class MemberCore implements AutoCloseable {
   private final LeaseLoop leases;
   private final SpaceGuard space;
   private final SpaceReclaimer reclaimer;
+  private final AtomicLong walTrimmedTo = new AtomicLong();
   private final MetricSources.Stages stages;
   private final ReconfigurationRules rules;
   private final ReturningMembers returning;
@@ -140,7 +142,7 @@ public final class MemberCore implements AutoCloseable {
             machine.random().nextLong());
     var diskBytes = sizesOf(machine.space());
     this.space = spaceGuard(quotaRule(config, diskBytes.getFirst()));
-    this.reclaimer = new SpaceReclaimer(store(), machine.space(), machine.clock());
+    this.reclaimer = new SpaceReclaimer(store(), machine.space(), this::trimWal, machine.clock());
     this.leases = leaseKeeper(limits);
     this.stages = stages(pending, diskBytes.getLast());
     this.rules =
@@ -320,9 +322,10 @@ public final class MemberCore implements AutoCloseable {
     closeStack.add(outgoing);
     var retention =
         LogRetention.on(
-            logDiskBytes,
-            config.timing().snapshotCatchupEntries(),
-            machine.tuning().maxLaggingBytes());
+                logDiskBytes,
+                config.timing().snapshotCatchupEntries(),
+                machine.tuning().maxLaggingBytes())
+            .trimmedBy(walTrimmedTo::get);
     var loop =
         new ReplicaLoop(node, inbox, wal, apply, outgoing, transport, retention, around.events);
     closeStack.add(loop);
@@ -330,6 +333,11 @@ public final class MemberCore implements AutoCloseable {
     leases.start();
     loop.start();
     return new MetricSources.Stages(inbox, pending, loop, wal, apply, flushLoop);
+  }
+
+  private void trimWal(long flushedIndex) {
+    walTrimmedTo.set(flushedIndex);
+    inbox.flushed(flushedIndex);
   }
 
   private FlushLoop flushLoop() {

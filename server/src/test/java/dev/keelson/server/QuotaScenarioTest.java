@@ -87,7 +87,7 @@ class QuotaScenarioTest {
 
   @Test
   void defragmentationFreesTheDiskSpaceOfCompactedData() throws StartException {
-    try (var cluster = new TestCluster(directory, 1).startAll()) {
+    try (var cluster = new TestCluster(directory, 1, "--wal-segment-bytes=1048576").startAll()) {
       var client = cluster.client(0);
       for (int i = 0; i < 30; i++) {
         client.put("big " + i, LARGE);
@@ -105,7 +105,12 @@ class QuotaScenarioTest {
               .defragment(DefragmentRequest.getDefaultInstance());
 
       assertThat(client.status().getDbSize()).isLessThan(2L * LARGE.length());
-      assertThat(client.get("big 0")).isEqualTo(LARGE);
+      var wal = cluster.home(0).resolve("wal").toFile();
+      Awaitility.await()
+          .untilAsserted(() -> assertThat(wal.list((_, name) -> name.endsWith(".wal"))).hasSize(1));
+      cluster.stop(0);
+      cluster.start(0);
+      assertThat(cluster.client(0).get("big 0")).isEqualTo(LARGE);
     }
   }
 

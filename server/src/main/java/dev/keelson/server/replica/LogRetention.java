@@ -3,6 +3,7 @@ package dev.keelson.server.replica;
 import dev.keelson.raft.PeerProgress;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * How much of the log is kept behind what the store would survive a crash with.
@@ -13,9 +14,15 @@ import java.util.function.LongPredicate;
  *     a snapshot
  * @param maxRecoveringBytes kept behind that snapshot, until its follower has caught up: with less
  *     it would need another one by then, without end
+ * @param trimmedTo an operator wants the disk space up to this index back, so catch-up entries are
+ *     kept there only for followers that are known to lack them
  */
 public record LogRetention(
-    long catchupEntries, long catchupBytes, long maxLaggingBytes, long maxRecoveringBytes) {
+    long catchupEntries,
+    long catchupBytes,
+    long maxLaggingBytes,
+    long maxRecoveringBytes,
+    LongSupplier trimmedTo) {
   private static final long CATCHUP_BYTES = 64L << 20;
   private static final long MAX_RECOVERING_BYTES = 8L << 30;
 
@@ -23,6 +30,18 @@ public record LogRetention(
    * Beside a store that fills its quota, and the files that a checkpoint keeps from being freed.
    */
   private static final int RECOVERING_SHARE = 8;
+
+  /** A retention that is never trimmed. */
+  public LogRetention(
+      long catchupEntries, long catchupBytes, long maxLaggingBytes, long maxRecoveringBytes) {
+    this(catchupEntries, catchupBytes, maxLaggingBytes, maxRecoveringBytes, () -> 0);
+  }
+
+  /** The same limits with a source of {@link #trimmedTo}. */
+  public LogRetention trimmedBy(LongSupplier index) {
+    return new LogRetention(
+        catchupEntries, catchupBytes, maxLaggingBytes, maxRecoveringBytes, index);
+  }
 
   /** With what a disk of this size has to spare for a follower that recovers. */
   public static LogRetention on(long diskBytes, long catchupEntries, long maxLaggingBytes) {
@@ -44,7 +63,11 @@ public record LogRetention(
       LongPredicate recovering,
       long entryBytes) {
     long kept = Math.min(catchupEntries, catchupBytes / Math.max(1, entryBytes));
-    long upTo = Math.min(flushedIndex, lastIndex - kept);
+    long trimmed = trimmedTo.getAsLong();
+    for (var follower : followers) {
+      trimmed = Math.min(trimmed, follower.resumeIndex());
+    }
+    long upTo = Math.min(flushedIndex, Math.max(trimmed, lastIndex - kept));
     for (var follower : followers) {
       long bound = recovering.test(follower.id()) ? maxRecoveringBytes : maxLaggingBytes;
       if (follower.recentlyActive() && behindBytes(follower, lastIndex, entryBytes) <= bound) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ public final class SpaceReclaimer implements AutoCloseable {
 
   private final LiveStore live;
   private final DiskSpace disk;
+  private final LongConsumer trimWal;
   private final Clock clock;
   private final BlockingQueue<Consumer<Result>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
   private volatile @Nullable Worker worker;
@@ -52,11 +54,17 @@ public final class SpaceReclaimer implements AutoCloseable {
     /** The space is free, except for what a running snapshot or backup still reads. */
     record Done() implements Result {}
 
-    /** Nothing was rewritten, for this reason. */
+    /** The files were not rewritten, for this reason. */
     record Refused(String reason) implements Result {}
   }
 
-  public SpaceReclaimer(LiveStore live, DiskSpace disk, Clock clock) {
+  /**
+   * Creates a reclaimer, not started yet.
+   *
+   * @param trimWal is called on defragmentation with the index up to which the store is flushed
+   */
+  public SpaceReclaimer(LiveStore live, DiskSpace disk, LongConsumer trimWal, Clock clock) {
+    this.trimWal = trimWal;
     this.live = live;
     this.disk = disk;
     this.clock = clock;
@@ -138,6 +146,10 @@ public final class SpaceReclaimer implements AutoCloseable {
           return waiting.isEmpty() ? CHECK_NANOS : AWAIT_REMOVAL_NANOS;
         }
         if (!waiting.isEmpty() || isDue(store)) {
+          if (!waiting.isEmpty()) {
+            store.flush();
+            trimWal.accept(store.flushedIndex());
+          }
           var result = rewrite(store);
           waiting.forEach(request -> request.accept(result));
           waiting.clear();

@@ -27,6 +27,15 @@ class LogReleaseTest {
   }
 
   @Test
+  void trimmingKeepsOnlyEntriesThatAFollowerLacks() {
+    var trimmed = new LogRetention(5_000, 1 << 30, 1 << 30, 1 << 30).trimmedBy(() -> 9_500);
+
+    assertThat(releasableOfTenThousand(trimmed, 10)).isEqualTo(9_500);
+    assertThat(trimmed.releasable(10_000, 10_000, List.of(follower(7_000, false)), _ -> false, 10))
+        .isEqualTo(7_000);
+  }
+
+  @Test
   void whatIsFlushedGoesOnce() {
     release.release(FLUSHED, LAST, List.of());
     release.release(FLUSHED, LAST, List.of());

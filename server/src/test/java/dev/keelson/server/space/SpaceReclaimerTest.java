@@ -228,7 +228,8 @@ class SpaceReclaimerTest {
     var members = MemberRegister.create(store, new MemberTable(7, List.of(member)));
     live = new LiveStore(store, members, _ -> new ManualWorker(), SpaceReclaimerTest::rethrow);
     reclaimer =
-        new SpaceReclaimer(live, () -> List.of(new DiskSpace.Volume(1L << 40, usableBytes)), clock);
+        new SpaceReclaimer(
+            live, () -> List.of(new DiskSpace.Volume(1L << 40, usableBytes)), _ -> {}, clock);
     worker = new ManualWorker();
     reclaimer.start(worker, SpaceReclaimerTest::rethrow);
     worker.run();
