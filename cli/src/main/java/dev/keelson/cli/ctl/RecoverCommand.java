@@ -69,6 +69,8 @@ final class RecoverCommand implements LocalCommand {
                 Path.of(dataDir),
                 walDir.isEmpty() ? Optional.empty() : Optional.of(Path.of(walDir))));
       }
+      // Also before a refusal: the operator chooses between histories by this table.
+      show(session, members);
       return new Run(session, Survivors.of(members), arguments).run();
     } catch (ConfigException e) {
       throw new CtlException(CtlException.FAILED, e.line());
@@ -109,10 +111,48 @@ final class RecoverCommand implements LocalCommand {
     }
   }
 
+  private static void show(Session session, List<StoppedMember> members) throws IOException {
+    var rows = new ArrayList<List<String>>();
+    rows.add(List.of("MEMBER", "TERM", "INDEX", "REVISION", "LAST WRITE", "DIRECTORY"));
+    for (var member : members) {
+      var content = member.content();
+      rows.add(
+          List.of(
+              member.name(),
+              Long.toString(member.last().term()),
+              Long.toString(member.last().index()),
+              content.revision() == content.newestRevision()
+                  ? Long.toString(content.revision())
+                  : content.revision() + " to " + content.newestRevision(),
+              ago(member.walDir()),
+              member.dataDir().toString()));
+    }
+    Columns.print(session.out(), rows);
+    session.out().line("");
+  }
+
+  /** When the log was written last, by the clock of the machine. */
+  private static String ago(Path walDir) throws IOException {
+    var newest = Instant.EPOCH;
+    try (var files = Files.list(walDir)) {
+      for (var file : files.toList()) {
+        var at = Files.getLastModifiedTime(file).toInstant();
+        newest = at.isAfter(newest) ? at : newest;
+      }
+    }
+    var age = Duration.between(newest, Instant.now());
+    if (age.toMinutes() < 1) {
+      return Math.max(0, age.toSeconds()) + "s ago";
+    }
+    if (age.toHours() < 1) {
+      return age.toMinutes() + "m ago";
+    }
+    return age.toDays() < 2 ? age.toHours() + "h ago" : age.toDays() + "d ago";
+  }
+
   /** One run on members that can be compared. */
   private record Run(Session session, Survivors survivors, Arguments arguments) {
     int run() throws CtlException, IOException {
-      show();
       if (survivors.areMajority()) {
         return refuse(
             "%s: that is a majority of the cluster. Start %s as before; nothing is lost."
@@ -140,45 +180,6 @@ final class RecoverCommand implements LocalCommand {
 
     private void say(String line) {
       session.out().line(line);
-    }
-
-    private void show() throws IOException {
-      var rows = new ArrayList<List<String>>();
-      rows.add(List.of("MEMBER", "TERM", "INDEX", "REVISION", "LAST WRITE", "DIRECTORY"));
-      for (var member : survivors.all()) {
-        var content = member.content();
-        rows.add(
-            List.of(
-                member.name(),
-                Long.toString(member.last().term()),
-                Long.toString(member.last().index()),
-                content.revision() == content.newestRevision()
-                    ? Long.toString(content.revision())
-                    : content.revision() + " to " + content.newestRevision(),
-                ago(member.walDir()),
-                member.dataDir().toString()));
-      }
-      Columns.print(session.out(), rows);
-      say("");
-    }
-
-    /** When the log was written last, by the clock of the machine. */
-    private static String ago(Path walDir) throws IOException {
-      var newest = Instant.EPOCH;
-      try (var files = Files.list(walDir)) {
-        for (var file : files.toList()) {
-          var at = Files.getLastModifiedTime(file).toInstant();
-          newest = at.isAfter(newest) ? at : newest;
-        }
-      }
-      var age = Duration.between(newest, Instant.now());
-      if (age.toMinutes() < 1) {
-        return Math.max(0, age.toSeconds()) + "s ago";
-      }
-      if (age.toHours() < 1) {
-        return age.toMinutes() + "m ago";
-      }
-      return age.toDays() < 2 ? age.toHours() + "h ago" : age.toDays() + "d ago";
     }
 
     private void advise() {

@@ -52,6 +52,9 @@ class RecoverProcessTest {
       assertThat(Run.of("recover " + dataDir + " --without=m2", environment))
           .extracting(Run::exitCode, run -> run.said().contains("has more voters"))
           .containsExactly(1, true);
+      assertThat(Run.of("recover " + dataDir + " " + copyOf(Path.of(dataDir)), environment).said())
+          .as("a refusal shows the table by which to choose")
+          .contains("REVISION", "LAST WRITE", "are both of member");
       String advice = run("recover " + dataDir);
       assertThat(advice).contains("Nothing was changed.", "only m2 and m3 acknowledged");
       String steps = run(lineWith(advice, "  keelson recover ").replace("keelson ", ""));
@@ -112,6 +115,16 @@ class RecoverProcessTest {
 
   private static String lineWith(String text, String start) {
     return text.lines().filter(line -> line.startsWith(start)).findFirst().orElseThrow().strip();
+  }
+
+  private static Path copyOf(Path directory) throws IOException {
+    Path copy = directory.resolveSibling("copy");
+    try (var files = Files.walk(directory)) {
+      for (var file : files.toList()) {
+        Files.copy(file, copy.resolve(directory.relativize(file)));
+      }
+    }
+    return copy;
   }
 
   private static void delete(Path directory) throws IOException {

@@ -16,6 +16,7 @@ import dev.keelson.raft.membership.Configuration;
 import dev.keelson.raft.membership.ConfigurationCodec;
 import dev.keelson.server.apply.MemberRegister;
 import dev.keelson.server.apply.VersionRegister;
+import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.MemberFile;
 import dev.keelson.server.cluster.MemberTable;
@@ -203,7 +204,11 @@ public final class StoppedMember implements AutoCloseable {
     var told = command.getMemberAttributes();
     return members
         .find(told.getMemberId())
-        .map(known -> members.with(known.published(told.getName(), told.getClientUrlsList())))
+        .map(known -> known.published(told.getName(), told.getClientUrlsList()))
+        .map(
+            known ->
+                known.incarnation() == 0 ? known.withIncarnation(told.getIncarnation()) : known)
+        .map(members::with)
         .orElse(members);
   }
 
@@ -254,6 +259,23 @@ public final class StoppedMember implements AutoCloseable {
     return isIn(log, index)
         && isIn(other.log, index)
         && log.termAt(index) != other.log.termAt(index);
+  }
+
+  /**
+   * Whether the two know a member id with different data directories. Then one belongs to a cluster
+   * that was bootstrapped again under the same ids, and equal terms prove nothing.
+   */
+  boolean knowsOtherDisksThan(StoppedMember other) {
+    return content.members.members().stream()
+        .map(Member::id)
+        .filter(id -> incarnationOf(id) != 0 && other.incarnationOf(id) != 0)
+        .anyMatch(id -> incarnationOf(id) != other.incarnationOf(id));
+  }
+
+  private long incarnationOf(long member) {
+    return member == id()
+        ? self.identity().incarnation()
+        : content.members.find(member).map(Member::incarnation).orElse(0L);
   }
 
   private static boolean isIn(LogReader log, long index) {

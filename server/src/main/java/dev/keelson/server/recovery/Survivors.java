@@ -70,10 +70,13 @@ public final class Survivors {
   private static void requireOneHistory(StoppedMember newest, StoppedMember other)
       throws RecoveryException {
     long common = Math.min(newest.commit(), other.commit());
-    if (other.hasRemoved(newest.id()) || newest.differsAt(common, other)) {
+    if (other.hasRemoved(newest.id())
+        || newest.differsAt(common, other)
+        || newest.knowsOtherDisksThan(other)) {
       throw new RecoveryException(
           ("%s and %s went on apart from each other, and each has changes that the other lacks:"
-                  + " decide which one counts, and name it alone")
+                  + " compare their revisions and last writes, then run 'keelson recover' with"
+                  + " only the directory that you want to keep")
               .formatted(newest.dataDir(), other.dataDir()));
     }
     if (newest.hasRemoved(other.id())) {
