@@ -13,7 +13,10 @@ data-dir: /var/lib/keelson/data
 #initial-advertise-peer-urls: http://10.0.0.1:2380
 #initial-cluster: a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,c=http://10.0.0.3:2380
 #
-# The settings that begin with "initial" matter until the member has data.
+# The settings that begin with "initial" matter until the member has data. After the first start
+# of a cluster of several members, enable this one: members whose disks are missing then never
+# start a new, empty cluster.
+#initial-cluster-state: existing
 
 # Largest store; 0 is two fifths of the disk.
 #quota-backend-bytes: 8GiB

@@ -289,7 +289,7 @@ public final class MemberLife {
         switch (how) {
           case MemberStop.Removed() -> world.monitor().configurations().isRemoved(member.id());
           case MemberStop.Replaced _ -> member.isWiped();
-          case MemberStop.Closed(), MemberStop.Failed _ -> false;
+          case MemberStop.Closed(), MemberStop.Failed _, MemberStop.OtherData _ -> false;
         };
     if (!isTrue) {
       throw new SimulationFailure("I12", member.name() + " was expelled: " + how);

@@ -1,0 +1,90 @@
+package dev.keelson.server;
+
+import dev.keelson.server.bootstrap.BackupSearch;
+import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.config.ServerConfig.InitialCluster;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an empty member from bootstrapping a new cluster while its backup location holds backups
+ * (MB-bootstrap). It exits instead of waiting, so that the next start finds a volume that was
+ * mounted late.
+ */
+record BackupGuard(ServerConfig config, MemberCore.Surroundings around) {
+  private static final Logger log = LoggerFactory.getLogger(BackupGuard.class);
+  private static final Duration SEARCH = Duration.ofSeconds(10);
+  private static final Duration ASK = Duration.ofSeconds(1);
+  private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
+  private static final long WAIT_SECONDS = 15;
+
+  /** Returns the entry if it is safe, or a later one that joins the running cluster. */
+  ClusterEntry check(ClusterEntry entry) throws StartException {
+    var backup = config.resources().backup();
+    if (backup.isEmpty()
+        || config.initialCluster().state() == InitialCluster.State.EXISTING
+        || entry.loss().isPresent()) {
+      return entry;
+    }
+    var location = BackupSearch.find(backup.get().location(), around.machine().disk(), SEARCH);
+    if (location.isEmpty()) {
+      return entry;
+    }
+    return awaitRunningCluster(entry, location.get()).orElseThrow(() -> refusal(location.get()));
+  }
+
+  /** Members that have data may be starting at the same time. */
+  private Optional<ClusterEntry> awaitRunningCluster(ClusterEntry entry, String location)
+      throws StartException {
+    var peers =
+        entry.birth().members().stream()
+            .filter(member -> member.id() != entry.identity().memberId())
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    var clock = around.machine().clock();
+    long begun = clock.nanoTime();
+    for (int round = 0; !peers.isEmpty() && round < WAIT_SECONDS; round++) {
+      var running = runningClusters(peers);
+      if (!running.isEmpty()) {
+        var next = ClusterEntry.of(config, around.machine().random(), around.lookup());
+        if (next.loss().isPresent() || running.contains(next.identity().clusterId())) {
+          return Optional.of(next);
+        }
+      }
+      if (Duration.ofNanos(clock.nanoTime() - begun).toSeconds() >= WAIT_SECONDS) {
+        break;
+      }
+      if (round == 0) {
+        log.warn(
+            "this member has no data, but {} holds backups: waiting {} s for a member with data",
+            location,
+            WAIT_SECONDS);
+      }
+      around.lookup().rest(BETWEEN_ROUNDS);
+    }
+    return Optional.empty();
+  }
+
+  /** The ids of the peers' clusters. A published name shows that a cluster has had a quorum. */
+  private List<Long> runningClusters(List<String> peers) {
+    return peers.parallelStream()
+        .flatMap(url -> around.lookup().ask(url, ASK).stream())
+        .filter(table -> table.members().stream().anyMatch(Member::isStarted))
+        .map(MemberTable::clusterId)
+        .toList();
+  }
+
+  private StartException refusal(String location) {
+    return new StartException(
+        ("this member has no data and would start a new cluster, but %s holds backups. If the"
+                + " volume of %s is not mounted, mount it. If other members have data, start them"
+                + " first. If all data is lost, run 'keelson snapshot restore' on every member. To"
+                + " start a new, empty cluster, set --backup-dir to an empty location")
+            .formatted(location, config.identity().dataDir()));
+  }
+}
