@@ -304,6 +304,7 @@ public final class KeelsonServer implements AutoCloseable {
               "member was removed from the cluster for good and stops; delete its data directory"
                   + " {} before it is added again",
               config.identity().dataDir());
+      case MemberStop.OtherData(var reason) -> log.error("member stops: {}", reason);
       case MemberStop.Closed _, MemberStop.Failed _ -> {}
     }
     CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
@@ -338,6 +339,7 @@ public final class KeelsonServer implements AutoCloseable {
     core = opened;
     closeStack.add(opened);
     listenToPeers(opened);
+    opened.bootstrap().watchPeers(opened.replica());
     var tasks = new BackgroundTasks(config, machine.with(workers), opened, this::memberFailed);
     tasks.start(transport(), closeStack);
     var scrub = tasks.scrub();

@@ -86,6 +86,7 @@ public final class MemberCore implements AutoCloseable {
   private final ReconfigurationRules rules;
   private final ReturningMembers returning;
   private final Optional<Rejoin> rejoin;
+  private final BootstrapChecks bootstrap;
 
   /** What a member is put into. */
   public record Surroundings(
@@ -118,6 +119,8 @@ public final class MemberCore implements AutoCloseable {
     this.machine = around.machine;
     this.storage = storage;
     this.closeStack = closeStack;
+    this.bootstrap = new BootstrapChecks(around, storage);
+    closeStack.add(bootstrap);
     this.auth = AuthSetup.open(config.auth(), store(), around);
     closeStack.add(auth.passwords());
     this.transport = around.network.transport(identity(), storage.peerDisks());
@@ -402,7 +405,8 @@ public final class MemberCore implements AutoCloseable {
 
   /** Takes the messages of peers. */
   public PeerListener router() {
-    return new PeerMessageRouter(inbox, leases, returning, around.events::memberExpelled);
+    return new PeerMessageRouter(
+        inbox, leases, returning, bootstrap, around.events::memberExpelled);
   }
 
   /** Where snapshots of peers arrive. */
@@ -414,7 +418,12 @@ public final class MemberCore implements AutoCloseable {
   Optional<String> waitsFor() {
     return rejoin
         .flatMap(Rejoin::waitsFor)
+        .or(bootstrap::waitsFor)
         .or(() -> space.isAside() ? Optional.of("room on its disk") : Optional.empty());
+  }
+
+  BootstrapChecks bootstrap() {
+    return bootstrap;
   }
 
   /** By which data directories peers are known. */

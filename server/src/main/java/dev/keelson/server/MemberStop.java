@@ -41,6 +41,16 @@ public sealed interface MemberStop {
     }
   }
 
+  /** It started from other data than its peers; an operator must choose which data to keep. */
+  record OtherData(String reason) implements MemberStop {
+    private static final int WRONG_DATA = 72;
+
+    @Override
+    public int exitCode() {
+      return WRONG_DATA;
+    }
+  }
+
   /**
    * A thread could not go on; the member stopped rather than continue with state it cannot trust.
    */

@@ -189,7 +189,8 @@ final class MemberStorage implements AutoCloseable {
   private static ClusterEntry enter(
       ServerConfig config, MemberCore.Surroundings around, Path directory)
       throws StartException, IOException {
-    var entry = ClusterEntry.of(config, around.machine().random(), around.lookup());
+    var planned = ClusterEntry.of(config, around.machine().random(), around.lookup());
+    var entry = new BackupGuard(config, around).check(planned);
     var note = new RejoinNote(around.machine().disk(), directory);
     if (entry.loss().isPresent()) {
       note.write(entry.loss().get());

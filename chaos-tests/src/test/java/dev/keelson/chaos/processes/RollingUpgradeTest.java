@@ -1,5 +1,6 @@
 package dev.keelson.chaos.processes;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -8,6 +9,7 @@ import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
+import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,41 @@ class RollingUpgradeTest {
           assertThat(handOvers(cluster)).as("leaders that handed over").isPositive();
         },
         PATIENT);
+  }
+
+  /** The steps of docs/operate/upgrade.md for data directories that this build has created. */
+  @Test
+  @Tag("UP-mixed")
+  void membersCreatedByThisBuildDowngradeWithTheDataDirThatTheyLog() {
+    var released = ReleasedProgram.compiled().orElseGet(Programs::underTest);
+    Clusters.with(
+        3,
+        cluster -> {
+          try (var clients = new RollingClients(cluster.endpoints())) {
+            clients.awaitMore(WRITES_BETWEEN);
+            goBack(cluster);
+            for (MemberProcess member : cluster.members()) {
+              var home = member.spec().dataDir().resolve("member");
+              member.awaitLine("--data-dir=" + home);
+              replace(member, released, home);
+            }
+            clients.awaitMore(WRITES_BETWEEN);
+            var first = cluster.member(0);
+            replace(
+                first, Programs.underTest(), requireNonNull(first.spec().dataDir().getParent()));
+            clients.awaitMore(WRITES_BETWEEN);
+            StoreCheck.hashesAgree(cluster);
+          }
+        },
+        PATIENT);
+  }
+
+  private static void replace(MemberProcess member, Program next, Path dataDir) {
+    member.stop();
+    member.respecify(member.spec().withDataDir(dataDir));
+    member.become(next);
+    member.start();
+    member.awaitServing();
   }
 
   /** Older members may take part again once the cluster speaks their version. */
