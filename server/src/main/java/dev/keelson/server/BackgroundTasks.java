@@ -7,6 +7,7 @@ import dev.keelson.server.scrub.Scrub;
 import dev.keelson.server.space.DiskWatch;
 import dev.keelson.server.space.SpaceReclaimer;
 import dev.keelson.server.transport.NettyPeerTransport;
+import dev.keelson.server.version.DowngradeNotice;
 
 /** Wires the periodic maintenance of a running member. */
 record BackgroundTasks(
@@ -62,7 +63,8 @@ record BackgroundTasks(
         new VersionAgreement(
             core.identity().memberId(),
             core.store().members()::table,
-            core.store().version()::current,
+            DowngradeNotice.logging(
+                core.store().version()::current, machine.disk(), config.identity().dataDir()),
             transport::spokenBy,
             core.replica(),
             failure,

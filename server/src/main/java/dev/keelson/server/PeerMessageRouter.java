@@ -15,11 +15,14 @@ record PeerMessageRouter(
     ReplicaInbox replica,
     LeaseLoop leases,
     ReturningMembers returning,
+    BootstrapChecks bootstrap,
     Consumer<MemberStop> expelled)
     implements PeerListener {
   @Override
   public void onMessage(Message message) {
-    replica.onMessage(message);
+    if (bootstrap.admits(message)) {
+      replica.onMessage(message);
+    }
   }
 
   @Override

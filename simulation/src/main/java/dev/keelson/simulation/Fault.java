@@ -91,17 +91,30 @@ record Fault(long atNanos, Kind kind, Victim victim, int choice, long durationNa
     /** The victim's disk has hardly any room left. */
     LOW_DISK,
     /** The victim's program is exchanged for another version. */
-    EXCHANGE;
+    EXCHANGE,
+    /** The victim restarts without its volume, and later with it. */
+    UNMOUNT,
+    /** The victim's disk is copied, and the copy is put back later. */
+    OLD_COPY,
+    /** An empty process at another address has the victim's name, and the victim is stopped. */
+    TWIN,
+    /** The victim loses its disk, and again during or after its rejoin. */
+    WIPE_TWICE,
+    /** A cluster of one member grows to three; then its founder loses its disk. */
+    GROW;
 
     /** Drawn before all other kinds; the order keeps the draws of older seeds. */
     static final List<Kind> FIRST =
-        List.copyOf(EnumSet.complementOf(EnumSet.range(DISK_ERROR, EXCHANGE)));
+        List.copyOf(EnumSet.complementOf(EnumSet.range(DISK_ERROR, GROW)));
 
     /** Drawn after the first ones. */
     static final List<Kind> LATER = List.copyOf(EnumSet.range(WALL_JUMP, WIPE));
 
     /** Drawn after these. */
     static final List<Kind> LAST = List.copyOf(EnumSet.range(ROT, LONELY_LEADER));
+
+    /** Drawn last; see {@link Mishaps}. */
+    static final List<Kind> MISHAPS = List.copyOf(EnumSet.range(UNMOUNT, GROW));
   }
 
   enum Victim {

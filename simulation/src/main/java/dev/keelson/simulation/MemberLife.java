@@ -43,6 +43,9 @@ public final class MemberLife {
   private @Nullable ClientServices services;
   private @Nullable SimulatedTransfer heard;
   private Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
+  private @Nullable SimulatedTransport transport;
+  private long id;
+  private boolean impostor;
   private boolean aside;
   private boolean stopping;
   private boolean over;
@@ -50,6 +53,7 @@ public final class MemberLife {
   MemberLife(World world, SimulatedMember member, MemberClock clock, Pace pace) {
     this.world = world;
     this.member = member;
+    this.id = member.id();
     this.clock = clock;
     this.pace = pace;
   }
@@ -76,8 +80,32 @@ public final class MemberLife {
     world.upgrades().begins(this);
   }
 
+  /** The process has read or chosen its id, which a later process of the machine may not have. */
+  void enters(SimulatedTransport opened, boolean isImpostor) {
+    id = member.id();
+    transport = opened;
+    impostor = isImpostor;
+  }
+
   long id() {
-    return member.id();
+    return id;
+  }
+
+  /** Whether it runs under a name or an id whose data it does not have, in a run with mishaps. */
+  boolean isImpostor() {
+    return impostor;
+  }
+
+  /** Whether peers must refuse it: it need not keep the promises made under its id. */
+  boolean isWiped() {
+    return impostor || member.isWiped();
+  }
+
+  /** Dials a peer that its table does not list. */
+  void callBack(long peer) {
+    if (transport != null) {
+      transport.dial(peer);
+    }
   }
 
   int actor() {
@@ -212,6 +240,9 @@ public final class MemberLife {
     try {
       world.monitor().look(this);
       world.upgrades().look(this);
+      if (world.mishaps().areActive()) {
+        world.mishaps().healing().look(this);
+      }
     } catch (UncheckedIOException e) {
       // The member finds damage in its log itself, with its next read.
       failed("keelson-replica", e);
@@ -283,6 +314,10 @@ public final class MemberLife {
    */
   void expelled(MemberStop how, long stayNanos) {
     if (over) {
+      return;
+    }
+    if (world.mishaps().areActive()) {
+      world.mishaps().healing().stopped(this, how);
       return;
     }
     boolean isTrue =

@@ -28,6 +28,10 @@ final class Monitor {
   private final Map<Long, Seen> members = new TreeMap<>();
   private final Map<Long, Long> leaders = new HashMap<>();
   private final Map<Vote, Long> votes = new HashMap<>();
+
+  /** By member, the last entry that was durable on a disk which an older copy has replaced. */
+  private final Map<Long, Long> forgotten = new HashMap<>();
+
   private final Places places = new Places();
   private final List<Committed> committed = new ArrayList<>();
   private final Map<Long, Long> revisionAt = new HashMap<>();
@@ -122,7 +126,7 @@ final class Monitor {
   /** DU-ack, DU-vote: what an earlier process of this member synced is still there. */
   void started(MemberLife life) {
     // Peers ignore a wiped member: it need not keep the promises of the one before.
-    if (!life.member().isWiped()) {
+    if (!life.isWiped()) {
       unnoticed(() -> keepsItsPromises(life));
     }
   }
@@ -159,6 +163,13 @@ final class Monitor {
     chronicle.restarted(life);
   }
 
+  /** The member gets an old copy of its disk: it forgets its promises, its peers do not. */
+  void rolledBack(long member) {
+    forgotten.put(member, durableAt(member));
+    members.remove(member);
+    votes.keySet().removeIf(vote -> vote.member == member);
+  }
+
   /** The process has ended; only its disk remains. */
   void ended(SimulatedMember member) {
     chronicle.ended(member);
@@ -174,7 +185,7 @@ final class Monitor {
   }
 
   private static boolean isWatched(MemberLife life) {
-    return life.isBegun() && !life.member().isWiped();
+    return life.isBegun() && !life.isWiped();
   }
 
   /** A worker has run once. Each run of the log's worker ends with a sync of everything written. */
@@ -189,7 +200,7 @@ final class Monitor {
 
   /** I2: a vote counts once it has left its member. */
   void released(MemberLife life, Message message) {
-    if (life.member().isWiped()) {
+    if (life.isWiped()) {
       return;
     }
     switch (message) {
@@ -321,7 +332,7 @@ final class Monitor {
     for (PeerProgress peer : life.core().progress()) {
       check("I10", peer.nextIndex() > peer.matchIndex(), life, "next is not past match: %s", peer);
       var there = members.get(peer.id());
-      long durable = there == null ? 0 : there.durable();
+      long durable = durableAt(peer.id());
       // A later leader may have cut entries that this one still counts, but it can commit nothing
       // more.
       boolean followsAnother = there != null && there.term > status.term();
@@ -398,7 +409,7 @@ final class Monitor {
 
   private long durableAt(long member) {
     var seen = members.get(member);
-    return seen == null ? 0 : seen.durable();
+    return Math.max(seen == null ? 0 : seen.durable(), forgotten.getOrDefault(member, 0L));
   }
 
   private boolean holds(Configuration configuration, long index, long chain) {

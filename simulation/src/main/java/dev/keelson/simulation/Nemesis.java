@@ -101,6 +101,7 @@ final class Nemesis {
         world.handshakes().hang(victim.id(), fault.durationNanos());
         breakConnections(victim);
       }
+      case UNMOUNT, OLD_COPY, TWIN, WIPE_TWICE, GROW -> world.mishaps().strike(victim, fault);
       case LONELY_LEADER -> world.monitor().whenElected(id -> leaveAlone(id, fault));
     }
   }

@@ -16,6 +16,7 @@ public final class Network {
   private final Settings.Speeds speeds;
   private final Chance chance;
   private final Map<Direction, Link> links = new TreeMap<>();
+  private final Map<Long, Long> firstIds = new TreeMap<>();
   private boolean healed;
 
   private record Direction(long from, long to) implements Comparable<Direction> {
@@ -49,7 +50,7 @@ public final class Network {
   }
 
   private boolean isOpen(long from, long to) {
-    var link = links.get(new Direction(from, to));
+    var link = links.get(direction(from, to));
     return link == null || link.cuts == 0;
   }
 
@@ -141,6 +142,15 @@ public final class Network {
   }
 
   private Link link(long from, long to) {
-    return links.computeIfAbsent(new Direction(from, to), direction -> new Link());
+    return links.computeIfAbsent(direction(from, to), _ -> new Link());
+  }
+
+  /** A machine keeps the faults of its links when its member gets another id. */
+  void sameMachine(long id, long formerId) {
+    firstIds.putIfAbsent(id, firstIds.getOrDefault(formerId, formerId));
+  }
+
+  private Direction direction(long from, long to) {
+    return new Direction(firstIds.getOrDefault(from, from), firstIds.getOrDefault(to, to));
   }
 }

@@ -15,26 +15,30 @@ final class Recovery {
 
   private final World world;
   private final Chance chance;
-  private final List<SimulatedMember> core = new ArrayList<>();
+  private final List<SimulatedMember> core;
   private final Trial trial;
   private final LeaseDeadline leases;
 
   Recovery(World world, Chance chance) {
     this.world = world;
     this.chance = chance;
+    // After mishaps every member must heal, also one that is still being added.
+    this.core = world.mishaps().areActive() ? world.members() : new ArrayList<>();
     this.trial = new Trial(world, this::voters);
     this.leases = new LeaseDeadline(world);
   }
 
   void run() {
-    chooseCore();
+    if (!world.mishaps().areActive()) {
+      chooseCore();
+    }
     heal();
     long until = world.timeline().now() + LIMIT_NANOS;
     world.monitor().unrest().begin();
     trial.begin();
     while (!isWell()) {
       if (world.timeline().now() >= until) {
-        throw new SimulationFailure("liveness", complaint());
+        throw new SimulationFailure(world.mishaps().areOver() ? "liveness" : "I31", complaint());
       }
       if (!world.runUntil(Math.min(until, world.timeline().now() + SECOND / 10))) {
         return;
@@ -155,6 +159,7 @@ final class Recovery {
 
   private boolean isWell() {
     return trial.isPassed()
+        && world.mishaps().areOver()
         && world.leader().isPresent()
         && areAtOneEntry()
         && world.clients().stream().allMatch(Client::isUpToDate);

@@ -202,7 +202,21 @@ public record Settings(
         faults.put(kind, chance.between(2, 40) / 100.0);
       }
     }
+    if (all.changeNanos() == 0 && voters != 2 && chance.happens(0.3)) {
+      drawMishaps(chance, voters, faults);
+    }
     return new Settings(voters, sizes, speeds, faults, all, horizonNanos);
+  }
+
+  private static void drawMishaps(Chance chance, int voters, Map<Fault.Kind, Double> faults) {
+    for (var kind : Fault.Kind.MISHAPS) {
+      if (kind != Fault.Kind.GROW && chance.happens(0.5)) {
+        faults.put(kind, chance.between(3, 12) / 100.0);
+      }
+    }
+    if (voters == 1) {
+      faults.put(Fault.Kind.GROW, 0.5);
+    }
   }
 
   private static Sizes drawSizes(Chance chance) {

@@ -42,7 +42,7 @@ public final class SimulatedMember {
   private long id;
   private final String url;
   private final MemberTuning tuning;
-  private final SimulatedDisk disk;
+  private SimulatedDisk disk;
   private final Chance chance;
   private final double clockRate;
   private ServerConfig config;
@@ -50,6 +50,7 @@ public final class SimulatedMember {
   private boolean entered;
   private boolean troubled;
   private boolean retired;
+  private boolean held;
   private long pausedUntil;
   private long mayStartAt;
   private int lives;
@@ -138,8 +139,17 @@ public final class SimulatedMember {
     start();
   }
 
-  /** Its process; empty while it is down. */
+  /**
+   * Its process, for clients; empty while it is down. A wiped founder whose flags name only itself
+   * cannot know of its cluster until a peer calls, so no guarantee covers it as a client endpoint.
+   */
   public Optional<MemberLife> life() {
+    return process()
+        .filter(one -> !one.isImpostor() || config.initialCluster().members().size() > 1);
+  }
+
+  /** Its process, for peers; empty while it is down. */
+  Optional<MemberLife> process() {
     return life != null && life.isBegun() ? Optional.of(life) : Optional.empty();
   }
 
@@ -152,7 +162,7 @@ public final class SimulatedMember {
   }
 
   void start() {
-    if (life != null || retired || world.timeline().now() < mayStartAt) {
+    if (life != null || retired || held || world.timeline().now() < mayStartAt) {
       return;
     }
     lives++;
@@ -183,6 +193,9 @@ public final class SimulatedMember {
       world.endBeyondThePromise(
           strayed ? "strayed writes that nobody could see" : "lies that nobody could see");
       return;
+    }
+    if (world.mishaps().areActive()) {
+      world.mishaps().healing().started(starting);
     }
     world.monitor().started(starting);
     world.monitor().look(starting);
@@ -249,6 +262,9 @@ public final class SimulatedMember {
    * A removed member stays down; one that was just added may be refused for now, and tries again.
    */
   private void refused(StartException e) {
+    if (world.mishaps().areActive() && world.mishaps().healing().restarts(this, e)) {
+      return;
+    }
     if (e instanceof RemovedException && world.monitor().configurations().isRemoved(id)) {
       world.count("starts refused after a removal");
       retire();
@@ -297,8 +313,12 @@ public final class SimulatedMember {
             world.planted().consensus(this),
             new Lookup(),
             (identity, table) -> {
+              long formerId = id;
               id = identity.memberId();
-              world.entered(this);
+              var mishaps = world.mishaps();
+              starting.enters(
+                  transport, mishaps.areActive() && mishaps.healing().isImpostor(this, identity));
+              world.entered(this, formerId);
               return transport;
             },
             new MemberCore.Events() {
@@ -372,6 +392,19 @@ public final class SimulatedMember {
     wiped = true;
     down("loses its disk", downNanos);
     disk.replace();
+  }
+
+  /** Stops the member until {@link #restartOn}. */
+  void hold() {
+    held = true;
+    kill(0);
+  }
+
+  /** Restarts the member with its flags, on this disk. */
+  void restartOn(SimulatedDisk other, long downNanos) {
+    held = false;
+    kill(downNanos);
+    disk = other;
   }
 
   /** Its data, while it is down. */

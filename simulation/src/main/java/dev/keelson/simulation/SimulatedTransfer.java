@@ -19,6 +19,7 @@ final class SimulatedTransfer {
   private final World world;
   private final MemberLife sender;
   private final SimulatedMember receiver;
+  private final long peer;
   private final long term;
   private final SnapshotSource source;
   private final TransferListener listener;
@@ -28,13 +29,14 @@ final class SimulatedTransfer {
   SimulatedTransfer(
       World world,
       MemberLife sender,
-      SimulatedMember receiver,
+      long peer,
       long term,
       SnapshotSource source,
       TransferListener listener) {
     this.world = world;
     this.sender = sender;
-    this.receiver = receiver;
+    this.peer = peer;
+    this.receiver = world.find(peer).orElseThrow();
     this.term = term;
     this.source = source;
     this.listener = listener;
@@ -120,7 +122,7 @@ final class SimulatedTransfer {
             sender.id(),
             receiver.id(),
             receiver.actor(),
-            () -> receiver.life().ifPresent(there -> there.enter(() -> run(there, step))));
+            () -> world.processOf(peer).ifPresent(there -> there.enter(() -> run(there, step))));
   }
 
   private void run(MemberLife there, Step step) {

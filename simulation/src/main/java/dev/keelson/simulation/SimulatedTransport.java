@@ -129,12 +129,16 @@ final class SimulatedTransport implements MemberTransport {
   /** Connects to peers without a connection; one that knows of our removal answers so. */
   void dial() {
     for (var peer : life.core().store().members().table().members()) {
-      var there = world.find(peer.id()).flatMap(SimulatedMember::life);
+      var there = world.find(peer.id()).flatMap(SimulatedMember::process);
       if (peer.id() != life.id() && there.isPresent() && !isConnectedTo(there.get())) {
-        carry(peer.id(), welcomed -> {});
+        dial(peer.id());
       }
     }
     life.plan(DIAL_NANOS, this::dial);
+  }
+
+  void dial(long peer) {
+    carry(peer, _ -> {});
   }
 
   private void carry(long peer, Consumer<MemberLife> arrival) {
@@ -144,12 +148,13 @@ final class SimulatedTransport implements MemberTransport {
             receiver ->
                 world
                     .network()
-                    .carry(life.id(), peer, receiver.actor(), () -> arrive(receiver, arrival)));
+                    .carry(
+                        life.id(), peer, receiver.actor(), () -> arrive(receiver, peer, arrival)));
   }
 
-  private void arrive(SimulatedMember receiver, Consumer<MemberLife> arrival) {
-    var there = receiver.life();
-    if (there.isPresent() && isWelcome(there.get())) {
+  private void arrive(SimulatedMember receiver, long addressee, Consumer<MemberLife> arrival) {
+    var there = receiver.process();
+    if (there.isPresent() && isWelcome(there.get(), addressee)) {
       there.get().enter(() -> arrival.accept(there.get()));
     }
   }
@@ -158,14 +163,17 @@ final class SimulatedTransport implements MemberTransport {
    * Judges a caller by the rules of production's handshake, once for each connection; that of a
    * removed member is closed.
    */
-  private boolean isWelcome(MemberLife there) {
+  private boolean isWelcome(MemberLife there, long addressee) {
+    if (there.core().identity().clusterId() != life.core().identity().clusterId()) {
+      return false;
+    }
     if (there.isAside()) {
       connected.remove(there.id());
       return false;
     }
     var theirs = there.core().store().members().table();
     boolean removed = theirs.isRemoved(life.id());
-    if (!removed && isConnectedTo(there)) {
+    if (!removed && there.id() == addressee && isConnectedTo(there)) {
       return true;
     }
     var obstacle = world.handshakes().obstacle(life.id(), there.id());
@@ -175,19 +183,37 @@ final class SimulatedTransport implements MemberTransport {
     }
     long ours = life.core().store().members().table().version();
     if (removed) {
-      world
-          .network()
-          .carryReliably(
-              there.id(),
-              life.id(),
-              life.actor(),
-              () -> life.enter(() -> life.router().onExpelled(there.id(), false, "was removed")));
+      expel(there, false, "was removed");
       return false;
     }
     if (theirs.find(life.id()).isEmpty() && ours <= theirs.version()) {
       world.count("strangers turned away");
       return false;
     }
+    if (there.isImpostor() && theirs.find(life.id()).isEmpty()) {
+      there.enter(() -> there.callBack(life.id()));
+    }
+    if (there.id() != addressee) {
+      long disk = life.core().identity().incarnation();
+      if (there.core().peerDisks().matchOf(life.id(), disk) == PeerDisks.Match.REPLACED) {
+        expel(there, true, "lost its data");
+      }
+      return false;
+    }
+    return isKnownDisk(there);
+  }
+
+  private void expel(MemberLife by, boolean replaced, String detail) {
+    world
+        .network()
+        .carryReliably(
+            by.id(),
+            life.id(),
+            life.actor(),
+            () -> life.enter(() -> life.router().onExpelled(by.id(), replaced, detail)));
+  }
+
+  private boolean isKnownDisk(MemberLife there) {
     if (!world.planted().isDiskKnown()) {
       connected.put(there.id(), connectionWith(there));
       return true;
@@ -197,13 +223,7 @@ final class SimulatedTransport implements MemberTransport {
       return false;
     }
     if (match == PeerDisks.Match.REPLACED) {
-      world
-          .network()
-          .carryReliably(
-              there.id(),
-              life.id(),
-              life.actor(),
-              () -> life.enter(() -> life.router().onExpelled(there.id(), true, "lost its data")));
+      expel(there, true, "lost its data");
       return false;
     }
     // The caller too refuses a peer that answers from another disk.
@@ -253,7 +273,7 @@ final class SimulatedTransport implements MemberTransport {
           });
       return;
     }
-    new SimulatedTransfer(world, life, receiver.get(), term, source, listener).begin();
+    new SimulatedTransfer(world, life, peer, term, source, listener).begin();
   }
 
   @Override
@@ -261,11 +281,7 @@ final class SimulatedTransport implements MemberTransport {
     return !world.network().isCut(life.id(), peer)
         && !world.network().isCut(peer, life.id())
         && !isLockedOut(peer)
-        && world
-            .find(peer)
-            .flatMap(SimulatedMember::life)
-            .filter(one -> !one.isAside())
-            .isPresent();
+        && world.processOf(peer).filter(one -> !one.isAside()).isPresent();
   }
 
   @Override

@@ -1,19 +1,11 @@
 package dev.keelson.simulation;
 
-import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.membership.Configuration;
-import dev.keelson.server.MemberTuning;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
-import dev.keelson.server.config.ConfigException;
-import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.config.ServerConfig.Resources;
 import dev.keelson.server.transport.MemberQuery;
-import dev.keelson.server.watch.WatchLimits;
 import dev.keelson.storage.mvcc.Change;
-import dev.keelson.storage.mvcc.MvccConfig;
-import dev.keelson.storage.wal.WalConfig;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One run: members, network, clients and faults of one seed, on one timeline. */
@@ -30,6 +23,7 @@ public final class World {
   public static final int CLIENTS = 99;
 
   private static final int NEMESIS = 98;
+  private static final int FIRST_TWIN = 50;
   private static final int TRACE_LINES = 60;
   private static final int TELLERS = 3;
   private static final int RIVALS = 3;
@@ -39,12 +33,12 @@ public final class World {
 
   private static final long SECOND = 1_000_000_000;
   private static final long EPOCH_SECONDS = 1_800_000_000;
-  private static final String TOKEN = "simulation";
 
   private final Settings settings;
   private final List<Fault> faults;
   private final Planted planted;
-  private final List<String> flags;
+  private final MemberSetup setup;
+  private final Mishaps mishaps;
   private final Timeline timeline = new Timeline();
   private final Chronicle chronicle = new Chronicle(this::changed);
   private final Network network;
@@ -82,9 +76,15 @@ public final class World {
    */
   public World(Plan plan, Planted planted, List<String> flags) {
     this.planted = planted;
-    this.flags = List.copyOf(flags);
     this.settings = plan.settings();
     this.faults = plan.faults();
+    this.mishaps = new Mishaps(this, faults);
+    var all = new ArrayList<>(flags);
+    if (mishaps.areActive()) {
+      all.add("--rejoin=true");
+      dataWasLost = true; // no other fault may take a second disk
+    }
+    this.setup = new MemberSetup(settings, List.copyOf(all));
     this.lowDisks = new LowDisks(this, faults);
     this.upgrades = new Upgrades(this, faults);
     this.chance = new Chance(plan.seed() ^ 0x5DEECE66DL);
@@ -108,7 +108,7 @@ public final class World {
     var ids = new TreeSet<Long>();
     urls.forEach(
         (name, url) -> {
-          long id = ClusterBirth.memberId(List.of(url), TOKEN);
+          long id = ClusterBirth.memberId(List.of(url), MemberSetup.TOKEN);
           ids.add(id);
           addMachine(id, url, "--initial-cluster=" + birth, "--initial-cluster-state=new");
         });
@@ -130,13 +130,7 @@ public final class World {
     int number = members.size();
     var member =
         new SimulatedMember(
-            this,
-            number,
-            id,
-            url,
-            config(number, url, born),
-            tuning(settings.sizes()),
-            chance.split());
+            this, number, id, url, setup.config(number, url, born), setup.tuning(), chance.split());
     members.add(member);
     byId.put(id, member);
     return member;
@@ -153,11 +147,30 @@ public final class World {
     var urls = new TreeMap<>(others);
     urls.put("m" + number, url);
     String[] born = {"--initial-cluster=" + told(urls), "--initial-cluster-state=existing"};
-    found.orElseGet(() -> addMachine(id, url, born)).join(config(number, url, born));
+    found.orElseGet(() -> addMachine(id, url, born)).join(setup.config(number, url, born));
   }
 
   ReplacedDisks replacedDisks() {
     return replacedDisks;
+  }
+
+  Mishaps mishaps() {
+    return mishaps;
+  }
+
+  /** An empty process with the name of a member, at an address that the cluster does not know. */
+  SimulatedMember twinOf(SimulatedMember original, int count, boolean joins) {
+    String url = nextUrl();
+    var urls = new TreeMap<String, String>();
+    members.forEach(member -> urls.put(member.name(), member == original ? url : member.url()));
+    var config =
+        setup.config(
+            original.number(),
+            url,
+            "--initial-cluster=" + told(urls),
+            "--initial-cluster-state=" + (joins ? "existing" : "new"));
+    return new SimulatedMember(
+        this, FIRST_TWIN + count, 0, url, config, setup.tuning(), chance.split());
   }
 
   LowDisks lowDisks() {
@@ -178,84 +191,12 @@ public final class World {
   }
 
   /** The member knows its id. */
-  void entered(SimulatedMember member) {
+  void entered(SimulatedMember member, long formerId) {
+    if (mishaps.areActive() && formerId != 0) {
+      network.sameMachine(member.id(), formerId);
+    }
     byId.put(member.id(), member);
     replacedDisks.entered(member);
-  }
-
-  private ServerConfig config(int number, String url, String... born) {
-    var sizes = settings.sizes();
-    var flags =
-        new ArrayList<>(
-            List.of(
-                "--name=m" + number,
-                "--data-dir=/data",
-                "--initial-cluster-token=" + TOKEN,
-                "--listen-peer-urls=http://127.0.0.1:2380",
-                "--initial-advertise-peer-urls=" + url,
-                "--listen-client-urls=http://127.0.0.1:2379",
-                "--advertise-client-urls=http://127.0.0.1:2379",
-                "--heartbeat-interval=100",
-                "--election-timeout=1000",
-                "--max-learners=3",
-                "--rejoin=false",
-                "--snapshot-count=" + sizes.snapshotCount(),
-                "--snapshot-catchup-entries=" + sizes.catchupEntries()));
-    if (settings.load().quotaBytes() > 0) {
-      flags.add("--quota-backend-bytes=" + settings.load().quotaBytes());
-    }
-    if (settings.load().authNanos() > 0) {
-      flags.add("--bcrypt-cost=4");
-    }
-    if (settings.load().leasesAreRecorded()) {
-      flags.add("--lease-checkpoint-interval=1s");
-    }
-    flags.addAll(this.flags);
-    flags.addAll(List.of(born));
-    try {
-      var config = ServerConfig.of(flags.toArray(String[]::new));
-      return new ServerConfig(
-          config.identity(),
-          config.listeners(),
-          config.initialCluster(),
-          config.membership(),
-          config.timing(),
-          config.limits(),
-          config.connections(),
-          config.autoCompaction(),
-          config.auth(),
-          config.http(),
-          config.security(),
-          new Resources(sizes.segmentBytes(), sizes.walTailBytes(), 0, 0, 0),
-          config.log(),
-          config.warnings(),
-          config.metrics(),
-          config.tracing());
-    } catch (ConfigException e) {
-      throw new IllegalStateException("the simulation's own flags", e);
-    }
-  }
-
-  private static MemberTuning tuning(Settings.Sizes sizes) {
-    return new MemberTuning(
-        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10),
-        WalConfig.DEFAULT.withAllocationBytes(sizes.allocationBytes()),
-        new WatchLimits(
-            1_000,
-            1L << 20,
-            sizes.watchStreamDeliveries(),
-            1L << 20,
-            8L << 20,
-            1L << 20,
-            sizes.scanRevisions(),
-            1L << 20,
-            1L << 20,
-            sizes.scanChanges(),
-            8),
-        1L << 16,
-        5 * SECOND,
-        1L << 20,
-        RaftConfig.MAX_WAITING_BYTES);
   }
 
   private void addClients() {
@@ -416,6 +357,13 @@ public final class World {
     return Optional.ofNullable(byId.get(id));
   }
 
+  /** The running process that peers accept under this id; its machine may run another one. */
+  Optional<MemberLife> processOf(long id) {
+    return find(id)
+        .flatMap(SimulatedMember::life)
+        .filter(life -> life.id() == id && !life.isImpostor());
+  }
+
   /** The leader of the highest term among the running members. */
   Optional<SimulatedMember> leader() {
     SimulatedMember found = null;
@@ -544,10 +492,10 @@ public final class World {
   }
 
   private Optional<MemberLife> lifeAt(SimulatedMember asking, String url) {
-    return members.stream()
+    return Stream.concat(members.stream(), mishaps.twins().stream())
         .filter(member -> member.url().equals(url) && !member.isPaused())
         .filter(member -> network.passes(asking.id(), member.id()))
-        .flatMap(member -> member.life().stream())
+        .flatMap(member -> member.process().stream())
         .findFirst();
   }
 

@@ -15,6 +15,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("AU38")
 @Tag("snap-crash")
 @Tag("L14")
+@Tag("I30")
+@Tag("I31")
+@Tag("I32")
 @Tag("MB-id")
 @Tag("MB-recover")
 @Tag("MB-rejoin")
@@ -67,6 +70,14 @@ class TemplateTest {
           List.of("disk FULL at RENAME, LOG", "members that stopped over their disk");
       case PARTIAL_CONNECTIONS -> List.of("fault BRIDGE");
       case REPLACED_DISK -> List.of("members that vote again after they lost their data");
+      case UNMOUNTED_VOLUME -> List.of("volumes that returned", "starts with old data kept aside");
+      case OLD_DISK_COPY -> List.of("old disk copies put back", "starts with old data kept aside");
+      case TWO_PROCESSES_WITH_ONE_NAME ->
+          List.of("members stopped while another process had their name");
+      case SECOND_WIPE ->
+          List.of("members wiped twice", "empty members that started under an old id");
+      case GROWN_FROM_ONE ->
+          List.of("founders of a grown cluster wiped", "members that exited to rejoin");
       case LOW_DISKS -> List.of("members that stood aside");
       case ROLLING_UPGRADE ->
           List.of("events in clusters that were upgraded", "events in clusters that went back");
