@@ -1,0 +1,99 @@
+package dev.keelson.simulation;
+
+import dev.keelson.raft.RaftConfig;
+import dev.keelson.server.MemberTuning;
+import dev.keelson.server.config.ConfigException;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.config.ServerConfig.Resources;
+import dev.keelson.server.watch.WatchLimits;
+import dev.keelson.storage.mvcc.MvccConfig;
+import dev.keelson.storage.wal.WalConfig;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The flags and limits of the members of one run.
+ *
+ * @param flags of every member; they override the settings
+ */
+record MemberSetup(Settings settings, List<String> flags) {
+  static final String TOKEN = "simulation";
+
+  private static final long SECOND = 1_000_000_000;
+
+  ServerConfig config(int number, String url, String... born) {
+    var sizes = settings.sizes();
+    var flags =
+        new ArrayList<>(
+            List.of(
+                "--name=m" + number,
+                "--data-dir=/data",
+                "--initial-cluster-token=" + TOKEN,
+                "--listen-peer-urls=http://127.0.0.1:2380",
+                "--initial-advertise-peer-urls=" + url,
+                "--listen-client-urls=http://127.0.0.1:2379",
+                "--advertise-client-urls=http://127.0.0.1:2379",
+                "--heartbeat-interval=100",
+                "--election-timeout=1000",
+                "--max-learners=3",
+                "--rejoin=false",
+                "--snapshot-count=" + sizes.snapshotCount(),
+                "--snapshot-catchup-entries=" + sizes.catchupEntries()));
+    if (settings.load().quotaBytes() > 0) {
+      flags.add("--quota-backend-bytes=" + settings.load().quotaBytes());
+    }
+    if (settings.load().authNanos() > 0) {
+      flags.add("--bcrypt-cost=4");
+    }
+    if (settings.load().leasesAreRecorded()) {
+      flags.add("--lease-checkpoint-interval=1s");
+    }
+    flags.addAll(this.flags);
+    flags.addAll(List.of(born));
+    try {
+      var config = ServerConfig.of(flags.toArray(String[]::new));
+      return new ServerConfig(
+          config.identity(),
+          config.listeners(),
+          config.initialCluster(),
+          config.membership(),
+          config.timing(),
+          config.limits(),
+          config.connections(),
+          config.autoCompaction(),
+          config.auth(),
+          config.http(),
+          config.security(),
+          new Resources(sizes.segmentBytes(), sizes.walTailBytes(), 0, 0, 0),
+          config.log(),
+          config.warnings(),
+          config.metrics(),
+          config.tracing());
+    } catch (ConfigException e) {
+      throw new IllegalStateException("the simulation's own flags", e);
+    }
+  }
+
+  MemberTuning tuning() {
+    var sizes = settings.sizes();
+    return new MemberTuning(
+        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10),
+        WalConfig.DEFAULT.withAllocationBytes(sizes.allocationBytes()),
+        new WatchLimits(
+            1_000,
+            1L << 20,
+            sizes.watchStreamDeliveries(),
+            1L << 20,
+            8L << 20,
+            1L << 20,
+            sizes.scanRevisions(),
+            1L << 20,
+            1L << 20,
+            sizes.scanChanges(),
+            8),
+        1L << 16,
+        5 * SECOND,
+        1L << 20,
+        RaftConfig.MAX_WAITING_BYTES);
+  }
+}
