@@ -35,12 +35,23 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
   /** Requests of one client that the hub has not dealt with: it pays to send several at once. */
   private static final int MAX_REQUESTS = 16;
 
+  /** A client that reads less than this within the hub's patience counts as stalled. */
+  private static final int PROGRESS_BYTES = 1 << 20;
+
+  /** With UNAVAILABLE and a text that is not one of etcd's, clients resume their watches. */
+  private static final String EVICTED =
+      "etcdserver: watch stream closed because the client stopped reading and other watches need"
+          + " its memory; resume after the last revision received";
+
   private final StreamSink<R> sink;
   private final WatchAnswers answers;
   private final Access access;
   private final Function<WatchAnswer, R> form;
   private final WatchStream stream;
   private final OutgoingDeliveries waiting = new OutgoingDeliveries();
+
+  /** The unsent fragments of one delivery; the transport copies each only when it is due. */
+  private final Queue<WatchAnswer> fragments = new ArrayDeque<>();
 
   /** Handed over by the hub; it bounds what is in here together with what waits. */
   private final Queue<Turn> turns = new ConcurrentLinkedQueue<>();
@@ -58,6 +69,7 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
   private int sent;
 
   private long sentBytes;
+  private long bytesSinceProgress;
   private boolean over;
 
   private record Turn(List<Delivery> deliveries, int handled) {}
@@ -168,6 +180,7 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
     over = true;
     turns.clear();
     waiting.clear();
+    fragments.clear();
     held.clear();
     stream.close();
   }
@@ -185,6 +198,11 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
     }
   }
 
+  @Override
+  public void evicted() {
+    sink.execute(() -> sink.fail(StatusCode.UNAVAILABLE, EVICTED));
+  }
+
   private void takeTurns() {
     announced.set(false); // before looking: what comes from now on is announced anew
     for (var turn = turns.poll(); turn != null; turn = turns.poll()) {
@@ -195,11 +213,20 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
   }
 
   private void pass() {
-    while (!waiting.isEmpty() && sink.isWritable()) {
-      var next = waiting.remove();
-      answers.of(next.delivery(), answer -> sink.send(form.apply(answer)));
-      sent += next.deliveries();
-      sentBytes += next.bytes();
+    while (!(fragments.isEmpty() && waiting.isEmpty()) && sink.isWritable()) {
+      if (bytesSinceProgress >= PROGRESS_BYTES) {
+        bytesSinceProgress = 0;
+        stream.progressed();
+      }
+      if (fragments.isEmpty()) {
+        var next = waiting.remove();
+        answers.of(next.delivery(), fragments::add);
+        sent += next.deliveries();
+        sentBytes += next.bytes();
+      }
+      var answer = fragments.remove();
+      bytesSinceProgress += answer.size();
+      sink.send(form.apply(answer));
     }
     if (over || !sink.isWritable()) {
       return;

@@ -108,7 +108,7 @@ final class CatchUp {
     watcher.state = State.SCANNING;
     var lag = watcher.lag;
     if (lag == null) {
-      return new Lag(watcher);
+      return new Lag(watcher, hub.batchBytes(watcher));
     }
     heldBytes -= lag.bytes();
     return lag;
@@ -133,6 +133,7 @@ final class CatchUp {
       if (watcher.state != State.SCANNING) {
         continue; // cancelled meanwhile
       }
+      lag.trim(hub.batchBytes(watcher));
       if (lag.isCompacted()) {
         if (send(lag)) {
           hub.compacted(watcher, lag.compactRevision);
@@ -144,7 +145,7 @@ final class CatchUp {
       } else if (mayGrow(lag)) {
         addTo(level, lag);
       } else if (send(lag)) {
-        addTo(level, new Lag(watcher));
+        addTo(level, new Lag(watcher, hub.batchBytes(watcher)));
       }
     }
     return level;
@@ -176,7 +177,8 @@ final class CatchUp {
     var watcher = lag.watcher;
     if (!lag.events.isEmpty()
         && !hub.offer(watcher, Delivery.Events.of(watcher, lag.reached - 1, lag.events))) {
-      hub.block(watcher);
+      lag.trim(0); // the first revision is all that must fit next time
+      hub.block(watcher, Delivery.OVERHEAD_BYTES + lag.bytes());
       return false;
     }
     watcher.next = lag.reached;

@@ -5,10 +5,8 @@ import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
@@ -31,12 +29,11 @@ final class HubState {
 
   private final WatchHistory history;
   private final WatchLimits limits;
-  private final AtomicLong waitingBytes;
+  private final DeliveryMemory memory;
   private final WatcherIndex index;
   private final CatchUp catchUp;
   private final ProgressNotifier progressNotifier;
   private final List<WatchStream> touched = new ArrayList<>();
-  private final Set<WatchStream> blockedStreams = new HashSet<>();
   private final List<Watcher> matching = new ArrayList<>();
   private final List<AwaitedProgress> awaitedProgress = new ArrayList<>();
   private int watchers;
@@ -59,7 +56,7 @@ final class HubState {
       CatchUp.Start startScan) {
     this.history = history;
     this.limits = limits;
-    this.waitingBytes = waitingBytes;
+    this.memory = new DeliveryMemory(limits, waitingBytes);
     this.index = new WatcherIndex(random);
     this.catchUp = new CatchUp(this, history, limits, startScan);
     this.progressNotifier = new ProgressNotifier(this);
@@ -70,11 +67,11 @@ final class HubState {
   }
 
   WatchStats stats() {
-    return new WatchStats(0, watchers, watchersBehind, blockedStreams.size(), 0, eventsSent);
+    return new WatchStats(0, watchers, watchersBehind, memory.blockedStreams(), 0, eventsSent);
   }
 
   int streamsBehind() {
-    return blockedStreams.size();
+    return memory.blockedStreams();
   }
 
   CatchUp catchUp() {
@@ -83,7 +80,7 @@ final class HubState {
 
   /** The time until something is due without a request or change. */
   long nanosUntilDue(long now) {
-    return progressNotifier.nanosUntilDue(now);
+    return Math.min(progressNotifier.nanosUntilDue(now), memory.nanosUntilDue(now));
   }
 
   long processed() {
@@ -108,6 +105,9 @@ final class HubState {
   }
 
   void create(WatchStream stream, WatchSpec spec) {
+    if (stream.closed) {
+      return; // evicted while the request was queued
+    }
     long revision = history.revision();
     var refusal = refusal(stream, spec);
     if (refusal.isPresent()) {
@@ -179,7 +179,7 @@ final class HubState {
     stream.watchers.values().forEach(this::forget);
     stream.watchers.clear();
     stream.blocked.clear();
-    blockedStreams.remove(stream);
+    memory.remove(stream);
     awaitedProgress.removeIf(awaited -> awaited.stream() == stream);
     progressNotifier.remove(stream);
   }
@@ -303,13 +303,13 @@ final class HubState {
       gather(change, main, previous);
     }
     for (var watcher : matching) {
-      var events = watcher.gathered;
+      var events = Delivery.Events.of(watcher, main, watcher.gathered);
       watcher.gathered = List.of();
-      if (!offer(watcher, Delivery.Events.of(watcher, main, events))) {
+      if (!offer(watcher, events)) {
         index.remove(watcher);
         watcher.next = main; // it has got all earlier events that match
         fallBehind(watcher);
-        block(watcher);
+        block(watcher, events.bytes());
       }
     }
     matching.clear();
@@ -334,10 +334,7 @@ final class HubState {
 
   /** Sends events to a watcher; returns false if its stream has no room. */
   boolean offer(Watcher watcher, Delivery.Events events) {
-    long bytes = events.bytes();
-    long waiting = waitingBytes.get();
-    if (!watcher.stream.hasRoom(bytes, limits)
-        || (waiting > 0 && waiting + bytes > limits.maxWaitingBytes())) {
+    if (!memory.admit(watcher.stream, events.bytes())) {
       return false;
     }
     watcher.answered = true;
@@ -346,12 +343,15 @@ final class HubState {
     return true;
   }
 
-  /** Marks a watcher as lagging until its stream has room. */
-  void block(Watcher watcher) {
+  /** The size that the next batch from history should not exceed. */
+  long batchBytes(Watcher watcher) {
+    return memory.batchBytes(watcher.stream);
+  }
+
+  /** Marks a watcher as lagging until its stream has room for a delivery of this size. */
+  void block(Watcher watcher, long bytes) {
     watcher.state = State.LAGGING;
-    watcher.stream.blocked.add(watcher);
-    watcher.stream.setBlocked(true);
-    blockedStreams.add(watcher.stream);
+    memory.block(watcher, bytes);
   }
 
   private void fallBehind(Watcher watcher) {
@@ -378,19 +378,17 @@ final class HubState {
 
   /** Resumes the watchers of streams that have room again; returns whether there were any. */
   boolean unblock() {
-    boolean any = false;
-    boolean memoryIsShort = waitingBytes.get() > limits.maxWaitingBytes() / 2;
-    for (var streams = blockedStreams.iterator(); !memoryIsShort && streams.hasNext(); ) {
-      var stream = streams.next();
-      if (stream.isHalfEmpty(limits)) {
-        streams.remove();
-        stream.setBlocked(false);
-        stream.blocked.forEach(catchUp::add);
-        stream.blocked.clear();
-        any = true;
-      }
+    return memory.unblock(catchUp);
+  }
+
+  /** Ends stalled streams whose memory others need; returns whether there were any. */
+  boolean evictStalled() {
+    var stalled = memory.evictions(nowNanos);
+    for (var stream : stalled) {
+      close(stream);
+      stream.outlet.evicted();
     }
-    return any;
+    return !stalled.isEmpty();
   }
 
   // Deliveries
@@ -401,6 +399,10 @@ final class HubState {
 
   void send(WatchStream stream, Delivery delivery) {
     if (!stream.closed) {
+      if (!stream.registered) {
+        stream.registered = true;
+        memory.add(stream);
+      }
       stream.add(delivery);
       touch(stream);
     }

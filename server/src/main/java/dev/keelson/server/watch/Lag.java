@@ -22,12 +22,17 @@ final class Lag {
    */
   long compactRevision = NOT_COMPACTED;
 
+  private final long maxBytes;
   private int revisions;
   private long bytes;
   private long lastRevision;
   private boolean full;
 
-  Lag(Watcher watcher) {
+  /**
+   * @param maxBytes from which no further revision is added
+   */
+  Lag(Watcher watcher, long maxBytes) {
+    this.maxBytes = Math.max(1, maxBytes);
     this.watcher = watcher;
     this.reached = watcher.next;
   }
@@ -51,7 +56,8 @@ final class Lag {
       return 0;
     }
     if (revision != lastRevision) {
-      if (revisions >= limits.maxScanRevisions() || bytes >= limits.maxAnswerBytes()) {
+      if (revisions >= limits.maxScanRevisions()
+          || bytes >= Math.min(maxBytes, limits.maxAnswerBytes())) {
         full = true; // W14: a batch ends between two revisions
         reached = revision;
         return 0;
@@ -63,6 +69,23 @@ final class Lag {
     bytes += size;
     events.add(event);
     return size;
+  }
+
+  /**
+   * Drops the latest revisions until the delivery is at most this large, but keeps the first. They
+   * are read again later.
+   */
+  void trim(long deliveryBytes) {
+    while (!events.isEmpty()
+        && Delivery.OVERHEAD_BYTES + bytes > deliveryBytes
+        && events.getLast().revision() != events.getFirst().revision()) {
+      reached = events.getLast().revision();
+      while (events.getLast().revision() == reached) {
+        bytes -= events.removeLast().wire(watcher.options.previous()).length;
+      }
+      full = true;
+      compactRevision = NOT_COMPACTED;
+    }
   }
 
   /** The scan has reached this revision: everything before it was offered. */

@@ -199,10 +199,6 @@ public final class WatchHub implements ChangeListener {
 
   /** Does the work that waits, within bounds; false if there was none. */
   public boolean turn() {
-    if (!active && !tasks.isEmpty()) {
-      active = true;
-      state.resume();
-    }
     state.setTime(clock.nanoTime());
     long upTo = offered; // read before the batches that lead up to it
     boolean worked = runTasks();
@@ -211,6 +207,7 @@ public final class WatchHub implements ChangeListener {
       state.skipTo(upTo);
       worked = true;
     }
+    worked |= state.evictStalled();
     if (memoryFreed || state.streamsBehind() > 0) {
       memoryFreed = false;
       worked |= state.unblock();
@@ -227,6 +224,10 @@ public final class WatchHub implements ChangeListener {
   private boolean runTasks() {
     int done = 0;
     for (var task = tasks.poll(); task != null; task = tasks.poll()) {
+      if (!active) {
+        active = true;
+        state.resume();
+      }
       task.accept(state);
       if (++done == TASKS_PER_TURN) {
         break;
@@ -323,6 +324,11 @@ public final class WatchHub implements ChangeListener {
       if (stream != null) {
         stream.taken(deliveries.size(), bytes);
       }
+    }
+
+    @Override
+    public void evicted() {
+      throw new IllegalStateException("a listener takes its deliveries at once and cannot stall");
     }
 
     private void send(Delivery delivery) {

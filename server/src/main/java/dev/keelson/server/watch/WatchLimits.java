@@ -7,7 +7,8 @@ package dev.keelson.server.watch;
  * @param maxWatcherBytes of all watchers with their keys
  * @param maxStreamDeliveries waiting for one client; those of one revision always fit
  * @param maxStreamBytes waiting for one client; a single delivery may exceed it
- * @param maxWaitingBytes waiting for all clients; also bounds the previous values of one revision
+ * @param maxWaitingBytes waiting for all clients, as {@link DeliveryMemory} shares it; also bounds
+ *     the previous values of one revision
  * @param maxBatchBytes of changes that wait for the hub; those beyond it are read from history
  * @param maxScanRevisions in one answer to a lagging watcher (W14)
  * @param maxAnswerBytes in one answer to a lagging watcher, except for its last revision. It bounds

@@ -21,6 +21,7 @@ public final class WatchStream {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile boolean hasBlocked;
+  private volatile boolean progressed;
 
   // What follows is confined to the hub's thread.
   final WatchOutlet outlet;
@@ -29,11 +30,17 @@ public final class WatchStream {
   /** Watchers that wait until this stream has room. */
   final List<Watcher> blocked = new ArrayList<>();
 
+  /** The smallest delivery for which one of the blocked watchers waits. */
+  long neededBytes;
+
+  int checksWithoutProgress;
+
   /** Deliveries of the hub's present turn, and the number of requests handled in it. */
   List<Delivery> turn = new ArrayList<>();
 
   int handled;
   boolean touched;
+  boolean registered;
   boolean closed;
   int behind;
   long highestStart;
@@ -86,8 +93,14 @@ public final class WatchStream {
     }
   }
 
+  /** The client is still reading, although no delivery is complete yet. */
+  public void progressed() {
+    progressed = true;
+  }
+
   /** The outlet has sent this many deliveries and bytes. */
   public void taken(int deliveries, long bytes) {
+    progressed();
     waitingDeliveries.addAndGet(-deliveries);
     if (waitingBytes.getAndUpdate(waiting -> waiting == GONE ? GONE : waiting - bytes) != GONE) {
       hub.taken(bytes, hasBlocked);
@@ -113,13 +126,27 @@ public final class WatchStream {
     }
   }
 
+  long waitingBytes() {
+    return Math.max(0, waitingBytes.get());
+  }
+
+  /** Returns how many checks in a row have found deliveries waiting and no progress. */
+  int countCheckWithoutProgress() {
+    if (progressed || waitingBytes() == 0) {
+      progressed = false;
+      checksWithoutProgress = 0;
+    } else if (checksWithoutProgress < Integer.MAX_VALUE) {
+      checksWithoutProgress++;
+    }
+    return checksWithoutProgress;
+  }
+
   /** Whether a delivery of this size fits beside those that wait. */
   boolean hasRoom(long bytes, WatchLimits limits) {
-    int deliveries = waitingDeliveries.get();
-    if (deliveries == 0) {
-      return true; // a single delivery of any size is accepted
+    if (isHalfEmpty(limits)) {
+      return true; // whatever its size: a watcher that was resumed must not be refused again
     }
-    return deliveries < Math.max(limits.maxStreamDeliveries(), 2 * watchers.size())
+    return waitingDeliveries.get() < Math.max(limits.maxStreamDeliveries(), 2 * watchers.size())
         && waitingBytes.get() + bytes <= limits.maxStreamBytes();
   }
 

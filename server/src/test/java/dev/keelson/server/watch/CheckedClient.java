@@ -119,7 +119,7 @@ final class CheckedClient {
 
   void checkComplete() {
     for (var watcher : heard) {
-      if (watcher.isOpen()) {
+      if (watcher.isOpen() && !outlet.evicted) {
         assertThat(expected(watcher, watcher.told + 1, Long.MAX_VALUE)).isEmpty();
       }
     }

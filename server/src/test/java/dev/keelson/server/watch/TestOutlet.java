@@ -12,6 +12,7 @@ final class TestOutlet implements WatchOutlet {
   final WatchStream stream;
   final List<Delivery> deliveries = new ArrayList<>();
   boolean stalled;
+  boolean evicted;
   int handled;
   private int untakenCount;
   private long untakenBytes;
@@ -42,6 +43,15 @@ final class TestOutlet implements WatchOutlet {
     if (!stalled) {
       take();
     }
+  }
+
+  @Override
+  public void evicted() {
+    if (untakenCount == 0) {
+      throw new AssertionError("evicted a client that has taken everything");
+    }
+    evicted = true;
+    stream.close();
   }
 
   void take() {

@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Random writes, clients that connect, stall, cancel, leave and resume, compactions, snapshots and
  * scans in any order, with bounds so small that every path is taken. Compares what each watcher has
- * received with the list of all changes.
+ * received with the list of all changes. Clients that read must receive everything while the others
+ * stay stalled.
  */
 class WatchHubModelTest {
   private static final int STEPS = 1_500;
@@ -24,7 +25,9 @@ class WatchHubModelTest {
 
   static LongStream seeds() {
     Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 60);
+    return pinned != null
+        ? LongStream.of(pinned)
+        : LongStream.range(0, Long.getLong("keelson.seeds", 60));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -32,6 +35,7 @@ class WatchHubModelTest {
   @Tag("W11")
   @Tag("W12")
   @Tag("W26")
+  @Tag("WA-fair")
   void everyWatcherHearsExactlyItsPartOfHistory(long seed) {
     new Run(seed).run();
   }
@@ -50,7 +54,7 @@ class WatchHubModelTest {
               1 << 20,
               1 << roomy,
               400L << roomy,
-              2_000L << roomy,
+              (random.nextBoolean() ? 2_000L : 1_200L) << random.nextInt(roomy + 1),
               500L << (2 * roomy),
               1 + random.nextInt(10),
               300L << roomy,
@@ -77,6 +81,9 @@ class WatchHubModelTest {
           default -> rarely();
         }
         clients.forEach(CheckedClient::check);
+        if (step % 250 == 249) {
+          checkThatReadersDoNotWait();
+        }
       }
       clients.forEach(client -> client.outlet.stalled = false);
       world.announce();
@@ -89,6 +96,21 @@ class WatchHubModelTest {
       clients.forEach(client -> client.outlet.stream.close());
       world.settle();
       assertThat(world.hub.stats().isIdle()).isTrue();
+    }
+
+    private void checkThatReadersDoNotWait() {
+      var readers =
+          clients.stream().filter(one -> !one.outlet.stalled && !one.outlet.evicted).toList();
+      world.announce();
+      readers.forEach(reader -> reader.outlet.take());
+      // Each stalled client in turn may take the memory before it is recognized.
+      for (int i = readers.size(); i <= clients.size(); i++) {
+        world.outwaitStalledClients();
+      }
+      clients.forEach(CheckedClient::check);
+      readers.forEach(CheckedClient::checkComplete);
+      assertThat(readers).noneMatch(reader -> reader.outlet.evicted);
+      clients.removeIf(client -> client.outlet.evicted);
     }
 
     private void write() {

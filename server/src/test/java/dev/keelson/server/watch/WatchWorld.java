@@ -103,7 +103,10 @@ final class WatchWorld implements WatchHistory {
   /** Runs everything until there is no work left. */
   void settle() {
     boolean worked = true;
-    while (worked) {
+    for (int turns = 0; worked; turns++) {
+      if (turns == 100_000) {
+        throw new AssertionError("the hub is busy without end");
+      }
       worked = hub.turn();
       worked |= scan();
     }
@@ -111,6 +114,14 @@ final class WatchWorld implements WatchHistory {
 
   void passMillis(long millis) {
     clock.advance(millis * 1_000_000);
+  }
+
+  /** Lets as much time pass as the hub needs to recognize a stalled client. */
+  void outwaitStalledClients() {
+    for (int check = 0; check <= DeliveryMemory.STALLED_CHECKS + 1; check++) {
+      clock.advance(DeliveryMemory.CHECK_NANOS);
+      settle();
+    }
   }
 
   TestOutlet openStream() {
