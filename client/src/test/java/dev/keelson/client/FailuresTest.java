@@ -19,6 +19,7 @@ class FailuresTest {
       Set.of(
           EtcdError.NO_SPACE,
           EtcdError.ANSWER_TOO_LARGE,
+          EtcdError.APPLIED_ANSWER_TOO_LARGE,
           EtcdError.WATCH_CANCELED,
           EtcdError.NO_LEADER,
           EtcdError.LEADER_CHANGED,

@@ -23,6 +23,11 @@ public enum EtcdError {
   ANSWER_TOO_LARGE(
       StatusCode.RESOURCE_EXHAUSTED,
       "etcdserver: answer is too large for this member, ask for fewer keys at once"),
+  /** The request took effect; only its response cannot be sent. */
+  APPLIED_ANSWER_TOO_LARGE(
+      StatusCode.RESOURCE_EXHAUSTED,
+      "etcdserver: answer is too large for this member, but the request was applied and its"
+          + " changes took effect"),
   REQUEST_TOO_MANY_REQUESTS(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
   /**
    * Overload in calls that etcd never refuses for it. etcd's Go client ends its watches when a

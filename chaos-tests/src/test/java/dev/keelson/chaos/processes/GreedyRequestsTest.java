@@ -140,7 +140,7 @@ class GreedyRequestsTest {
         TxnRequest.newBuilder()
             .addSuccess(RequestOp.newBuilder().setRequestPut(put(VALUES)))
             .addSuccess(RequestOp.newBuilder().setRequestRange(everything()));
-    assertRefused(EtcdError.ANSWER_TOO_LARGE, () -> txn(store, txn));
+    assertRefused(EtcdError.APPLIED_ANSWER_TOO_LARGE, () -> txn(store, txn));
     assertThat(store.range(everything().setCountOnly(true)).getCount()).isEqualTo(VALUES + 1);
   }
 
@@ -180,11 +180,11 @@ class GreedyRequestsTest {
     var read = RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key(1)));
     assertRefused(EtcdError.ANSWER_TOO_LARGE, () -> txn(store, nested(_ -> read)));
     assertRefused(
-        EtcdError.ANSWER_TOO_LARGE,
+        EtcdError.APPLIED_ANSWER_TOO_LARGE,
         () ->
             txn(store, nested(_ -> read).addSuccess(RequestOp.newBuilder().setRequestPut(put(0)))));
     assertRefused(
-        EtcdError.ANSWER_TOO_LARGE,
+        EtcdError.APPLIED_ANSWER_TOO_LARGE,
         () ->
             txn(
                 store,

@@ -82,7 +82,9 @@ final class PendingAnswers implements ReadMemory {
    * The result for the client of a command that has run: an error if the answer became too large.
    */
   ApplyResult judged(ApplyResult result) {
-    return overflown ? new ApplyResult.Refused(EtcdError.ANSWER_TOO_LARGE) : result;
+    return overflown && !(result instanceof ApplyResult.Refused)
+        ? new ApplyResult.Refused(EtcdError.APPLIED_ANSWER_TOO_LARGE)
+        : result;
   }
 
   void clear() {

@@ -339,7 +339,7 @@ class TxnEvaluatorTest {
     }
 
     assertThat(state.txn(request.build()))
-        .isEqualTo(new ApplyResult.Refused(EtcdError.ANSWER_TOO_LARGE));
+        .isEqualTo(new ApplyResult.Refused(EtcdError.APPLIED_ANSWER_TOO_LARGE));
     assertThat(state.get("\u007f")).as("it is applied all the same").isPresent();
   }
 
@@ -362,7 +362,7 @@ class TxnEvaluatorTest {
     var withValues = state.txn(txnOf(deleteOp("\0", "\0")));
     assertThat(withValues)
         .as("the keys are gone, whether or not this member could tell what they were")
-        .isEqualTo(new ApplyResult.Refused(EtcdError.ANSWER_TOO_LARGE));
+        .isEqualTo(new ApplyResult.Refused(EtcdError.APPLIED_ANSWER_TOO_LARGE));
     assertThat(state.get("0")).isEmpty();
   }
 }
