@@ -27,7 +27,6 @@ final class ConfigBuilder {
   private static final long MAX_REQUEST_BYTES = 32 * MEBIBYTE;
   // The most hours that 64 bits of nanoseconds hold.
   private static final long MAX_HOURS = 2_562_047;
-  private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/?#\\s]+");
   private static final Pattern NAME = Pattern.compile("[^\\s,=/\\\\]{1,255}");
 
   private final Settings settings;
@@ -192,7 +191,7 @@ final class ConfigBuilder {
   private HttpPolicy http() throws ConfigException {
     var origins = listed(Flag.CORS);
     for (var origin : origins) {
-      if (!origin.equals(HttpPolicy.ANY) && !ORIGIN.matcher(origin).matches()) {
+      if (!HttpPolicy.isValidOrigin(origin)) {
         throw settings.refuse(Flag.CORS, "'" + origin + "' is no origin: scheme://host:port or *");
       }
     }

@@ -200,7 +200,8 @@ public enum Flag {
       Section.LIMITS,
       "cors",
       "*",
-      "origins whose pages may read answers over HTTP, scheme://host:port,...; '*' for all"),
+      "origins whose pages may read answers over HTTP, scheme://host:port,...; '*' for all;"
+          + " 'loopback' adds pages on loopback addresses and refuses all unlisted origins"),
   HOST_WHITELIST(
       Section.LIMITS,
       "host-whitelist",

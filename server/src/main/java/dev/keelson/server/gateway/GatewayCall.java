@@ -6,6 +6,7 @@ import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.MessageOrBuilder;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.apply.AnswerTooLargeException;
 import dev.keelson.server.call.CallLane;
 import dev.keelson.server.call.CallTimeout;
 import dev.keelson.server.call.Credentials;
@@ -262,7 +263,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   @Override
   public void sendMessage(Object message) {
     if (size(message) > MAX_ANSWER_BYTES) {
-      var refusal = EtcdError.ANSWER_TOO_LARGE;
+      var refusal = AnswerTooLargeException.errorFor(message);
       close(
           Status.fromCodeValue(refusal.code().number()).withDescription(refusal.message()),
           new Metadata());

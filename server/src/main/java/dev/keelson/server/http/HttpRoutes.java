@@ -95,6 +95,9 @@ public final class HttpRoutes {
     if (!mayName(host, head) && !FOR_EVERYBODY.contains(head.path())) {
       return new Whole(exchange, () -> exchange.reply(wrongHost(host)));
     }
+    if (policy.refusesOrigin(head.headers())) {
+      return new Whole(exchange, () -> exchange.reply(HttpPolicy.originRefusal()));
+    }
     var answers = new CrossOriginExchange(exchange, policy.crossOriginHeaders(head.headers()));
     if (head.method().equals("OPTIONS")) {
       return new Whole(answers, () -> answers.reply(HttpReply.text(200, "")));
@@ -111,7 +114,7 @@ public final class HttpRoutes {
    * The service for a WebSocket at this path; empty if there is none or the client is not allowed.
    */
   Optional<HttpService> socketService(HttpHead head) {
-    return mayName(HttpPolicy.hostOf(head.headers()), head)
+    return mayName(HttpPolicy.hostOf(head.headers()), head) && !policy.refusesOrigin(head.headers())
         ? Optional.ofNullable(services.get(parentOf(head.path())))
         : Optional.empty();
   }

@@ -3,10 +3,14 @@ package dev.keelson.server.port;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.server.config.ServerConfig;
 import io.grpc.Server;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
 import io.grpc.netty.InternalNettyServerBuilder;
 import io.grpc.netty.InternalNettyServerCredentials;
+import io.grpc.netty.InternalProtocolNegotiator.ProtocolNegotiator;
 import io.grpc.netty.NettyServerBuilder;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelOption;
+import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
@@ -108,7 +112,8 @@ final class PortServers {
   private NettyServerBuilder builder(List<SocketAddress> addresses, ClientProtocols protocols) {
     var builder =
         NettyServerBuilder.forAddress(
-            addresses.getFirst(), InternalNettyServerCredentials.create(protocols));
+            addresses.getFirst(),
+            InternalNettyServerCredentials.create(new KeptAlive(protocols, connections)));
     addresses.stream().skip(1).forEach(builder::addListenAddress);
     builder
         .bossEventLoopGroup(loops.group())
@@ -123,17 +128,31 @@ final class PortServers {
         .maxRstFramesPerWindow(MAX_RESETS, RESET_WINDOW_SECONDS)
         .permitKeepAliveTime(connections.leastPingNanos(), TimeUnit.NANOSECONDS)
         // API servers and shells ping every few seconds, with no call under way too.
-        .permitKeepAliveWithoutCalls(true);
-    if (connections.pingNanos() > 0) {
-      builder
-          .keepAliveTime(connections.pingNanos(), TimeUnit.NANOSECONDS)
-          .keepAliveTimeout(connections.pingTimeoutNanos(), TimeUnit.NANOSECONDS);
-    } else {
-      builder.keepAliveTime(Long.MAX_VALUE, TimeUnit.NANOSECONDS); // the library's word for never
-    }
+        .permitKeepAliveWithoutCalls(true)
+        .keepAliveTime(Long.MAX_VALUE, TimeUnit.NANOSECONDS); // never: ClientKeepAlive does it
     InternalNettyServerBuilder.setStatsEnabled(builder, false);
     InternalNettyServerBuilder.setTracingEnabled(builder, false);
     return builder;
+  }
+
+  /** Adds the keepalive to each connection. */
+  private record KeptAlive(ProtocolNegotiator protocols, ServerConfig.Connections connections)
+      implements ProtocolNegotiator {
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+      ClientKeepAlive.install(grpc, connections);
+      return protocols.newHandler(grpc);
+    }
+
+    @Override
+    public AsciiString scheme() {
+      return protocols.scheme();
+    }
+
+    @Override
+    public void close() {
+      protocols.close();
+    }
   }
 
   /** In the order in which they were opened, with the ports that were taken. */
