@@ -108,7 +108,10 @@ final class Commands {
       case "downgrade" -> MaintenanceCommands.downgrade();
       case "snapshot" ->
           List.of(
-              new SnapshotSaveCommand(), new SnapshotStatusCommand(), new SnapshotRestoreCommand());
+              new SnapshotSaveCommand(),
+              new SnapshotStatusCommand(),
+              new SnapshotRestoreCommand(),
+              new SnapshotVerifyCommand());
       case "hashkv" -> List.of(new HashKvCommand());
       case "auth" -> AuthCommands.all();
       case "user" -> UserCommands.all();

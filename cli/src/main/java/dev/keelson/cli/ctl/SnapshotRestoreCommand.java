@@ -1,9 +1,11 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.server.Machine;
+import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.recovery.DirectoryRestore;
 import dev.keelson.server.restore.SnapshotRestore;
 import dev.keelson.server.restore.Tools;
 import java.io.IOException;
@@ -13,6 +15,7 @@ import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code snapshot restore}: makes the data directory of a new cluster's member from a snapshot. */
 final class SnapshotRestoreCommand implements LocalCommand {
@@ -39,6 +42,18 @@ final class SnapshotRestoreCommand implements LocalCommand {
           "revision", 0, "the state at this revision, from a directory or bucket of backups");
   private static final Flag TIME =
       Flag.text("time", "", "the state at this time, such as 2026-12-24T10:00:00Z");
+  private static final Flag HISTORY =
+      Flag.text("history", "", "the history to restore, if the backups hold several");
+  private static final Flag ALLOW_STALE_STATE =
+      Flag.on(
+          "allow-stale-state",
+          "accept older users, roles, leases and alarms if those of the revision were not saved");
+  private static final Flag SOURCE_WAL_DIR =
+      Flag.text("source-wal-dir", "", "WAL directory of the stopped member to restore from");
+  private static final Flag INCLUDE_UNCOMMITTED =
+      Flag.on(
+          "include-uncommitted",
+          "also apply WAL entries that the stopped member did not know as committed");
   private static final Flag MEMORY_MAP =
       Flag.number("initial-memory-map-size", 0, "for etcd's scripts; without effect");
 
@@ -58,14 +73,15 @@ final class SnapshotRestoreCommand implements LocalCommand {
 
   @Override
   public String summary() {
-    return "make a member of a new cluster from a snapshot, or from the backups of members";
+    return "create a member of a new cluster from a snapshot, backups or a stopped data directory";
   }
 
   @Override
   public List<Flag> flags() {
     var flags = new ArrayList<>(List.of(DATA_DIR));
     flags.addAll(OF_MEMBER);
-    flags.addAll(List.of(REVISION, TIME));
+    flags.addAll(
+        List.of(REVISION, TIME, HISTORY, ALLOW_STALE_STATE, SOURCE_WAL_DIR, INCLUDE_UNCOMMITTED));
     flags.addAll(List.of(SKIP_HASH_CHECK, BUMP_REVISION, MARK_COMPACTED, MEMORY_MAP));
     return flags;
   }
@@ -77,28 +93,13 @@ final class SnapshotRestoreCommand implements LocalCommand {
           CtlException.BAD_ARGS, "snapshot restore requires exactly one argument");
     }
     long bump = bump(arguments);
-    var wanted = wanted(arguments);
-    String from = arguments.words().getFirst();
+    var request =
+        new SavedStore.Request(
+            wanted(arguments), text(arguments, HISTORY), arguments.isOn(ALLOW_STALE_STATE.name()));
     try {
       var config = config(arguments, session);
-      var machine = Machine.own(config);
-      var tools = new Tools(machine.disk(), machine.engines(), machine.random());
-      var backups = BackupArgument.open(from);
-      if (backups.isEmpty() && !(wanted instanceof Wanted.Newest)) {
-        throw new CtlException(
-            CtlException.FAILED,
-            from + " holds no backups of members: a snapshot alone has one revision and no time");
-      }
-      SnapshotRestore.Restored restored;
-      if (backups.isPresent()) {
-        try (var place = backups.get()) {
-          restored = SnapshotRestore.run(tools, place, wanted, bump, config);
-        }
-      } else {
-        boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
-        var source = new SnapshotRestore.Source(Path.of(from), skipHashCheck, bump);
-        restored = SnapshotRestore.run(tools, source, config);
-      }
+      var restored = restore(arguments, request, bump, config);
+      restored.warnings().forEach(warning -> session.terminal().say("Warning: " + warning));
       session
           .terminal()
           .say(
@@ -117,6 +118,51 @@ final class SnapshotRestoreCommand implements LocalCommand {
     } catch (IOException e) {
       throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
     }
+  }
+
+  private static SnapshotRestore.Restored restore(
+      Arguments arguments, SavedStore.Request request, long bump, ServerConfig config)
+      throws CtlException, IOException {
+    String from = arguments.words().getFirst();
+    var machine = Machine.own(config);
+    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    boolean isPointInTime =
+        !(request.wanted() instanceof Wanted.Newest) || request.history().isPresent();
+    // A data directory that is also the member's --backup-dir has the newer data itself.
+    if (!isPointInTime && DirectoryRestore.isDataDirectory(tools.disk(), Path.of(from))) {
+      var source =
+          new DirectoryRestore.Source(
+              Path.of(from),
+              text(arguments, SOURCE_WAL_DIR).map(Path::of),
+              arguments.isOn(INCLUDE_UNCOMMITTED.name()));
+      return DirectoryRestore.run(tools, source, bump, config);
+    }
+    for (Flag flag : List.of(SOURCE_WAL_DIR, INCLUDE_UNCOMMITTED)) {
+      if (arguments.isGiven(flag.name())) {
+        throw new CtlException(
+            CtlException.BAD_ARGS,
+            "--%s applies only to the newest state of a Keelson data directory"
+                .formatted(flag.name()));
+      }
+    }
+    var backups = BackupArgument.open(from);
+    if (backups.isPresent()) {
+      try (var place = backups.get()) {
+        return SnapshotRestore.run(tools, place, request, bump, config);
+      }
+    }
+    if (isPointInTime) {
+      throw new CtlException(
+          CtlException.FAILED,
+          from + " holds no backups of members: a snapshot alone has one revision and no time");
+    }
+    boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
+    var source = new SnapshotRestore.Source(Path.of(from), skipHashCheck, bump);
+    return SnapshotRestore.run(tools, source, config);
+  }
+
+  private static Optional<String> text(Arguments arguments, Flag flag) {
+    return Optional.of(arguments.text(flag.name())).filter(text -> !text.isEmpty());
   }
 
   private static Wanted wanted(Arguments arguments) throws CtlException {

@@ -29,7 +29,7 @@ final class SnapshotStatusCommand implements LocalCommand {
 
   @Override
   public String summary() {
-    return "check a snapshot file, or tell what can be restored from the backups of members";
+    return "summarize a snapshot file, or list the revisions that a backup location can restore";
   }
 
   @Override
@@ -82,7 +82,9 @@ final class SnapshotStatusCommand implements LocalCommand {
         return false;
       }
       try (var place = found.get()) {
-        session.printer().answer(new CoverageAnswer(Coverage.of(place).spans()));
+        var coverage = Coverage.of(place);
+        session.printer().answer(new CoverageAnswer(coverage.histories()));
+        coverage.problems().forEach(each -> session.terminal().say("Warning: " + each.line()));
         return true;
       }
     } catch (IOException e) {

@@ -128,6 +128,11 @@ public final class AlarmRegister {
     return decode(content.meta(KEY));
   }
 
+  /** Decodes a record of the store; empty if its key is not that of the alarms. */
+  public static Optional<List<AlarmMember>> ofMeta(Bytes key, Optional<Bytes> value) {
+    return key.equals(KEY) ? Optional.of(decode(value)) : Optional.empty();
+  }
+
   private static List<AlarmMember> read(MvccStore store) {
     return decode(store.getMeta(KEY));
   }

@@ -54,6 +54,11 @@ public final class AuthRegister {
     return decode(content.meta(KEY));
   }
 
+  /** Decodes a record of the store; empty if its key is not that of users and roles. */
+  public static Optional<AuthState> ofMeta(Bytes key, Optional<Bytes> value) {
+    return key.equals(KEY) ? Optional.of(decode(value)) : Optional.empty();
+  }
+
   private static AuthState read(MvccStore store) {
     return decode(store.getMeta(KEY));
   }

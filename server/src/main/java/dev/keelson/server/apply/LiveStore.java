@@ -22,6 +22,7 @@ public final class LiveStore implements AutoCloseable {
   private final VersionRegister version;
   private final Workers workers;
   private final Consumer<Throwable> failed;
+  private final boolean journaled;
   private volatile Generation generation;
   private volatile ChangeListener listener = new NoListener();
   private volatile LongPredicate removable;
@@ -37,17 +38,19 @@ public final class LiveStore implements AutoCloseable {
   }
 
   /**
-   * The same, with a choice for the time before {@link #removeIf} is called.
+   * The same for a member that may write backups.
    *
-   * @param removesAtOnce whether compacted versions are removed until then
+   * @param withoutBackups if false, the store keeps its journal, and removes no compacted versions
+   *     until {@link #removeIf} is called
    */
   public LiveStore(
       MvccStore store,
       MemberRegister members,
       Workers workers,
       Consumer<Throwable> failed,
-      boolean removesAtOnce) {
-    this.removable = _ -> removesAtOnce;
+      boolean withoutBackups) {
+    this.removable = _ -> withoutBackups;
+    this.journaled = !withoutBackups;
     this.workers = workers;
     this.failed = failed;
     this.generation = generation(store);
@@ -142,6 +145,9 @@ public final class LiveStore implements AutoCloseable {
   }
 
   private Generation generation(MvccStore store) {
+    if (journaled) {
+      store.journal().enable();
+    }
     var compaction =
         new CompactionRounds(
             store.compactor(),

@@ -401,7 +401,8 @@ public final class Backups implements Round, AutoCloseable {
     try {
       requireSameWriter();
       if (hasEarlier) {
-        trial.runIfDue(latest.bytes(), now, this::pace); // now, as most changes follow it
+        trial.runIfDue(
+            lastStream, latest.bytes(), now, this::pace); // now, as most changes follow it
       }
       var written = store.read(this::save);
       backupRetryEpochSeconds = 0;

@@ -4,15 +4,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
-import dev.keelson.api.backup.SavedState;
-import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.server.backup.Backups.Source;
 import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.security.DigestOutputStream;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,13 +25,11 @@ final class ChangeStream {
   /** An empty part records that nothing was written, which a restore to a time needs to know. */
   private static final long LONGEST_SILENCE_SECONDS = 60;
 
-  /** Limits the share of time spent on reading leases, of which there may be many. */
-  private static final int LEASE_SHARE = 50;
-
   /** A follower that stays behind the saved changes for longer was reset to an older state. */
   private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Context context;
+  private final StateRecorder states;
   private final long openedNanos;
   private ChangesFile file;
 
@@ -50,8 +43,6 @@ final class ChangeStream {
   private Optional<StreamEnd> unchecked = Optional.empty();
 
   private long writtenBefore;
-  private byte[] stateDigest = new byte[0];
-  private long nextStateNanos;
 
   /** What a stream reads from and writes to. */
   record Context(BackupPlace place, Source source, StoreAccess store, BackupHealth health) {}
@@ -72,7 +63,7 @@ final class ChangeStream {
     this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
     this.revision = revision;
     this.openedNanos = context.source.clock().nanoTime();
-    this.nextStateNanos = openedNanos;
+    this.states = new StateRecorder(context.source.clock());
   }
 
   /** A new stream from the newest revision on. It needs a backup. */
@@ -123,7 +114,7 @@ final class ChangeStream {
    */
   void beginFile() {
     begun = false;
-    stateDigest = new byte[0];
+    states.reset();
   }
 
   /** Writes all changes since the last call. */
@@ -148,7 +139,7 @@ final class ChangeStream {
       return Outcome.DIVERGED;
     }
     unchecked = Optional.empty();
-    var gathered = new Gathered(context.source.epochSeconds().getAsLong() + 1);
+    var gathered = new Gathered(content, context.source.epochSeconds().getAsLong() + 1);
     if (newest > revision) {
       content.forEachChange(revision + 1, gathered::add);
     }
@@ -156,7 +147,7 @@ final class ChangeStream {
       gathered.write(gathered.lastMain); // a recovery has raised the revision
       return Outcome.DIVERGED;
     }
-    var state = changedState(content);
+    var state = states.changedState(content, revision);
     if (newest > revision
         || state.isPresent()
         || gathered.before - writtenBefore >= LONGEST_SILENCE_SECONDS) {
@@ -171,34 +162,18 @@ final class ChangeStream {
     return Outcome.SAVED;
   }
 
-  private Optional<SavedState> changedState(StoreContent content) throws IOException {
-    long start = context.source.clock().nanoTime();
-    if (start - nextStateNanos < 0 && stateDigest.length > 0) {
-      return Optional.empty();
-    }
-    var state = SavedStates.encode(EtcdImage.stateOf(content));
-    var digest = SnapshotDigest.sha256();
-    state.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), digest));
-    byte[] found = digest.digest();
-    long end = context.source.clock().nanoTime();
-    nextStateNanos = end + LEASE_SHARE * (end - start);
-    if (Arrays.equals(found, stateDigest)) {
-      return Optional.empty();
-    }
-    stateDigest = found;
-    return Optional.of(state);
-  }
-
   /** The part that is being made. */
   private final class Gathered {
     final PartContent.Builder part = PartContent.newBuilder();
     final long before;
+    private final StoreContent content;
     private int bytes;
 
     /** The newest revision that follows the saved ones without a gap. */
     long lastMain = revision;
 
-    Gathered(long before) {
+    Gathered(StoreContent content, long before) {
+      this.content = content;
       this.before = before;
     }
 
@@ -229,6 +204,7 @@ final class ChangeStream {
               .setAfterRevision(revision)
               .setRevision(complete)
               .setBeforeEpochSeconds(before);
+      states.addChanges(part, content, revision, complete);
       byte[] encoded = Parts.encode(head.build(), part.build());
       context.store.inLocation(() -> context.place.append(file.name(), encoded));
       context.health.progress();

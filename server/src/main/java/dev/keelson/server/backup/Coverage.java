@@ -1,24 +1,24 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.backup.Replay.Doubt;
 import dev.keelson.server.backup.SavedStream.Moment;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.UUID;
 
-/** Which states of a store can be restored from a place. */
+/** Which states can be restored from a location, and what is wrong with it. Reads every file. */
 public final class Coverage {
-  private final BackupPlace place;
-
-  /** The newest first. */
-  private final List<SavedStream> streams;
+  private final OpenBackup.Opener opener;
+  private final boolean thorough;
+  private final List<History> histories = new ArrayList<>();
+  private final List<Problem> problems = new ArrayList<>();
 
   /**
    * States without a gap: each revision between the first and the last.
@@ -27,101 +27,188 @@ public final class Coverage {
    */
   public record Span(
       long firstRevision, long lastRevision, Instant firstTime, Instant lastTime, int backups) {
-    private static Span of(SavedStream stream) {
+    private static Span of(Moment first, Moment last, int backups) {
+      return new Span(first.revision(), last.revision(), first.time(), last.time(), backups);
+    }
+
+    private Span joined(Span next) {
       return new Span(
-          stream.begin().revision(),
-          stream.end().revision(),
-          Instant.ofEpochSecond(stream.begin().beforeEpochSeconds()),
-          Instant.ofEpochSecond(stream.end().beforeEpochSeconds()),
-          stream.backups().size());
-    }
-
-    private String revisions() {
-      return firstRevision + " to " + lastRevision;
-    }
-
-    private String times() {
-      return firstTime + " to " + lastTime;
+          firstRevision,
+          Math.max(lastRevision, next.lastRevision),
+          firstTime,
+          next.lastTime.isAfter(lastTime) ? next.lastTime : lastTime,
+          backups + next.backups);
     }
   }
 
   /**
-   * A state that is there.
+   * The restorable states of one cluster's history.
    *
-   * @param beforeEpochSeconds nothing later may be in it
+   * @param id selects it for a restore
+   * @param spans the newest first
    */
-  record Found(SavedStream stream, Moment moment, long beforeEpochSeconds) {}
+  public record History(String id, List<Span> spans) {}
 
-  private Coverage(BackupPlace place, List<SavedStream> streams) {
-    this.place = place;
-    this.streams = streams;
+  private Coverage(OpenBackup.Opener opener, boolean thorough) {
+    this.opener = opener;
+    this.thorough = thorough;
   }
 
-  /** Looks what is there. */
+  /** Checks the checksums of all files, as a restore would. */
   public static Coverage of(BackupPlace place) throws IOException {
-    Map<String, List<BackupFile>> byStream = new LinkedHashMap<>();
-    for (var stored : place.list(BackupFile.PREFIX)) {
-      BackupFile.of(stored.name())
-          .ifPresent(
-              backup ->
-                  byStream
-                      // Without changes each stands for itself.
-                      .computeIfAbsent(
-                          backup.stream().isEmpty() ? stored.name() : backup.stream(),
-                          _ -> new ArrayList<>())
-                      .add(backup));
-    }
-    var streams = new ArrayList<SavedStream>();
-    for (var backups : byStream.values()) {
-      streams.add(SavedStream.of(place, backups));
-    }
-    streams.sort(
-        Comparator.comparingLong((SavedStream stream) -> stream.end().beforeEpochSeconds())
-            .reversed());
-    return new Coverage(place, List.copyOf(streams));
+    return of(place, false);
   }
 
-  /** The newest first; empty if there is no backup. */
+  private static Coverage of(BackupPlace place, boolean thorough) throws IOException {
+    var disk = new PosixDisk();
+    String parent =
+        Objects.requireNonNullElse(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"));
+    Path scratch = Path.of(parent, "keelson-backup-" + UUID.randomUUID());
+    try (var temporary = new BackupDirectory(disk, scratch)) {
+      var coverage = new Coverage(new OpenBackup.Opener(place, temporary, _ -> {}), thorough);
+      coverage.survey();
+      return coverage;
+    } finally {
+      disk.deleteTree(scratch);
+    }
+  }
+
+  /** Also checks the structure and the history inside each backup. */
+  public static Coverage verified(BackupPlace place) throws IOException {
+    return of(place, true);
+  }
+
+  /** The one that was written last comes first; empty if there is no backup. */
+  public List<History> histories() {
+    return List.copyOf(histories);
+  }
+
+  /** The spans of all histories, the newest first. */
   public List<Span> spans() {
-    return streams.stream().map(Span::of).toList();
+    return histories.stream().flatMap(history -> history.spans.stream()).toList();
   }
 
-  /** Finds a state; of several histories that have its revision, the newest counts. */
-  Found find(Wanted wanted) throws IOException {
-    if (streams.isEmpty()) {
-      throw new IOException("there are no backups in " + place);
+  public List<Problem> problems() {
+    return List.copyOf(problems);
+  }
+
+  private void survey() throws IOException {
+    var all = SavedHistory.find(opener);
+    for (SavedHistory history : all.histories()) {
+      var spans = new ArrayList<Span>();
+      long end = 0;
+      for (SavedStream stream : history.newestFirst().reversed()) {
+        if (end > 0 && stream.begin().revision() > end + 1) {
+          String gap =
+              "the changes from revision %d to %d were not saved, or have been deleted"
+                  .formatted(end + 1, stream.begin().revision() - 1);
+          problems.add(new Problem("", gap, true));
+        }
+        if (stream.backups().isEmpty()) {
+          problems.add(withoutBackup(stream, stream.end().revision() < history.end().revision()));
+        } else {
+          spans.addAll(survey(stream));
+        }
+        end = stream.end().revision();
+      }
+      histories.add(new History(history.id(), List.copyOf(spans.reversed())));
     }
-    return switch (wanted) {
-      case Wanted.Newest() -> {
-        var newest = streams.getFirst();
-        yield new Found(newest, newest.end(), Long.MAX_VALUE);
-      }
-      case Wanted.AtRevision(long revision) -> {
-        var stream =
-            first(known -> known.hasRevision(revision))
-                .orElseThrow(() -> missing("revision " + revision, Span::revisions));
-        yield new Found(stream, new Moment(revision, Long.MAX_VALUE), Long.MAX_VALUE);
-      }
-      case Wanted.AtTime(Instant time) -> {
-        long second = time.getEpochSecond();
-        var stream =
-            first(known -> known.hasTime(second))
-                .orElseThrow(() -> missing(time.toString(), Span::times));
-        yield new Found(stream, stream.at(place, second), second);
-      }
-    };
+    for (SavedStream orphan : all.orphans()) {
+      problems.add(withoutBackup(orphan, !histories.isEmpty()));
+    }
+    if (histories.size() > 1) {
+      String ids = String.join(", ", histories.stream().map(History::id).toList());
+      String several = "there are different histories: a restore needs --history with one of ";
+      problems.add(new Problem("", several + ids, true));
+    }
   }
 
-  private Optional<SavedStream> first(Predicate<SavedStream> has) {
-    return streams.stream().filter(has).findFirst();
+  /** A leader leaves such files if it loses its leadership during a stream's first backup. */
+  static Problem withoutBackup(SavedStream stream, boolean harmless) throws IOException {
+    return new Problem(
+        ChangesFile.PREFIX + stream.id() + "-*",
+        "(revisions %d to %d) cannot be restored: their backup is missing"
+            .formatted(stream.begin().revision(), stream.end().revision()),
+        harmless);
   }
 
-  private IOException missing(String wanted, Function<Span, String> text) {
-    return new IOException(
-        "%s is not in %s, which has %s"
-            .formatted(
-                wanted,
-                place,
-                spans().reversed().stream().map(text).collect(Collectors.joining(", "))));
+  /** Returns the spans, the oldest first. */
+  private List<Span> survey(SavedStream stream) throws IOException {
+    var pieces = new ArrayList<Span>();
+    // A restore begins at the newest usable backup, so each one serves up to the next.
+    long next = Long.MAX_VALUE;
+    for (BackupFile file : stream.backups().reversed()) {
+      var found = opener.first(List.of(file), problems::add);
+      if (found.isPresent()) {
+        try (var backup = found.get()) {
+          var fault = thorough ? SnapshotCheck.ofContent(backup.path()) : Optional.<Problem>empty();
+          fault.ifPresent(problems::add);
+          if (fault.isEmpty()) {
+            pieces.addAll(pieces(stream, backup, next));
+            next = file.revision();
+          }
+        }
+      }
+    }
+    for (ChangesFile file : stream.changes()) {
+      var _ = stream.scan(file);
+      if (!stream.hasPredecessor(file) && !file.equals(stream.changes().getFirst())) {
+        String hole = "follows a file that is missing or was never written";
+        problems.add(new Problem(file.name(), hole, true));
+      }
+    }
+    problems.addAll(stream.problems());
+    var spans = joined(pieces);
+    reportGaps(stream, spans);
+    return spans;
+  }
+
+  private static List<Span> pieces(SavedStream stream, OpenBackup backup, long lastRevision)
+      throws IOException {
+    var first = Moment.of(backup.file());
+    var pieces = new ArrayList<>(List.of(Span.of(first, first, 1)));
+    if (first.revision() == lastRevision) {
+      return pieces;
+    }
+    var replay = Replay.run(stream, backup, new Moment(lastRevision, Long.MAX_VALUE));
+    for (Doubt doubt : replay.doubts()) {
+      if (!doubt.tolerated()) {
+        pieces.add(Span.of(first, doubt.after(), 0));
+        first = new Moment(doubt.last().revision() + 1, doubt.last().beforeEpochSeconds());
+      }
+    }
+    var reached = replay.reached();
+    var last = new Moment(Math.min(reached.revision(), lastRevision), reached.beforeEpochSeconds());
+    if (first.revision() <= last.revision()) {
+      pieces.add(Span.of(first, last, 0));
+    }
+    return pieces;
+  }
+
+  private static List<Span> joined(List<Span> pieces) {
+    var spans = new ArrayList<Span>();
+    pieces.sort(Comparator.comparingLong(Span::firstRevision).thenComparing(Span::firstTime));
+    for (Span piece : pieces) {
+      boolean continues =
+          !spans.isEmpty() && piece.firstRevision <= spans.getLast().lastRevision + 1;
+      spans.add(continues ? spans.removeLast().joined(piece) : piece);
+    }
+    return spans;
+  }
+
+  private void reportGaps(SavedStream stream, List<Span> spans) throws IOException {
+    long next = stream.begin().revision();
+    for (Span span : spans) {
+      reportGap(next, span.firstRevision - 1);
+      next = span.lastRevision + 1;
+    }
+    reportGap(next, stream.end().revision());
+  }
+
+  private void reportGap(long first, long last) {
+    if (first <= last) {
+      String gap = "revisions %d to %d cannot be restored".formatted(first, last);
+      problems.add(new Problem("", gap, false));
+    }
   }
 }

@@ -53,7 +53,7 @@ public final class EtcdImage {
   }
 
   /** All but the keys. */
-  static StoreState stateOf(StoreContent content) {
+  public static StoreState stateOf(StoreContent content) {
     var leases = new ArrayList<EtcdLease>();
     // Without their checkpoints: an etcd that makes none of its own would renew such a lease for
     // its remaining time alone, ever after, and end it while its client keeps it alive.

@@ -2,22 +2,39 @@ package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
-/**
- * Reads the parts of a file with changes. It ends where the file does, or where a part is not
- * whole: that was being written when its writer ended, and the next file has it again.
- */
+/** Reads the parts of a change file, up to its end or to a part that is truncated or corrupt. */
 final class PartReader implements Closeable {
   /** Far above any head. */
   private static final int MAX_HEAD_BYTES = 1 << 16;
 
   private final String name;
   private final InputStream in;
+  private long position;
+  private long partStart;
+  private Stop stop = Stop.END;
+
+  /** Why {@link #next} returned no part. */
+  enum Stop {
+    END,
+    /** The file ends inside a part, as after a crash of its writer. */
+    TRUNCATED,
+    /** A checksum is wrong. The next call continues behind this part. */
+    CORRUPT_PART,
+    /** There is no header where a part should begin. */
+    CORRUPT_HEADER
+  }
+
+  /** A part. */
+  record Part(PartHead head, PartContent content) {}
 
   private PartReader(String name, InputStream in) {
     this.name = name;
@@ -28,18 +45,16 @@ final class PartReader implements Closeable {
     return new PartReader(place + "/" + file.name(), place.read(file.name()));
   }
 
-  /** A part. */
-  record Part(PartHead head, PartContent content) {}
-
-  /** The next part; empty at the end. */
+  /** The next part; if there is none, {@link #stop} says why. */
   Optional<Part> next() throws IOException {
-    byte[] header = in.readNBytes(Parts.HEADER_BYTES);
+    partStart = position;
+    byte[] header = read(Parts.HEADER_BYTES);
     if (header.length < Parts.HEADER_BYTES) {
-      return Optional.empty();
+      return stopped(header.length == 0 && partStart > 0 ? Stop.END : Stop.TRUNCATED);
     }
     var numbers = ByteBuffer.wrap(header);
     if (numbers.getInt() != Parts.MAGIC) {
-      return Optional.empty();
+      return stopped(Stop.CORRUPT_HEADER);
     }
     int format = numbers.getInt();
     if (format > Parts.FORMAT) {
@@ -49,19 +64,82 @@ final class PartReader implements Closeable {
     }
     int headBytes = numbers.getInt();
     int contentBytes = numbers.getInt();
-    if (headBytes < 0 || headBytes > MAX_HEAD_BYTES || contentBytes < 0) {
-      return Optional.empty();
+    if (format < 1 || headBytes <= 0 || headBytes > MAX_HEAD_BYTES || contentBytes < 0) {
+      return stopped(Stop.CORRUPT_HEADER);
     }
     // Takes no more memory than the file has bytes, whatever the numbers say.
+    byte[] head = read(headBytes);
+    byte[] content = read(contentBytes);
+    if (head.length < headBytes || content.length < contentBytes) {
+      return stopped(Stop.TRUNCATED);
+    }
+    if (Parts.crc(head, 0, headBytes) != numbers.getInt()
+        || Parts.crc(content, 0, contentBytes) != numbers.getInt()) {
+      return stopped(Stop.CORRUPT_PART);
+    }
+    return Optional.of(new Part(PartHead.parseFrom(head), PartContent.parseFrom(content)));
+  }
+
+  private byte[] read(int bytes) throws IOException {
+    byte[] read = in.readNBytes(bytes);
+    position += read.length;
+    return read;
+  }
+
+  private Optional<Part> stopped(Stop why) {
+    stop = why;
+    return Optional.empty();
+  }
+
+  Stop stop() {
+    return stop;
+  }
+
+  /** The offset at which the last call of {@link #next} began. */
+  long partStart() {
+    return partStart;
+  }
+
+  /** The number of bytes read. */
+  long position() {
+    return position;
+  }
+
+  /**
+   * Searches the rest of a file for the heads of parts. They show that a restore stops short. They
+   * are never restored, because a stored value can look like a part.
+   */
+  static List<PartHead> headsAfter(BackupPlace place, ChangesFile file, long offset)
+      throws IOException {
+    var heads = new ArrayList<PartHead>();
+    try (var in = new BufferedInputStream(place.read(file.name()))) {
+      in.skipNBytes(offset);
+      var _ = in.read();
+      int window = 0;
+      for (int next = in.read(); next >= 0; next = in.read()) {
+        window = window << Byte.SIZE | next;
+        if (window == Parts.MAGIC) {
+          in.mark(Parts.HEADER_BYTES + MAX_HEAD_BYTES);
+          headAfterMagic(in).ifPresent(heads::add);
+          in.reset();
+        }
+      }
+    }
+    return heads;
+  }
+
+  private static Optional<PartHead> headAfterMagic(InputStream in) throws IOException {
+    var numbers = ByteBuffer.wrap(in.readNBytes(Parts.HEADER_BYTES - Integer.BYTES));
+    if (numbers.remaining() < Parts.HEADER_BYTES - Integer.BYTES) {
+      return Optional.empty();
+    }
+    int headBytes = numbers.getInt(Integer.BYTES);
+    if (headBytes <= 0 || headBytes > MAX_HEAD_BYTES) {
+      return Optional.empty();
+    }
     byte[] head = in.readNBytes(headBytes);
-    byte[] content = in.readNBytes(contentBytes);
-    boolean whole =
-        head.length == headBytes
-            && content.length == contentBytes
-            && Parts.crc(head, 0, headBytes) == numbers.getInt()
-            && Parts.crc(content, 0, contentBytes) == numbers.getInt();
-    return whole
-        ? Optional.of(new Part(PartHead.parseFrom(head), PartContent.parseFrom(content)))
+    return Parts.crc(head, 0, head.length) == numbers.getInt(3 * Integer.BYTES)
+        ? Optional.of(PartHead.parseFrom(head))
         : Optional.empty();
   }
 

@@ -53,11 +53,13 @@ public final class RestoreTrial {
   /**
    * Makes a trial if it is time; a fault is logged and counted, and tried again next time.
    *
+   * @param stream the id of the stream that this member writes; the location may hold others
    * @param backupBytes size of the newest backup
    * @param reading is told what was read
    * @throws IOException if that has ended it
    */
-  void runIfDue(long backupBytes, long epochSeconds, ReadListener reading) throws IOException {
+  void runIfDue(String stream, long backupBytes, long epochSeconds, ReadListener reading)
+      throws IOException {
     if (epochSeconds - lastEpochSeconds < INTERVAL_SECONDS) {
       return;
     }
@@ -70,12 +72,12 @@ public final class RestoreTrial {
       return;
     }
     try {
-      long revision = read(bytes -> listen(reading, bytes));
+      long revision = read(stream, bytes -> listen(reading, bytes));
       lastEpochSeconds = epochSeconds;
       log.info("the newest backup can be restored place={} revision={}", place, revision);
     } catch (UncheckedIOException e) {
       throw e.getCause();
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException e) {
       failures.increment();
       log.error(
           "the newest backup cannot be restored place={} reason={}: another one is written now",
@@ -96,9 +98,14 @@ public final class RestoreTrial {
     }
   }
 
-  private long read(ReadListener reading) throws IOException {
+  private long read(String stream, ReadListener reading) throws IOException {
     var temporary = new BackupDirectory(disk, scratch);
-    try (var saved = SavedStore.open(place, new Wanted.Newest(), temporary, reading)) {
+    var opener = new OpenBackup.Opener(place, temporary, reading);
+    try (var saved = RestoreSearch.openStream(opener, stream)) {
+      // A restore would fall back to an older backup, but the trial is about the newest.
+      if (saved.skippedBackup().isPresent()) {
+        throw new IOException(saved.skippedBackup().get().line());
+      }
       var order = new HistoryOrder(place.toString(), saved.revision());
       saved.changes(
           change -> {

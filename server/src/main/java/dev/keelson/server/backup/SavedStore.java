@@ -1,184 +1,125 @@
 package dev.keelson.server.backup;
 
-import dev.keelson.api.backup.SavedChange;
-import dev.keelson.api.backup.SavedLease;
-import dev.keelson.api.backup.SavedState;
-import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.EtcdLease;
-import dev.keelson.etcd.store.EtcdStore;
-import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.etcd.store.StoreState;
-import dev.keelson.etcd.store.StoredChange;
-import dev.keelson.server.backup.PartReader.Part;
-import dev.keelson.server.backup.SavedStream.Moment;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 
 /** The store as it was at one moment, read from a backup and the changes after it. */
 public final class SavedStore implements Closeable {
-  /** For a lease that was granted and ended between two looks at all leases. */
+  /** For a lease that keys name, but that no saved state has. */
   private static final long UNKNOWN_TTL_SECONDS = 60;
 
-  /** Parts after the moment in which the leases of just before it are looked for. */
-  private static final int LOOK_AHEAD = 16;
-
-  private final BackupPlace place;
   private final SavedStream stream;
-  private final Moment moment;
-  private final long beforeEpochSeconds;
-  private final BackupFile backup;
-  private final EtcdStore base;
+  private final OpenBackup backup;
+  private final Replay replay;
+  private final long revision;
+  private final List<Problem> warnings;
 
-  /** What was beside the keys at the moment; empty if nothing has changed since the backup. */
-  private Optional<SavedState> state = Optional.empty();
-
-  /** Leases that keys name, and that the state may lack. */
-  private final Map<Long, EtcdLease> others = new LinkedHashMap<>();
-
-  private long lastMain;
-  private long lastSub;
-  private int ahead;
-
-  private SavedStore(
-      BackupPlace place,
-      SavedStream stream,
-      Moment moment,
-      long beforeEpochSeconds,
-      BackupFile backup,
-      EtcdStore base) {
-    this.place = place;
-    this.stream = stream;
-    this.moment = moment;
-    this.beforeEpochSeconds = beforeEpochSeconds;
-    this.backup = backup;
-    this.base = base;
-    this.lastMain = backup.revision();
-    this.lastSub = Long.MAX_VALUE;
-  }
+  /** Leases that keys name, and that an inexact state may lack. */
+  private final Map<Long, EtcdLease> named = new LinkedHashMap<>();
 
   /**
-   * Opens what is wanted.
+   * What to restore.
    *
-   * @param temporary where a copy of the backup may lie meanwhile
-   * @throws IOException with one line for the operator, if the place does not have it
+   * @param history the id of a history; needed if the location has several
+   * @param allowStaleState accept a revision whose leases, users, roles or alarms are not known
+   *     exactly, with those that were saved before it
    */
+  public record Request(Wanted wanted, Optional<String> history, boolean allowStaleState) {
+    /** An exact state of the only history. */
+    public static Request of(Wanted wanted) {
+      return new Request(wanted, Optional.empty(), false);
+    }
+  }
+
+  SavedStore(
+      SavedStream stream, OpenBackup backup, Replay replay, long revision, List<Problem> warnings) {
+    this.stream = stream;
+    this.backup = backup;
+    this.replay = replay;
+    this.revision = revision;
+    this.warnings = List.copyOf(warnings);
+  }
+
+  /** Opens an exact state of the location's only history. */
   public static SavedStore open(BackupPlace place, Wanted wanted, BackupDirectory temporary)
       throws IOException {
-    return open(place, wanted, temporary, _ -> {});
+    return open(place, Request.of(wanted), temporary);
   }
 
   /**
-   * The same for one that must not take all of the machine.
+   * Opens the requested state.
    *
-   * @param reading is told what is read before this returns
+   * @param temporary holds the copy of a remote backup
+   * @throws IOException that names what is missing, if the location does not have that state
    */
-  static SavedStore open(
-      BackupPlace place, Wanted wanted, BackupDirectory temporary, ReadListener reading)
+  public static SavedStore open(BackupPlace place, Request request, BackupDirectory temporary)
       throws IOException {
-    var found = Coverage.of(place).find(wanted);
-    var moment = found.moment();
-    var backup =
-        found.stream().backups().stream()
-            .filter(candidate -> candidate.revision() <= moment.revision())
-            .filter(candidate -> candidate.beforeEpochSeconds() <= found.beforeEpochSeconds())
-            // Of equal ones the latest, which is made anew if the one before cannot be read.
-            .max(
-                Comparator.comparingLong(BackupFile::revision)
-                    .thenComparingLong(BackupFile::epochSeconds))
-            .orElseThrow();
-    Path file = here(place, backup.name(), temporary, reading);
-    try (var content = new ListenedInput(Files.newInputStream(file), reading)) {
-      SnapshotDigest.check(file, content);
-    }
-    return new SavedStore(
-        place, found.stream(), moment, found.beforeEpochSeconds(), backup, EtcdStore.open(file));
-  }
-
-  private static Path here(
-      BackupPlace place, String name, BackupDirectory temporary, ReadListener reading)
-      throws IOException {
-    var local = place.local(name);
-    if (local.isPresent()) {
-      return local.get();
-    }
-    try (var content = new ListenedInput(place.read(name), reading)) {
-      return temporary.receive(name, content);
-    }
+    return RestoreSearch.open(new OpenBackup.Opener(place, temporary, _ -> {}), request);
   }
 
   /** Of the store at that moment. */
   public long revision() {
-    return moment.revision();
+    return revision;
   }
 
   public long compactedRevision() throws IOException {
-    return base.compactedRevision();
+    return backup.store().compactedRevision();
   }
 
-  /** Tells the whole history up to the moment; called once, and first. */
+  /** Damage that the restore works around, and anything that it cannot restore exactly. */
+  public List<Problem> warnings() {
+    return warnings;
+  }
+
+  /** Why a newer backup could not be used; empty if there was no fallback. */
+  Optional<Problem> skippedBackup() {
+    return warnings.stream()
+        .filter(problem -> !problem.harmless() && BackupFile.of(problem.file()).isPresent())
+        .findFirst();
+  }
+
+  /** Reads the whole history up to the moment; called once, and first. */
   public void changes(ChangeConsumer consumer) throws IOException {
-    base.changes(consumer);
-    stream.forEachPart(place, backup.revision(), part -> take(part, consumer));
-  }
-
-  /** Returns false once no more parts are of use. */
-  private boolean take(Part part, ChangeConsumer consumer) throws IOException {
-    for (SavedChange change : part.content().getChangesList()) {
-      boolean next =
-          change.getMain() > lastMain
-              || (change.getMain() == lastMain && change.getSub() > lastSub);
-      if (next && change.getMain() <= moment.revision()) {
-        take(change, consumer);
-      }
+    long complete =
+        backup.changes(
+            stream,
+            revision,
+            change -> {
+              long lease = change.keyValue().getLease();
+              if (lease != 0 && change.main() > backup.file().revision()) {
+                named.computeIfAbsent(lease, id -> new EtcdLease(id, UNKNOWN_TTL_SECONDS, 0));
+              }
+              consumer.change(change);
+            });
+    if (complete < revision) {
+      throw new IOException(
+          "%s changed during the restore and now lacks the changes from revision %d to %d"
+              .formatted(stream.place(), complete + 1, revision));
     }
-    var head = part.head();
-    boolean isLater =
-        head.getRevision() > moment.revision() || head.getBeforeEpochSeconds() > beforeEpochSeconds;
-    if (isLater) {
-      ahead++;
-      // It knows the leases that were granted just before the moment.
-      for (SavedLease lease : part.content().getState().getLeasesList()) {
-        others.computeIfPresent(
-            lease.getId(), (id, _) -> new EtcdLease(id, lease.getTtlSeconds(), 0));
-      }
-    } else if (part.content().hasState()) {
-      state = Optional.of(part.content().getState());
-    }
-    return !isLater || (!part.content().hasState() && !others.isEmpty() && ahead < LOOK_AHEAD);
-  }
-
-  private void take(SavedChange change, ChangeConsumer consumer) throws IOException {
-    lastMain = change.getMain();
-    lastSub = change.getSub();
-    var keyValue = KeyValue.parseFrom(change.getKeyValue());
-    if (keyValue.getLease() != 0) {
-      others.computeIfAbsent(keyValue.getLease(), id -> new EtcdLease(id, UNKNOWN_TTL_SECONDS, 0));
-    }
-    consumer.change(new StoredChange(lastMain, lastSub, change.getDelete(), keyValue));
   }
 
   /**
-   * What is beside the keys.
+   * Leases, users, roles and alarms.
    *
    * @param hasKeys whether a lease has keys at that moment
    */
   public StoreState state(LongPredicate hasKeys) throws IOException {
-    var known =
-        state.isPresent()
-            ? SavedStates.decode(state.get(), base.compactedRevision())
-            : base.state();
-    known.leases().forEach(lease -> others.remove(lease.id()));
+    var known = SavedStates.decode(replay.state(), compactedRevision());
+    known.leases().forEach(lease -> named.remove(lease.id()));
+    for (var later : replay.laterLeases()) {
+      named.computeIfPresent(later.getId(), (id, _) -> new EtcdLease(id, later.getTtlSeconds(), 0));
+    }
     var leases = new ArrayList<>(known.leases());
-    others.values().stream().filter(lease -> hasKeys.test(lease.id())).forEach(leases::add);
+    named.values().stream().filter(lease -> hasKeys.test(lease.id())).forEach(leases::add);
     return new StoreState(
         known.compactedRevision(),
         leases,
@@ -191,6 +132,6 @@ public final class SavedStore implements Closeable {
 
   @Override
   public void close() throws IOException {
-    base.close();
+    backup.close();
   }
 }

@@ -1,19 +1,32 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.server.backup.PartReader.Part;
 import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Backups and the changes after them, as they are found: one history without a gap.
- *
- * @param backups by revision, at least one
- * @param changes in the order of {@link ChangesFile#ORDER}
- * @param end what the last change leads to
+ * The backups and change files that share a stream id. Any of them may be missing or corrupt. It
+ * remembers what it found in the change files that it has read. Used by one thread.
  */
-record SavedStream(List<BackupFile> backups, List<ChangesFile> changes, Moment end) {
+final class SavedStream {
+  private final BackupPlace place;
+  private final ReadListener reading;
+  private final String id;
+  private final List<BackupFile> backups;
+  private final List<ChangesFile> changes;
+  private final Set<Integer> numbers;
+  private final Map<ChangesFile, ChangesScan> scans = new TreeMap<>(ChangesFile.ORDER);
+
   /**
    * A state of the store.
    *
@@ -27,132 +40,175 @@ record SavedStream(List<BackupFile> backups, List<ChangesFile> changes, Moment e
       return new Moment(backup.revision(), backup.beforeEpochSeconds());
     }
 
-    static Moment of(Part part) {
-      return new Moment(part.head().getRevision(), part.head().getBeforeEpochSeconds());
+    static Moment of(PartHead head) {
+      return new Moment(head.getRevision(), head.getBeforeEpochSeconds());
+    }
+
+    Instant time() {
+      return Instant.ofEpochSecond(beforeEpochSeconds);
     }
   }
 
   /** Takes parts in their order. */
   @FunctionalInterface
   interface PartConsumer {
-    /** Returns false if no more are wanted. */
+    /** Returns false if no more parts are wanted. */
     boolean part(Part part) throws IOException;
-  }
 
-  /** Finds the end of what a place has. */
-  static SavedStream of(BackupPlace place, List<BackupFile> backups) throws IOException {
-    var ordered = backups.stream().sorted(Comparator.comparingLong(BackupFile::revision)).toList();
-    var files = files(place, ordered.getFirst().stream());
-    var end = ordered.stream().map(Moment::of).max(Moment.BY_REVISION).orElseThrow();
-    for (ChangesFile file : files.reversed()) {
-      var last = lastOf(place, file);
-      if (last.isPresent()) {
-        end = Moment.BY_REVISION.compare(last.get(), end) > 0 ? last.get() : end;
-        break;
-      }
+    /** Called before the parts of a file. Returns false if no more parts are wanted. */
+    default boolean begin(ChangesFile file) {
+      return true;
     }
-    return new SavedStream(ordered, files, end);
+
+    /** The file is corrupt or truncated at this point. */
+    default void lost() {}
+
+    /** A part follows the damage, but cannot be used. */
+    default void unreachable(PartHead head) {}
   }
 
-  private static Optional<Moment> lastOf(BackupPlace place, ChangesFile file) throws IOException {
-    var last = Optional.<Moment>empty();
-    try (var parts = PartReader.open(place, file)) {
-      for (var part = parts.next(); part.isPresent(); part = parts.next()) {
-        last = part.map(Moment::of);
-      }
-    }
-    return last;
+  private SavedStream(
+      BackupPlace place,
+      ReadListener reading,
+      String id,
+      List<BackupFile> backups,
+      List<ChangesFile> changes) {
+    this.place = place;
+    this.reading = reading;
+    this.id = id;
+    this.backups =
+        backups.stream().sorted(Comparator.comparing(Moment::of, Moment.BY_REVISION)).toList();
+    this.changes = changes.stream().sorted(ChangesFile.ORDER).toList();
+    this.numbers = changes.stream().map(ChangesFile::number).collect(Collectors.toSet());
   }
 
-  /** The files of a stream in their order. */
-  static List<ChangesFile> files(BackupPlace place, String stream) throws IOException {
-    return stream.isEmpty()
-        ? List.of()
-        : place.list(ChangesFile.PREFIX + stream + "-").stream()
+  /** All streams of a location, including those that have change files only. */
+  static List<SavedStream> all(BackupPlace place, ReadListener reading) throws IOException {
+    var backups =
+        place.list(BackupFile.PREFIX).stream()
+            .flatMap(stored -> BackupFile.of(stored.name()).stream())
+            .collect(
+                Collectors.groupingBy(
+                    file -> file.stream().isEmpty() ? file.name() : file.stream()));
+    var changes =
+        place.list(ChangesFile.PREFIX).stream()
             .flatMap(stored -> ChangesFile.of(stored.name()).stream())
-            .sorted(ChangesFile.ORDER)
-            .toList();
+            .collect(Collectors.groupingBy(ChangesFile::stream));
+    return Stream.concat(backups.keySet().stream(), changes.keySet().stream())
+        .distinct()
+        .sorted()
+        .map(
+            id ->
+                new SavedStream(
+                    place,
+                    reading,
+                    id,
+                    backups.getOrDefault(id, List.of()),
+                    changes.getOrDefault(id, List.of())))
+        .toList();
   }
 
-  Moment begin() {
-    return Moment.of(backups.getFirst());
+  BackupPlace place() {
+    return place;
   }
 
-  boolean hasRevision(long revision) {
-    return revision >= begin().revision && revision <= end.revision;
+  String id() {
+    return id;
   }
 
-  boolean hasTime(long epochSeconds) {
-    return epochSeconds >= begin().beforeEpochSeconds && epochSeconds <= end.beforeEpochSeconds;
+  /** Oldest first. */
+  List<BackupFile> backups() {
+    return backups;
   }
 
-  /** The newest state that was reached before this second, which {@link #hasTime}. */
-  Moment at(BackupPlace place, long epochSeconds) throws IOException {
-    var base =
-        backups.stream()
-            .map(Moment::of)
-            .filter(backup -> backup.beforeEpochSeconds <= epochSeconds)
-            .max(Moment.BY_REVISION)
-            .orElseThrow();
-    var newest = new Newest(base, epochSeconds);
-    forEachPart(place, base.revision, part -> newest.see(Moment.of(part)));
-    return newest.moment;
+  List<ChangesFile> changes() {
+    return changes;
   }
 
-  /** Finds the newest state before a second. */
-  private static final class Newest {
-    /** By so much the clocks of two leaders may differ. */
-    private static final long SLACK_SECONDS = 120;
+  /** The data directories of the members that wrote changes. */
+  Set<Long> writers() {
+    return changes.stream()
+        .map(ChangesFile::writer)
+        .filter(writer -> writer != 0)
+        .collect(Collectors.toSet());
+  }
 
-    Moment moment;
-    private final long epochSeconds;
+  /** Whether the file that was written just before this one is there. */
+  boolean hasPredecessor(ChangesFile file) {
+    return numbers.contains(file.number() - 1);
+  }
 
-    Newest(Moment base, long epochSeconds) {
-      this.moment = base;
-      this.epochSeconds = epochSeconds;
+  /** The oldest backup; without backups, the beginning of the changes. */
+  Moment begin() throws IOException {
+    return backups.isEmpty()
+        ? new Moment(changes.getFirst().after(), end().beforeEpochSeconds())
+        : Moment.of(backups.getFirst());
+  }
+
+  /** The newest state of which there is any trace, whether it can be restored or not. */
+  Moment end() throws IOException {
+    var moments = new ArrayList<>(backups.stream().map(Moment::of).toList());
+    for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
+      moments.add(scan(file).end());
     }
+    return moments.stream().max(Moment.BY_REVISION).orElseThrow();
+  }
 
-    boolean see(Moment next) {
-      if (next.beforeEpochSeconds <= epochSeconds) {
-        moment = Moment.BY_REVISION.compare(next, moment) > 0 ? next : moment;
+  /** A deposed leader may have written beyond the point where the next file begins. */
+  private Set<ChangesFile> lastOfEachWriter(long beforeRevision) {
+    var last = new HashMap<Long, ChangesFile>();
+    changes.stream()
+        .filter(file -> file.after() < beforeRevision)
+        .forEach(file -> last.put(file.writer(), file));
+    return Set.copyOf(last.values());
+  }
+
+  /** Reads the parts after a revision. The first ones may be older, and some may come twice. */
+  void forEachPart(long after, PartConsumer consumer) throws IOException {
+    var earlier = lastOfEachWriter(after);
+    for (ChangesFile file : changes) {
+      boolean needed = file.after() >= after || earlier.contains(file);
+      if (needed && !(consumer.begin(file) && read(file, consumer))) {
+        return;
       }
-      return next.beforeEpochSeconds <= epochSeconds + SLACK_SECONDS;
     }
   }
 
-  /**
-   * Reads the changes after a revision. The first ones may be older, and some may come twice.
-   *
-   * @throws IOException if some are missing
-   */
-  void forEachPart(BackupPlace place, long after, PartConsumer consumer) throws IOException {
-    long complete = after;
-    for (ChangesFile file : changesAfter(after)) {
-      try (var parts = PartReader.open(place, file)) {
-        for (var part = parts.next(); part.isPresent(); part = parts.next()) {
-          var head = part.get().head();
-          if (head.getAfterRevision() > complete) {
-            throw new IOException(
-                "%s lacks the changes from revision %d to %d"
-                    .formatted(place, complete + 1, head.getAfterRevision()));
-          }
-          if (!consumer.part(part.get())) {
-            return;
-          }
-          complete = Math.max(complete, head.getRevision());
-        }
-      }
+  private boolean read(ChangesFile file, PartConsumer consumer) throws IOException {
+    var scan = new ChangesScan(place, file, reading);
+    boolean finished = scan.read(consumer);
+    if (finished || scan.isDamaged()) {
+      scans.merge(file, scan, (known, next) -> known.isFinished() ? known : next);
     }
+    return finished;
   }
 
-  /** All files from the one on that has the next change. Several may follow one revision. */
-  private List<ChangesFile> changesAfter(long revision) {
-    long last =
-        changes.stream()
-            .mapToLong(ChangesFile::after)
-            .filter(after -> after <= revision)
-            .max()
-            .orElse(0);
-    return changes.stream().filter(file -> file.after() >= last).toList();
+  /** What a file holds. Reads it unless that was done before. */
+  ChangesScan scan(ChangesFile file) throws IOException {
+    var known = scans.get(file);
+    if (known != null && known.isFinished()) {
+      return known;
+    }
+    var scan = new ChangesScan(place, file, reading);
+    var _ = scan.read(_ -> true);
+    scans.put(file, scan);
+    return scan;
+  }
+
+  /** The damage in the change files that were read so far. */
+  List<Problem> problems() {
+    return scans.entrySet().stream()
+        .flatMap(entry -> entry.getValue().problem(isResumed(entry.getKey())).stream())
+        .toList();
+  }
+
+  /** Whether another file continues from the last whole part of this one. */
+  private boolean isResumed(ChangesFile file) {
+    var scan = scans.get(file);
+    return scan != null
+        && scan.isDamaged()
+        && changes.stream()
+            .anyMatch(
+                next -> next.number() > file.number() && next.after() <= scan.end().revision());
   }
 }

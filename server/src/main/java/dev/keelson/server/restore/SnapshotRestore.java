@@ -18,6 +18,7 @@ import dev.keelson.storage.mvcc.MvccStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
@@ -27,7 +28,7 @@ import java.util.Objects;
  * data.
  */
 public final class SnapshotRestore {
-  /** For a copy of a backup that is somewhere else. */
+  /** For a temporary copy of the source. */
   private static final String DOWNLOAD = "download";
 
   private final Tools tools;
@@ -48,8 +49,29 @@ public final class SnapshotRestore {
    * A new member that was not started yet.
    *
    * @param revision of its store
+   * @param warnings what the operator should know about the source
    */
-  public record Restored(ServerIdentity identity, long revision) {}
+  public record Restored(ServerIdentity identity, long revision, List<String> warnings) {
+    public Restored(ServerIdentity identity, long revision) {
+      this(identity, revision, List.of());
+    }
+
+    /** The same member with these warnings. */
+    public Restored with(List<String> others) {
+      return new Restored(identity, revision, List.copyOf(others));
+    }
+  }
+
+  /** Provides a Keelson store to restore from. */
+  @FunctionalInterface
+  public interface StoreSource {
+    /**
+     * Opens the store, which the caller closes.
+     *
+     * @param scratch a directory that does not exist yet, and that the caller deletes
+     */
+    MvccStore open(Path scratch) throws IOException;
+  }
 
   /** Fills the new store. */
   @FunctionalInterface
@@ -94,14 +116,44 @@ public final class SnapshotRestore {
   public static Restored run(
       Tools tools, BackupPlace place, Wanted wanted, long bumpRevision, ServerConfig config)
       throws IOException {
-    var disk = tools.disk();
+    return run(tools, place, SavedStore.Request.of(wanted), bumpRevision, config);
+  }
+
+  /** The same with a choice of history, or with a state that is not exact. */
+  public static Restored run(
+      Tools tools,
+      BackupPlace place,
+      SavedStore.Request request,
+      long bumpRevision,
+      ServerConfig config)
+      throws IOException {
+    var warnings = new ArrayList<String>();
+    Content content =
+        (store, members, directory) -> {
+          var temporary = new BackupDirectory(tools.disk(), directory);
+          try (var from = SavedStore.open(place, request, temporary)) {
+            from.warnings().forEach(problem -> warnings.add(problem.line()));
+            return EtcdImport.run(place.toString(), new StoreOrigin.Backup(from), store, members);
+          }
+        };
+    return new SnapshotRestore(tools, bumpRevision, config).write(content).with(warnings);
+  }
+
+  /**
+   * The same from another member's store.
+   *
+   * @param name of the source, for messages
+   */
+  public static Restored run(
+      Tools tools, Path name, StoreSource source, long bumpRevision, ServerConfig config)
+      throws IOException {
     return new SnapshotRestore(tools, bumpRevision, config)
         .write(
             (store, members, directory) -> {
-              var temporary = new BackupDirectory(disk, directory);
-              try (var from = SavedStore.open(place, wanted, temporary)) {
-                return EtcdImport.run(
-                    place.toString(), new StoreOrigin.Backup(from), store, members);
+              try (var from = source.open(directory);
+                  var view = from.openView()) {
+                var origin = new StoreOrigin.Keelson(view.content());
+                return EtcdImport.run(name.toString(), origin, store, members);
               }
             });
   }
@@ -121,7 +173,10 @@ public final class SnapshotRestore {
   private Restored fromMember(Path path) throws IOException {
     Path home = path.resolve(ServerConfig.Identity.HOME);
     if (!EtcdMember.isAt(disk, home)) {
-      throw new RestoreException(path + " is neither a snapshot nor a data directory of etcd");
+      throw new RestoreException(
+          path
+              + " is neither a snapshot nor a data directory of etcd or Keelson, and holds no"
+              + " backups");
     }
     Path database = EtcdMember.database(home);
     try (var from = EtcdStore.open(database)) {

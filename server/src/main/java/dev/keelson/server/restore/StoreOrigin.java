@@ -1,9 +1,13 @@
 package dev.keelson.server.restore;
 
+import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.StoreState;
+import dev.keelson.etcd.store.StoredChange;
+import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.backup.SavedStore;
+import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.util.function.LongPredicate;
 
@@ -44,6 +48,32 @@ interface StoreOrigin {
     @Override
     public StoreState state(LongPredicate hasKeys) throws IOException {
       return store.state();
+    }
+  }
+
+  /** The store of a Keelson member. */
+  record Keelson(StoreContent content) implements StoreOrigin {
+    @Override
+    public long revision() {
+      return content.revision();
+    }
+
+    @Override
+    public long compactedRevision() {
+      return Math.max(content.compactRevision(), 0);
+    }
+
+    @Override
+    public void changes(ChangeConsumer consumer) throws IOException {
+      content.forEachChange(
+          (at, delete, keyValue) ->
+              consumer.change(
+                  new StoredChange(at.main(), at.sub(), delete, KeyValue.parseFrom(keyValue))));
+    }
+
+    @Override
+    public StoreState state(LongPredicate hasKeys) {
+      return EtcdImage.stateOf(content);
     }
   }
 

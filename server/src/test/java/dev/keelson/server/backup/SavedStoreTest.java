@@ -50,6 +50,7 @@ class SavedStoreTest {
 
   @BeforeEach
   void start() {
+    store.journal().enable();
     var clock = new ManualClock(1);
     var location = new BackupLocation.Directory(directory);
     var place = new BackupDirectory(new PosixDisk(), directory);
@@ -239,7 +240,9 @@ class SavedStoreTest {
     commit();
     worker.run();
 
-    assertThat(leases(2)).containsExactly(new EtcdLease(5, 600, 0));
+    assertThat(leases(2))
+        .as("the last state before revision 3")
+        .containsExactlyInAnyOrder(new EtcdLease(5, 600, 0), new EtcdLease(6, 30, 0));
     assertThat(leases(3))
         .containsExactlyInAnyOrder(new EtcdLease(5, 600, 0), new EtcdLease(6, 30, 0));
     assertThat(leases(4))
@@ -302,15 +305,10 @@ class SavedStoreTest {
       leads = true;
       worker.run();
     }
-    var files =
-        SavedStream.files(
-            place(),
-            Coverage.of(place()).find(new Wanted.Newest()).stream().backups().getFirst().stream());
+    var files = SavedStream.all(place(), _ -> {}).getFirst().changes();
     Files.delete(directory.resolve(files.get(files.size() - 2).name()));
 
-    try (var saved = open(new Wanted.Newest())) {
-      assertThatThrownBy(() -> history(saved))
-          .hasMessage(directory + " lacks the changes from revision 3 to 3");
-    }
+    assertThatThrownBy(() -> open(new Wanted.Newest()))
+        .hasMessageStartingWith(directory + " lacks the changes from revision 3 to 3");
   }
 }

@@ -91,10 +91,15 @@ public final class MvccStore implements AutoCloseable {
     while (true) {
       var newest = published;
       if (newest.acquire()) {
-        return new StoreView(newest, cache, operations, pageCounts);
+        return new StoreView(newest, cache, operations, pageCounts, journal());
       }
       Invariant.check(newest != published, "the store is closed");
     }
+  }
+
+  /** The latest changes of leases and of the data stored with {@link #putMeta}. */
+  public StateJournal journal() {
+    return batch.journal();
   }
 
   /** Begins a command; the one before must have ended. */

@@ -33,6 +33,7 @@ final class PendingBatch {
   private final Map<Bytes, Bytes> meta = new HashMap<>();
   private final Map<Bytes, Bytes> notes = new HashMap<>();
   private final PendingLeases leases;
+  private final StateJournal journal;
   private final CRC32C crc = new CRC32C();
   private List<AppliedChange> changes = new ArrayList<>();
   private StoreState committed;
@@ -60,6 +61,7 @@ final class PendingBatch {
 
   PendingBatch(EngineReader engine, LatestCache cache, StoreState committed) {
     this.engine = engine;
+    this.journal = new StateJournal(committed.revision());
     this.cache = cache;
     this.leases = new PendingLeases(engine);
     this.committed = committed;
@@ -100,6 +102,17 @@ final class PendingBatch {
     if (changed) {
       revision++;
     }
+    stampJournal();
+  }
+
+  StateJournal journal() {
+    return journal;
+  }
+
+  private void stampJournal() {
+    if (!inCommand) {
+      journal.stamp(revision);
+    }
   }
 
   /** Ends an imported revision; those between it and the one before have no change. */
@@ -112,7 +125,10 @@ final class PendingBatch {
   }
 
   void putMeta(Bytes key, Bytes value) {
-    long before = meta(key).map(old -> ContentHash.of(key, old)).orElse(0L);
+    var stored = meta(key);
+    long before = stored.map(old -> ContentHash.of(key, old)).orElse(0L);
+    journal.meta(key, stored, value);
+    stampJournal();
     meta.put(key, value);
     hashed(totals.plusHash(ContentHash.of(key, value) - before));
   }
@@ -147,7 +163,10 @@ final class PendingBatch {
   }
 
   void putLease(StoredLease lease) {
-    leases.find(lease.id()).ifPresent(old -> totals = totals.minus(old));
+    var stored = leases.find(lease.id());
+    stored.ifPresent(old -> totals = totals.minus(old));
+    journal.lease(lease.id(), stored, Optional.of(lease));
+    stampJournal();
     hashed(totals.plus(lease));
     leases.put(lease);
   }
@@ -155,6 +174,8 @@ final class PendingBatch {
   void deleteLease(StoredLease lease) {
     hashed(totals.minus(lease));
     leases.delete(lease.id());
+    journal.lease(lease.id(), Optional.of(lease), Optional.empty());
+    stampJournal();
   }
 
   /** The newest version of a key, with changes of the batch. */

@@ -19,10 +19,17 @@ public final class StoreContent {
 
   private final EngineReader reader;
   private final StoreState state;
+  private final StateJournal journal;
 
-  StoreContent(EngineReader reader, StoreState state) {
+  StoreContent(EngineReader reader, StoreState state, StateJournal journal) {
     this.reader = reader;
     this.state = state;
+    this.journal = journal;
+  }
+
+  /** The store's journal, which continues beyond this view. */
+  public StateJournal journal() {
+    return journal;
   }
 
   /** Takes changes as they are stored. */

@@ -15,6 +15,7 @@ public final class StoreView implements ReadView {
   private final LatestCache cache;
   private final OperationCounts operations;
   private final PageCounts pageCounts;
+  private final StateJournal journal;
   private boolean closed;
 
   /** Takes over one use of the published state. */
@@ -22,11 +23,13 @@ public final class StoreView implements ReadView {
       PublishedState published,
       LatestCache cache,
       OperationCounts operations,
-      PageCounts pageCounts) {
+      PageCounts pageCounts,
+      StateJournal journal) {
     this.published = published;
     this.cache = cache;
     this.operations = operations;
     this.pageCounts = pageCounts;
+    this.journal = journal;
   }
 
   @Override
@@ -169,7 +172,7 @@ public final class StoreView implements ReadView {
 
   @Override
   public StoreContent content() {
-    return new StoreContent(reader(), published.state());
+    return new StoreContent(reader(), published.state(), journal);
   }
 
   /**

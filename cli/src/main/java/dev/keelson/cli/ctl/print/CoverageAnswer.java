@@ -1,55 +1,75 @@
 package dev.keelson.cli.ctl.print;
 
 import dev.keelson.server.backup.Coverage;
+import java.util.ArrayList;
 import java.util.List;
 
-/** Which states can be restored from a place with backups, a row for each history. */
-public record CoverageAnswer(List<Coverage.Span> spans) implements Answer {
+/** Which states can be restored from a backup location, in a row for each range without a gap. */
+public record CoverageAnswer(List<Coverage.History> histories) implements Answer {
   private static final List<String> HEADS =
       List.of("FIRST REVISION", "LAST REVISION", "FIRST TIME", "LAST TIME", "BACKUPS");
 
+  private record Row(String history, Coverage.Span span) {
+    List<String> cells() {
+      return List.of(
+          Long.toString(span.firstRevision()),
+          Long.toString(span.lastRevision()),
+          span.firstTime().toString(),
+          span.lastTime().toString(),
+          Integer.toString(span.backups()));
+    }
+  }
+
+  private List<Row> rows() {
+    return histories.stream()
+        .flatMap(history -> history.spans().stream().map(span -> new Row(history.id(), span)))
+        .toList();
+  }
+
+  /** Always five columns, which scripts parse. */
   @Override
   public void simple(Output out) {
-    table().simple(out);
+    new Table(HEADS, rows().stream().map(Row::cells).toList()).simple(out);
   }
 
   @Override
   public Table table() {
     return new Table(
-        HEADS,
-        spans.stream()
-            .map(
-                span ->
-                    List.of(
-                        Long.toString(span.firstRevision()),
-                        Long.toString(span.lastRevision()),
-                        span.firstTime().toString(),
-                        span.lastTime().toString(),
-                        Integer.toString(span.backups())))
-            .toList());
+        withHistory(HEADS, "HISTORY"),
+        rows().stream().map(row -> withHistory(row.cells(), row.history)).toList());
+  }
+
+  private List<String> withHistory(List<String> cells, String history) {
+    var all = new ArrayList<>(cells);
+    if (histories.size() > 1) {
+      all.add(history);
+    }
+    return all;
   }
 
   @Override
   public void json(StringBuilder out) {
     JsonObject.array(
         out,
-        spans,
-        (json, span) ->
-            json.raw("firstRevision", Long.toString(span.firstRevision()))
-                .raw("lastRevision", Long.toString(span.lastRevision()))
-                .raw("firstTime", JsonObject.quoted(span.firstTime().toString()))
-                .raw("lastTime", JsonObject.quoted(span.lastTime().toString()))
-                .raw("backups", Integer.toString(span.backups())));
+        rows(),
+        (json, row) ->
+            json.raw("firstRevision", Long.toString(row.span.firstRevision()))
+                .raw("lastRevision", Long.toString(row.span.lastRevision()))
+                .raw("firstTime", JsonObject.quoted(row.span.firstTime().toString()))
+                .raw("lastTime", JsonObject.quoted(row.span.lastTime().toString()))
+                .raw("backups", Integer.toString(row.span.backups()))
+                .text("history", row.history));
   }
 
   @Override
   public void fields(Fields out) {
-    for (var span : spans) {
-      out.number("FirstRevision", span.firstRevision());
-      out.number("LastRevision", span.lastRevision());
-      out.add("FirstTime", span.firstTime().toString());
-      out.add("LastTime", span.lastTime().toString());
-      out.number("Backups", span.backups());
+    for (var row : rows()) {
+      out.number("FirstRevision", row.span.firstRevision());
+      out.number("LastRevision", row.span.lastRevision());
+      out.add("FirstTime", row.span.firstTime().toString());
+      out.add("LastTime", row.span.lastTime().toString());
+      out.number("Backups", row.span.backups());
+      out.add("History", row.history);
       out.end();
     }
   }

@@ -1,0 +1,78 @@
+package dev.keelson.cli.ctl;
+
+import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.VerifyAnswer;
+import dev.keelson.server.backup.Coverage;
+import dev.keelson.server.backup.Problem;
+import dev.keelson.server.backup.SnapshotCheck;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code snapshot verify}: reads a snapshot file or a backup location, and fails on any damage. */
+final class SnapshotVerifyCommand implements LocalCommand {
+  @Override
+  public String name() {
+    return "snapshot verify";
+  }
+
+  @Override
+  public String synopsis() {
+    return "LOCATION";
+  }
+
+  @Override
+  public String summary() {
+    return "check that a snapshot file, or every revision in a backup location, can be restored";
+  }
+
+  @Override
+  public List<Flag> flags() {
+    return List.of();
+  }
+
+  @Override
+  public List<Format> formats() {
+    return List.of(Format.SIMPLE, Format.JSON);
+  }
+
+  @Override
+  public int run(Arguments arguments, Session session) throws CtlException {
+    if (arguments.words().size() != 1) {
+      throw new CtlException(
+          CtlException.BAD_ARGS, "snapshot verify requires exactly one argument");
+    }
+    String name = arguments.words().getFirst();
+    try {
+      var answer = verify(name);
+      session.printer().answer(answer);
+      return answer.isOk() ? 0 : CtlException.FAILED;
+    } catch (IOException e) {
+      throw new CtlException(CtlException.FAILED, "could not read " + name + ": " + e.getMessage());
+    }
+  }
+
+  private static VerifyAnswer verify(String name) throws CtlException, IOException {
+    var noBackups = new Problem("", "there are no backups in " + name, false);
+    var backups = BackupArgument.open(name);
+    if (backups.isPresent()) {
+      try (var place = backups.get()) {
+        var coverage = Coverage.verified(place);
+        var problems = new ArrayList<>(coverage.problems());
+        if (coverage.histories().isEmpty()) {
+          problems.add(noBackups);
+        }
+        return new VerifyAnswer(name, coverage.histories(), problems);
+      }
+    }
+    Path file = Path.of(name);
+    if (name.isEmpty() || !Files.exists(file)) {
+      throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
+    }
+    var problems =
+        Files.isRegularFile(file) ? SnapshotCheck.of(file).stream().toList() : List.of(noBackups);
+    return new VerifyAnswer(name, List.of(), problems);
+  }
+}

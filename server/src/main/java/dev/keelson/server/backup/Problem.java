@@ -1,0 +1,30 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.etcd.bolt.BoltException;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+
+/**
+ * Something that is wrong with a backup location or a snapshot file.
+ *
+ * @param file the name of the affected file; empty if the problem is not in one file
+ * @param harmless whether this also occurs in normal operation, such as after a crash
+ */
+public record Problem(String file, String description, boolean harmless) {
+  static Problem unusable(String file, IOException cause) {
+    String description =
+        switch (cause) {
+          case BoltException corrupt -> "is corrupt (" + corrupt.reason() + ")";
+          case NoSuchFileException _ -> "does not exist";
+          case AccessDeniedException _ -> "cannot be read (permission denied)";
+          default -> "cannot be read (" + cause.getMessage() + ")";
+        };
+    return new Problem(file, description, false);
+  }
+
+  /** One line for the operator. */
+  public String line() {
+    return file.isEmpty() ? description : file + " " + description;
+  }
+}

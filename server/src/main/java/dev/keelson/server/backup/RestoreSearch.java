@@ -1,0 +1,270 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.server.backup.Replay.Doubt;
+import dev.keelson.server.backup.SavedStream.Moment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Finds the backup and the changes that give a requested state, or explains what is missing. */
+final class RestoreSearch {
+  /** A running writer saves a part at least once a minute, even if nothing has changed. */
+  private static final long LONGEST_SILENCE_SECONDS = 120;
+
+  private final OpenBackup.Opener opener;
+  private final SavedStore.Request request;
+  private final Moment limit;
+  private final List<Problem> warnings = new ArrayList<>();
+
+  /** One stream does not have the requested state. */
+  private static final class MissingException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    MissingException(String message) {
+      super(message);
+    }
+  }
+
+  private RestoreSearch(OpenBackup.Opener opener, SavedStore.Request request) {
+    this.opener = opener;
+    this.request = request;
+    this.limit =
+        switch (request.wanted()) {
+          case Wanted.Newest() -> new Moment(Long.MAX_VALUE, Long.MAX_VALUE);
+          case Wanted.AtRevision(long revision) -> new Moment(revision, Long.MAX_VALUE);
+          case Wanted.AtTime(var time) -> new Moment(Long.MAX_VALUE, time.getEpochSecond());
+        };
+  }
+
+  static SavedStore open(OpenBackup.Opener opener, SavedStore.Request request) throws IOException {
+    var search = new RestoreSearch(opener, request);
+    var all = SavedHistory.find(opener);
+    var history = search.select(all.histories());
+    for (SavedStream orphan : all.orphans()) {
+      search.warnings.add(Coverage.withoutBackup(orphan, true));
+    }
+    return search.openIn(history.newestFirst());
+  }
+
+  /** The newest state of one stream, whatever else the location holds. */
+  static SavedStore openStream(OpenBackup.Opener opener, String id) throws IOException {
+    var stream =
+        SavedStream.all(opener.place(), opener.reading()).stream()
+            .filter(found -> found.id().equals(id))
+            .findFirst()
+            .orElseThrow(() -> new IOException("there are no backups in " + opener.place()));
+    return new RestoreSearch(opener, SavedStore.Request.of(new Wanted.Newest())).open(stream);
+  }
+
+  private SavedHistory select(List<SavedHistory> histories) throws IOException {
+    if (histories.isEmpty()) {
+      throw new IOException("there are no backups in " + opener.place());
+    }
+    var id = request.history();
+    var selected =
+        histories.stream().filter(history -> id.map(history::hasId).orElse(true)).toList();
+    if (selected.size() == 1) {
+      return selected.getFirst();
+    }
+    var message = new StringBuilder(opener.place().toString());
+    message.append(
+        id.map(unknown -> " has no history " + unknown)
+            .orElse(" holds " + histories.size() + " different histories"));
+    message.append("; select one with --history=ID:");
+    for (SavedHistory history : histories) {
+      message.append("\n  ").append(history.describe());
+    }
+    throw new IOException(message.toString());
+  }
+
+  private SavedStore openIn(List<SavedStream> streams) throws IOException {
+    if (request.wanted() instanceof Wanted.Newest) {
+      return openNewest(streams);
+    }
+    var refusal = Optional.<IOException>empty();
+    for (SavedStream stream : streams) {
+      if (isWithin(stream)) {
+        try {
+          return open(stream);
+        } catch (MissingException e) {
+          refusal = refusal.or(() -> Optional.of(e));
+        }
+      }
+    }
+    throw refusal.isPresent() ? refusal.get() : outside(streams);
+  }
+
+  private SavedStore openNewest(List<SavedStream> streams) throws IOException {
+    try {
+      return open(streams.getFirst());
+    } catch (MissingException e) {
+      throw new IOException(
+          e.getMessage()
+              + ". The newest state cannot be restored; choose an earlier one with --revision"
+              + " (`keelson snapshot status` lists them)",
+          e);
+    }
+  }
+
+  private boolean isWithin(SavedStream stream) throws IOException {
+    var begin = stream.begin();
+    var end = stream.end();
+    return request.wanted() instanceof Wanted.AtTime
+        ? begin.beforeEpochSeconds() <= limit.beforeEpochSeconds()
+            && limit.beforeEpochSeconds() <= end.beforeEpochSeconds()
+        : begin.revision() <= limit.revision() && limit.revision() <= end.revision();
+  }
+
+  private IOException outside(List<SavedStream> streams) throws IOException {
+    boolean byTime = request.wanted() instanceof Wanted.AtTime;
+    Function<Moment, Object> text = moment -> byTime ? moment.time() : moment.revision();
+    var ranges = new ArrayList<String>();
+    var problems = new ArrayList<Problem>();
+    for (SavedStream stream : streams.reversed()) {
+      if (!stream.backups().isEmpty()) {
+        ranges.add(text.apply(stream.begin()) + " to " + text.apply(stream.end()));
+        problems.addAll(stream.problems());
+      }
+    }
+    String wanted =
+        request.wanted() instanceof Wanted.AtTime(var time)
+            ? time.toString()
+            : "revision " + limit.revision();
+    return missing(
+        "%s is not in %s, which has %s"
+            .formatted(wanted, opener.place(), String.join(", ", ranges)),
+        problems);
+  }
+
+  private SavedStore open(SavedStream stream) throws IOException {
+    var problems = new ArrayList<Problem>();
+    var candidates =
+        stream.backups().reversed().stream()
+            .filter(backup -> backup.revision() <= limit.revision())
+            .filter(backup -> backup.beforeEpochSeconds() <= limit.beforeEpochSeconds())
+            .toList();
+    var found = opener.first(candidates, problems::add);
+    if (found.isEmpty()) {
+      throw missing(
+          "%s lacks a usable backup for the changes after revision %d"
+              .formatted(opener.place(), stream.begin().revision()),
+          problems);
+    }
+    var backup = found.get();
+    try {
+      return open(stream, backup, problems);
+    } catch (IOException | RuntimeException e) {
+      backup.close();
+      throw e;
+    }
+  }
+
+  private SavedStore open(SavedStream stream, OpenBackup backup, List<Problem> problems)
+      throws IOException {
+    boolean fellBack = !problems.isEmpty();
+    var replay = Replay.run(stream, backup, limit);
+    problems.addAll(stream.problems());
+    var gap = gap(stream, replay);
+    if (gap.isPresent()) {
+      throw missing(opener.place() + " " + gap.get(), problems);
+    }
+    long revision = Math.min(replay.reached().revision(), limit.revision());
+    for (Doubt doubt : replay.doubts()) {
+      if (doubt.covers(revision)) {
+        problems.add(accept(doubt, revision, problems));
+      }
+    }
+    if (fellBack) {
+      String used = "is the older backup that is restored instead, with the changes after it";
+      problems.add(new Problem(backup.file().name(), used, true));
+    }
+    problems.addAll(warnings);
+    return new SavedStore(stream, backup, replay, revision, problems);
+  }
+
+  /** What is missing between the end of the replay and the requested state. */
+  private Optional<String> gap(SavedStream stream, Replay replay) throws IOException {
+    var reached = replay.reached();
+    long end = stream.end().revision();
+    boolean isComplete =
+        switch (request.wanted()) {
+          case Wanted.Newest() -> reached.revision() >= end && !replay.stopsShort();
+          case Wanted.AtRevision(long revision) -> reached.revision() >= revision;
+          case Wanted.AtTime _ -> coversTime(stream, replay);
+        };
+    if (isComplete) {
+      return Optional.empty();
+    }
+    if (replay.following().isPresent()) {
+      var next = replay.following().get().moment();
+      return Optional.of(
+          "lacks the states between %s (revision %d) and %s (revision %d)"
+              .formatted(reached.time(), reached.revision(), next.time(), next.revision()));
+    }
+    if (reached.revision() >= end) {
+      return Optional.of(
+          "lacks the changes that follow %s, at revision %d"
+              .formatted(reached.time(), reached.revision()));
+    }
+    long gapEnd =
+        stream.backups().stream()
+            .map(BackupFile::revision)
+            .filter(revision -> revision > reached.revision())
+            .reduce(replay.gapEnd().orElse(end), Math::min);
+    return Optional.of(
+        "lacks the changes from revision %d to %d".formatted(reached.revision() + 1, gapEnd));
+  }
+
+  /** Whether the writer was running at that time and saved nothing else up to it. */
+  private boolean coversTime(SavedStream stream, Replay replay) {
+    var reached = replay.reached();
+    if (reached.beforeEpochSeconds() == limit.beforeEpochSeconds()) {
+      return true;
+    }
+    long silentUntil = reached.beforeEpochSeconds() + LONGEST_SILENCE_SECONDS;
+    if (replay.hasLoss()) {
+      return false;
+    }
+    if (replay.following().isPresent()) {
+      var next = replay.following().get();
+      return !next.changesAnything() || next.moment().beforeEpochSeconds() <= silentUntil;
+    }
+    return !stream.changes().isEmpty()
+        && stream.backups().stream()
+            .filter(backup -> backup.revision() == reached.revision())
+            .map(BackupFile::beforeEpochSeconds)
+            .anyMatch(time -> time > limit.beforeEpochSeconds() && time <= silentUntil);
+  }
+
+  private Problem accept(Doubt doubt, long revision, List<Problem> problems)
+      throws MissingException {
+    String lack =
+        "%s lacks the %s as they were at revision %d"
+            .formatted(opener.place(), doubt.what(), revision);
+    long exact = doubt.after().revision();
+    if (!doubt.tolerated() && !request.allowStaleState()) {
+      throw missing(
+          ("%s; restore revision %d, or pass --allow-stale-state to combine the keys of revision"
+                  + " %d with the users, roles, leases and alarms of revision %d")
+              .formatted(lack, exact, revision, exact),
+          problems);
+    }
+    return new Problem(
+        "",
+        "%s: those of revision %d are restored, and every lease that has keys"
+            .formatted(lack, exact),
+        true);
+  }
+
+  private static MissingException missing(String what, List<Problem> causes) {
+    String lines =
+        causes.stream()
+            .filter(problem -> !problem.harmless())
+            .map(Problem::line)
+            .collect(Collectors.joining("; "));
+    return new MissingException(lines.isEmpty() ? what : what + ": " + lines);
+  }
+}

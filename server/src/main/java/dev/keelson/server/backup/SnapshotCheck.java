@@ -1,0 +1,56 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.etcd.store.DamagedSnapshotException;
+import dev.keelson.etcd.store.EtcdStore;
+import dev.keelson.etcd.store.SnapshotDigest;
+import dev.keelson.etcd.store.SnapshotStatus;
+import dev.keelson.machine.disk.PosixDisk;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** Verifies a single file: a snapshot, a backup, or a change file. */
+public final class SnapshotCheck {
+  private SnapshotCheck() {}
+
+  /** Reads the whole file and returns the first problem in it. */
+  public static Optional<Problem> of(Path file) {
+    String name = String.valueOf(file.getFileName());
+    try {
+      var changes = ChangesFile.of(name);
+      if (changes.isPresent()) {
+        var directory =
+            new BackupDirectory(new PosixDisk(), file.toAbsolutePath().resolveSibling(""));
+        var scan = new ChangesScan(directory, changes.get(), _ -> {});
+        var _ = scan.read(_ -> true);
+        return scan.problem(false);
+      }
+      if (!SnapshotDigest.isPresent(Files.size(file))) {
+        String noDigest =
+            "does not end with a SHA-256: it is truncated, was copied from a data directory, or is"
+                + " not a snapshot";
+        return Optional.of(new Problem(name, noDigest, false));
+      }
+      SnapshotDigest.check(file);
+      return ofContent(file);
+    } catch (IOException e) {
+      return Optional.of(Problem.unusable(name, e));
+    }
+  }
+
+  /** Checks the pages of a snapshot, and the history that a restore would read from them. */
+  static Optional<Problem> ofContent(Path file) {
+    String name = String.valueOf(file.getFileName());
+    try (var store = EtcdStore.open(file)) {
+      var _ = SnapshotStatus.read(file);
+      store.changes(new HistoryOrder(name, store.revision())::check);
+      var _ = store.state();
+      return Optional.empty();
+    } catch (DamagedSnapshotException e) {
+      return Optional.of(new Problem(name, "is corrupt (" + e.faults().getFirst() + ")", false));
+    } catch (IOException e) {
+      return Optional.of(Problem.unusable(name, e));
+    }
+  }
+}

@@ -1,0 +1,153 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.api.backup.PartContent;
+import dev.keelson.api.backup.SavedLease;
+import dev.keelson.api.backup.SavedState;
+import dev.keelson.api.backup.StateChange;
+import dev.keelson.api.backup.StateChanges;
+import dev.keelson.etcd.store.SnapshotDigest;
+import dev.keelson.machine.time.Clock;
+import dev.keelson.raft.Bytes;
+import dev.keelson.server.apply.AlarmRegister;
+import dev.keelson.server.apply.AuthRegister;
+import dev.keelson.server.auth.AuthCodec;
+import dev.keelson.server.auth.AuthState;
+import dev.keelson.storage.mvcc.StateJournal;
+import dev.keelson.storage.mvcc.StateJournal.Item;
+import dev.keelson.storage.mvcc.StoreContent;
+import dev.keelson.storage.mvcc.StoredLease;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestOutputStream;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * Decides what the parts of one stream say about leases, users, roles and alarms: the whole state
+ * if it has changed, and the changes at each revision within a part. Used by one thread.
+ */
+final class StateRecorder {
+  /** Limits the share of time spent on reading leases, of which there may be many. */
+  private static final int LEASE_SHARE = 50;
+
+  private final Clock clock;
+
+  /** Of the state that a reader of the written parts has; empty if that is not known. */
+  private byte[] digest = new byte[0];
+
+  private boolean wholeStateDue = true;
+  private long nextReadNanos;
+
+  StateRecorder(Clock clock) {
+    this.clock = clock;
+  }
+
+  /** The next call of {@link #changedState} returns the state. */
+  void reset() {
+    wholeStateDue = true;
+  }
+
+  /**
+   * The state for the last part of a view, unless it is unchanged or was read a moment ago.
+   *
+   * @param after the revision that the part follows
+   */
+  Optional<SavedState> changedState(StoreContent content, long after) throws IOException {
+    long start = clock.nanoTime();
+    if (content.revision() > after && content.journal().from(after).startRevision() >= after) {
+      wholeStateDue = true;
+    }
+    if (!wholeStateDue && start - nextReadNanos < 0) {
+      return Optional.empty();
+    }
+    var state = stateOf(content);
+    var sum = SnapshotDigest.sha256();
+    state.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), sum));
+    byte[] found = sum.digest();
+    long end = clock.nanoTime();
+    nextReadNanos = end + LEASE_SHARE * (end - start);
+    if (!wholeStateDue && Arrays.equals(found, digest)) {
+      return Optional.empty();
+    }
+    digest = found;
+    wholeStateDue = false;
+    return Optional.of(state);
+  }
+
+  /** Adds the changes up to {@code revision} to a part that is otherwise finished. */
+  void addChanges(PartContent.Builder part, StoreContent content, long after, long revision) {
+    if (revision <= after) {
+      return;
+    }
+    var excerpt = content.journal().from(after);
+    var changes =
+        StateChanges.newBuilder().setFromRevision(Math.max(after, excerpt.startRevision()));
+    if (excerpt.startRevision() <= revision) {
+      if (excerpt.startRevision() >= after) {
+        changes.setStart(stateBefore(excerpt, content));
+      }
+      excerpt.entries().stream()
+          .filter(entry -> entry.revision() <= revision)
+          .flatMap(entry -> redo(entry.item()).map(c -> c.setRevision(entry.revision())).stream())
+          .forEach(changes::addChanges);
+    }
+    part.setStateChanges(changes);
+    if (changes.getChangesCount() > 0 && !part.hasState()) {
+      digest = new byte[0];
+    }
+  }
+
+  private static SavedState stateOf(StoreContent content) {
+    return SavedStates.encode(EtcdImage.stateOf(content));
+  }
+
+  /** Undoing an entry that is newer than the view leaves the view's value as it is. */
+  private static SavedState stateBefore(StateJournal.Excerpt excerpt, StoreContent content) {
+    var state = new ReplayedState(stateOf(content));
+    for (var entry : excerpt.entries().reversed()) {
+      undo(entry.item()).ifPresent(change -> state.apply(change.build()));
+    }
+    return state.saved();
+  }
+
+  private static Optional<StateChange.Builder> redo(Item item) {
+    return switch (item) {
+      case Item.Lease lease -> Optional.of(ofLease(lease.id(), lease.after()));
+      case Item.Meta meta -> ofMeta(meta.key(), Optional.of(meta.after()));
+    };
+  }
+
+  private static Optional<StateChange.Builder> undo(Item item) {
+    return switch (item) {
+      case Item.Lease lease -> Optional.of(ofLease(lease.id(), lease.before()));
+      case Item.Meta meta -> ofMeta(meta.key(), meta.before());
+    };
+  }
+
+  private static StateChange.Builder ofLease(long id, Optional<StoredLease> lease) {
+    return lease.isEmpty()
+        ? StateChange.newBuilder().setRevoked(id)
+        : StateChange.newBuilder()
+            .setGranted(SavedLease.newBuilder().setId(id).setTtlSeconds(lease.get().ttlSeconds()));
+  }
+
+  /** Empty for records that backups do not hold, such as the members. */
+  private static Optional<StateChange.Builder> ofMeta(Bytes key, Optional<Bytes> value) {
+    return AuthRegister.ofMeta(key, value)
+        .map(auth -> StateChange.newBuilder().setAuth(ofAuth(auth)))
+        .or(
+            () ->
+                AlarmRegister.ofMeta(key, value)
+                    .map(alarms -> SavedState.newBuilder().addAllAlarms(alarms))
+                    .map(alarms -> StateChange.newBuilder().setAlarms(alarms)));
+  }
+
+  private static SavedState ofAuth(AuthState auth) {
+    return SavedState.newBuilder()
+        .setAuthEnabled(auth.enabled())
+        .setAuthRevision(auth.revision())
+        .addAllUsers(auth.users().values().stream().map(AuthCodec::wireOf).toList())
+        .addAllRoles(auth.roles().values().stream().map(AuthCodec::wireOf).toList())
+        .build();
+  }
+}
