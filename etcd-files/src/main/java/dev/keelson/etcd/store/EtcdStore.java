@@ -193,11 +193,21 @@ public final class EtcdStore implements ChangeSource, Closeable {
     return text(settings.getOrDefault(EtcdBuckets.STORAGE_VERSION, new byte[0]));
   }
 
-  /** The members of the cluster as etcd's JSON, by their ids in hexadecimal digits. */
+  /**
+   * The members of the cluster as etcd's JSON, by their ids in hexadecimal digits. Before 3.6 etcd
+   * never reads them back, and they may include the members of a cluster that it was restored from.
+   */
   public Map<String, String> members() throws IOException {
     var members = new LinkedHashMap<String, String>();
     file.forEach("members", (id, value) -> members.put(text(id), text(value)));
     return members;
+  }
+
+  /** The ids of removed members in hexadecimal digits, as reliable as {@link #members}. */
+  public List<String> removedMembers() throws IOException {
+    var ids = new ArrayList<String>();
+    file.forEach("members_removed", (id, _) -> ids.add(text(id)));
+    return ids;
   }
 
   private long number(String bucket, String name) throws IOException {

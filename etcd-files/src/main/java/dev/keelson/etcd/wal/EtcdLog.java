@@ -5,30 +5,45 @@ import dev.keelson.etcd.wire.Fields;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * The end of an etcd member's log: the entries that its database may lack. It is read once to know
  * which entries later ones have replaced, and again for each {@link #forEach}.
  */
 public final class EtcdLog {
-  private static final int SMALLEST = 1024;
-
   /** Takes records, and the number of entries before each. */
   @FunctionalInterface
   private interface RecordConsumer {
     void record(Segment segment, long entriesBefore, LogRecord record) throws IOException;
   }
 
+  /**
+   * Entries of one term that were written one after the other.
+   *
+   * @param place the number of entries that were written before the first one
+   */
+  private record Run(long term, long place) {}
+
+  /**
+   * The record of a snapshot that the member took or received.
+   *
+   * @param place the number of entries that were written before it
+   */
+  private record Snapshot(long index, long term, long place) {}
+
   private final List<Segment> segments;
   private final long after;
 
-  /** For each index from {@code after + 1} on, which of the entries read has it at last. */
-  private long[] valid = new long[SMALLEST];
+  /** The entries that count, without a gap up to {@link #lastIndex}, by the first index of each. */
+  private final NavigableMap<Long, Run> runs = new TreeMap<>();
 
-  private final List<Long> snapshots = new ArrayList<>();
+  private final List<Snapshot> snapshots = new ArrayList<>();
+  private long written;
   private long lastIndex;
   private long lastTerm;
   private long commit;
@@ -38,7 +53,6 @@ public final class EtcdLog {
   private EtcdLog(List<Segment> segments, long after) {
     this.segments = segments;
     this.after = after;
-    this.lastIndex = after;
   }
 
   /**
@@ -50,12 +64,13 @@ public final class EtcdLog {
   public static EtcdLog open(Path directory, long after) throws IOException {
     var log = new EtcdLog(Segment.from(directory, after), after);
     log.read(log::note);
+    log.newestSnapshot().ifPresent(log::endAtIfReceivedLast);
     return log;
   }
 
   /** The index of the last entry; {@code after} if there is none behind it. */
   public long lastIndex() {
-    return lastIndex;
+    return Math.max(lastIndex, after);
   }
 
   /** The term of the last entry, which the database may have. */
@@ -84,27 +99,67 @@ public final class EtcdLog {
    * of the database, a newer database lies beside it as {@code <index>.snap.db}.
    */
   public long snapshotIndex() {
-    return snapshots.stream().filter(index -> index <= commit).reduce(0L, Math::max);
+    return newestSnapshot().map(Snapshot::index).orElse(0L);
   }
 
-  /** Tells the entries behind {@code after}, without those that were replaced. */
+  /** Whether etcd would start from a snapshot file with this position. */
+  public boolean hasSnapshot(long term, long index) {
+    return index <= commit
+        && snapshots.stream().anyMatch(known -> known.index == index && known.term == term);
+  }
+
+  /** A record beyond the commit index is left over from a crash, and etcd ignores it. */
+  private Optional<Snapshot> newestSnapshot() {
+    return snapshots.stream()
+        .filter(snapshot -> snapshot.index <= commit)
+        .max(Comparator.comparingLong(Snapshot::index));
+  }
+
+  /** A snapshot from the leader replaces the whole log, including entries beyond its index. */
+  private void endAtIfReceivedLast(Snapshot snapshot) {
+    var run = runs.floorEntry(snapshot.index);
+    boolean conflicts = run != null && run.getValue().term != snapshot.term;
+    if (snapshot.index > lastIndex || (conflicts && snapshot.place == written)) {
+      runs.clear();
+      lastIndex = snapshot.index;
+      lastTerm = snapshot.term;
+    }
+  }
+
+  /** Throws a {@link LogException} if entries behind {@code after} are missing. */
+  public void requireComplete() throws LogException {
+    long first = runs.isEmpty() ? lastIndex + 1 : runs.firstKey();
+    if (first > after + 1) {
+      throw new LogException(
+          segments.getFirst().file(),
+          "entry %d follows %d: those between are missing".formatted(first, after));
+    }
+  }
+
+  /** Reports the entries behind {@code after}, without those that were replaced. */
   public void forEach(EntryConsumer entries) throws IOException {
+    requireComplete();
     read(
         (segment, place, record) -> {
           if (record.type() == LogRecord.ENTRY) {
             LogEntry entry = entry(segment, record);
-            if (entry.index() > after
-                && entry.index() <= lastIndex
-                && valid[(int) (entry.index() - after - 1)] == place) {
+            if (entry.index() > after && counts(entry.index(), place)) {
               entries.entry(entry);
             }
           }
         });
   }
 
+  private boolean counts(long index, long place) {
+    var run = runs.floorEntry(index);
+    return run != null
+        && index <= lastIndex
+        && place - run.getValue().place == index - run.getKey();
+  }
+
   private void note(Segment segment, long place, LogRecord record) throws IOException {
     switch (record.type()) {
-      case LogRecord.ENTRY -> note(segment, place, entry(segment, record));
+      case LogRecord.ENTRY -> note(place, entry(segment, record));
       case LogRecord.METADATA -> {
         nodeId = fields(segment, record).number(1);
         clusterId = fields(segment, record).number(2);
@@ -112,30 +167,22 @@ public final class EtcdLog {
       case LogRecord.STATE -> commit = fields(segment, record).number(3);
       case LogRecord.SNAPSHOT -> {
         var snapshot = fields(segment, record);
-        snapshots.add(snapshot.number(1));
-        if (snapshot.number(1) == lastIndex) {
-          lastTerm = snapshot.number(2);
-        }
+        snapshots.add(new Snapshot(snapshot.number(1), snapshot.number(2), place));
       }
       default -> {}
     }
   }
 
-  private void note(Segment segment, long place, LogEntry entry) throws LogException {
-    if (entry.index() <= after) {
-      lastTerm = entry.term(); // until later ones are read, or this is the last
-      return;
-    }
+  /** An entry replaces all from its index on, also where the database has that index already. */
+  private void note(long place, LogEntry entry) {
     if (entry.index() > lastIndex + 1) {
-      throw new LogException(
-          segment.file(),
-          "entry %d follows %d: those between are missing".formatted(entry.index(), lastIndex));
+      runs.clear(); // a snapshot stands for all before it
     }
-    int at = (int) (entry.index() - after - 1);
-    if (at == valid.length) {
-      valid = Arrays.copyOf(valid, 2 * at);
+    if (runs.isEmpty() || entry.index() <= lastIndex || entry.term() != lastTerm) {
+      runs.tailMap(entry.index(), true).clear();
+      runs.put(entry.index(), new Run(entry.term(), place));
     }
-    valid[at] = place;
+    written = place + 1;
     lastIndex = entry.index();
     lastTerm = entry.term();
   }

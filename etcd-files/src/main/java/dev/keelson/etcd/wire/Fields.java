@@ -43,6 +43,11 @@ public final class Fields {
     return values.isEmpty() ? ByteString.EMPTY : values.getLast();
   }
 
+  /** All values of a repeated field. */
+  public List<ByteString> repeated(int field) {
+    return fields.getField(field).getLengthDelimitedList();
+  }
+
   /** Encodes numbers as the fields from 1 on, without those that are 0. */
   public static byte[] encode(long... numbers) {
     int size = 0;

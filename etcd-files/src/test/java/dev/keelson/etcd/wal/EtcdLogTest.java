@@ -45,6 +45,58 @@ class EtcdLogTest {
     assertThat(log.lastTerm()).isEqualTo(2);
   }
 
+  private void entries(long term, long from, long to) throws IOException {
+    for (long index = from; index <= to; index++) {
+      files.entry(term, index, "t" + term);
+    }
+  }
+
+  @Test
+  void replacementsThatTheDatabaseHasEndTheReplacedEntries() throws IOException {
+    entries(1, 1, 40);
+    entries(2, 3, 5);
+    files.write(0);
+
+    assertThat(entries(5)).isEmpty();
+    assertThat(EtcdLog.open(folder, 5).lastIndex()).isEqualTo(5);
+    assertThat(EtcdLog.open(folder, 5).lastTerm()).isEqualTo(2);
+  }
+
+  @Test
+  void receivedSnapshotReplacesTheEntriesBeyondIt() throws IOException {
+    entries(1, 1, 40);
+    files.snapshot(2, 20);
+    files.commit(20);
+    files.write(0);
+
+    assertThat(entries(20)).isEmpty();
+    assertThat(EtcdLog.open(folder, 20).lastIndex()).isEqualTo(20);
+    assertThat(EtcdLog.open(folder, 20).lastTerm()).isEqualTo(2);
+  }
+
+  @Test
+  void receivedSnapshotGivesItsTermToADatabaseThatIsAheadOfIt() throws IOException {
+    entries(1, 1, 4);
+    files.snapshot(3, 20);
+    files.commit(20);
+    files.write(0);
+
+    assertThat(EtcdLog.open(folder, 22).lastIndex()).isEqualTo(22);
+    assertThat(EtcdLog.open(folder, 22).lastTerm()).isEqualTo(3);
+  }
+
+  @Test
+  void ownSnapshotAndUncommittedSnapshotReplaceNothing() throws IOException {
+    entries(1, 1, 4);
+    files.commit(3);
+    files.snapshot(1, 2);
+    files.snapshot(2, 20);
+    files.write(0);
+
+    assertThat(entries(2)).containsExactly("3:t1", "4:t1");
+    assertThat(EtcdLog.open(folder, 2).snapshotIndex()).isEqualTo(2);
+  }
+
   @Test
   void itBeginsWithTheFileThatIsNeeded() throws IOException {
     files.entry(1, 1, "a");

@@ -2,6 +2,7 @@ package dev.keelson.etcd.wal;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import dev.keelson.etcd.wire.Fields;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -51,7 +52,12 @@ public final class LogFiles {
     record(LogRecord.ENTRY, bytes.toByteArray());
   }
 
-  void commit(long index) throws IOException {
+  /** Records a snapshot that the member took or received. */
+  public void snapshot(long term, long index) throws IOException {
+    record(LogRecord.SNAPSHOT, Fields.encode(index, term));
+  }
+
+  public void commit(long index) throws IOException {
     var bytes = new ByteArrayOutputStream();
     var out = CodedOutputStream.newInstance(bytes);
     out.writeUInt64(3, index);
