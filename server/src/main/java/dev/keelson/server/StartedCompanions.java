@@ -39,7 +39,9 @@ record StartedCompanions(ServerConfig config, NetworkMemberLookup lookup)
 
   @Override
   public Member self(long id, boolean learner) {
-    return new Member(id, config.identity().name(), ownUrls(), List.of(), learner);
+    var clientUrls =
+        config.listeners().advertiseClientUrls().stream().map(MemberUrl::toString).toList();
+    return new Member(id, config.identity().name(), ownUrls(), clientUrls, learner);
   }
 
   private List<String> ownUrls() {

@@ -6,14 +6,13 @@ import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.wal.EntryConsumer;
 import dev.keelson.etcd.wal.EtcdLog;
 import dev.keelson.etcd.wal.EtcdRequest;
-import dev.keelson.etcd.wal.LogEntry;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.apply.StateImport;
 import dev.keelson.server.auth.Passwords;
-import dev.keelson.server.cluster.Member;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,14 +20,19 @@ import java.util.SplittableRandom;
 
 /** The directory of an etcd member that was stopped: its database, and what its log has beyond. */
 final class EtcdMember {
+  private static final String SNAPSHOTS = "snap";
   private static final String DATABASE = "snap/db";
+
+  /** A database from the leader, named by its index, until etcd renames it. */
+  private static final String RECEIVED = ".snap.db";
+
   private static final String LOG = "wal";
   private static final String SEGMENT = ".wal";
 
   private final Disk disk;
   private final Path home;
   private final EtcdLog log;
-  private final List<Member> members;
+  private final EtcdMembers.View members;
 
   private record Salts(SplittableRandom random) implements RandomSource {
     @Override
@@ -42,7 +46,7 @@ final class EtcdMember {
     }
   }
 
-  private EtcdMember(Disk disk, Path home, EtcdLog log, List<Member> members) {
+  private EtcdMember(Disk disk, Path home, EtcdLog log, EtcdMembers.View members) {
     this.disk = disk;
     this.home = home;
     this.log = log;
@@ -53,8 +57,21 @@ final class EtcdMember {
     return disk.exists(home.resolve(DATABASE));
   }
 
-  static Path database(Path home) {
-    return home.resolve(DATABASE);
+  /** The database that etcd would start from: its own, or one from the leader that replaces it. */
+  static Path database(Path home) throws IOException {
+    Path own = home.resolve(DATABASE);
+    Path snapshots = home.resolve(SNAPSHOTS);
+    try (var files = Files.list(snapshots)) {
+      if (files.noneMatch(file -> file.toString().endsWith(RECEIVED))
+          || !Files.isDirectory(home.resolve(LOG))) {
+        return own;
+      }
+    }
+    try (var database = EtcdStore.open(own)) {
+      long index = EtcdLog.open(home.resolve(LOG), database.consistentIndex()).snapshotIndex();
+      Path received = snapshots.resolve("%016x%s".formatted(index, RECEIVED));
+      return index > database.consistentIndex() && Files.exists(received) ? received : own;
+    }
   }
 
   /**
@@ -77,16 +94,13 @@ final class EtcdMember {
     var log = EtcdLog.open(wal, database.consistentIndex());
     if (log.snapshotIndex() > database.consistentIndex()) {
       throw new RestoreException(
-          home + ": etcd was about to take in a snapshot: start it once more, and stop it");
+          ("%s is older than etcd's log, which starts from a snapshot at index %d: replace this"
+                  + " member in etcd, or restore the cluster from a snapshot")
+              .formatted(database(home), log.snapshotIndex()));
     }
-    var members = EtcdMembers.of(database.members());
-    log.forEach(
-        entry -> {
-          if (entry.type() != LogEntry.NORMAL) {
-            members.apply(entry);
-          }
-        });
-    return new EtcdMember(disk, home, log, List.copyOf(members.all()));
+    log.requireComplete();
+    var members = EtcdMembers.read(database, log, home.resolve(SNAPSHOTS), wal);
+    return new EtcdMember(disk, home, log, members);
   }
 
   /** etcd holds locks on its log; those on its database are of a kind that Java cannot see. */
@@ -119,20 +133,16 @@ final class EtcdMember {
     return log.lastIndex();
   }
 
-  /**
-   * Up to here the log holds what etcd had surely committed. A member alone has committed all that
-   * it has; one of several may have written it in vain.
-   */
+  /** Up to here the log is known to be committed. A later entry may be committed, too. */
   long committed() {
-    return members.size() == 1 ? log.lastIndex() : log.commit();
+    return members.committed();
   }
 
-  boolean isLearner() {
-    return members.stream().anyMatch(member -> member.id() == id() && member.learner());
+  boolean isVoter() {
+    return members.table().find(id()).filter(member -> !member.learner()).isPresent();
   }
 
-  /** All members of its cluster. */
-  List<Member> members() {
+  EtcdMembers.View members() {
     return members;
   }
 

@@ -90,21 +90,41 @@ public final class EtcdTakeover {
     Path database = EtcdMember.database(home);
     try (var from = EtcdStore.open(database)) {
       var etcd = EtcdMember.open(disk, home, from);
-      if (etcd.members().stream().noneMatch(member -> member.id() == etcd.id())) {
+      var members = etcd.members().table();
+      if (members.isRemoved(etcd.id())) {
         throw new RestoreException(home + " belongs to a member that etcd's cluster has removed");
       }
-      if (etcd.members().size() == 1) {
-        begin(from, etcd, tableOf(etcd.clusterId(), etcd.id(), etcd.members()));
+      if (config.membership().forceNewCluster()) {
+        log.warn(
+            "--force-new-cluster: this member continues as the only one, and like etcd discards"
+                + " the entries not known to be committed: entries={}",
+            Math.max(0, etcd.lastIndex() - etcd.committed()));
+        begin(from, etcd, alone(etcd), etcd.committed());
+      } else if (members.members().size() == 1 && etcd.isVoter()) {
+        begin(from, etcd, alone(etcd), etcd.lastIndex());
       } else {
         withOthers(from, etcd);
       }
     }
   }
 
-  private void begin(EtcdStore from, EtcdMember etcd, MemberTable members) throws IOException {
+  private MemberTable alone(EtcdMember etcd) {
+    var advertised = config.listeners().advertisePeerUrls().stream().map(Object::toString).toList();
+    var urls = etcd.members().table().find(etcd.id()).map(Member::peerUrls).orElse(advertised);
+    return new MemberTable(
+        etcd.clusterId(), List.of(new Member(etcd.id(), "", urls, List.of(), false)));
+  }
+
+  /**
+   * Makes this member the first voter of the new cluster.
+   *
+   * @param last the index up to which etcd's log is applied
+   */
+  private void begin(EtcdStore from, EtcdMember etcd, MemberTable members, long last)
+      throws IOException {
     log.info("taking over the data of etcd directory={}", home);
     try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
-      long revision = write(directory.path(), from, etcd, members);
+      long revision = write(directory.path(), from, etcd, members, last);
       etcd.requireStopped();
       directory.replace(original);
       log.info(
@@ -121,21 +141,21 @@ public final class EtcdTakeover {
       throw new RestoreException(home + " belongs to an etcd cluster of several members");
     }
     var others = companions.get();
-    var self = others.self(etcd.id(), etcd.isLearner());
-    var own = new EtcdData(etcd.clusterId(), self, etcd.lastTerm(), etcd.lastIndex());
+    var self = others.self(etcd.id(), !etcd.isVoter());
+    var members = etcd.members().table();
+    var own =
+        new EtcdData(etcd.clusterId(), self, etcd.lastTerm(), etcd.lastIndex(), members.removed());
     var founding = new Founding(own, etcd.members());
-    try (var announcement = others.announce(own, etcd.members())) {
+    try (var announcement = others.announce(own, members.members())) {
       switch (awaitTurn(founding, others, announcement)) {
-        case Founding.Step.Found(var all) -> {
+        case Founding.Step.Found(var all, var cluster) -> {
           log.info(
               "this member founds the new cluster, since it has etcd's newest data: {}",
               all.stream().map(EtcdTakeover::describe).collect(Collectors.joining(", ")));
-          begin(
-              from,
-              etcd,
-              tableOf(own.clusterId(), own.self().id(), all.stream().map(EtcdData::self).toList()));
+          // All of the log: as after an election, what the newest voter has is committed.
+          begin(from, etcd, cluster, etcd.lastIndex());
         }
-        case Founding.Step.Join(var cluster) -> join(cluster, etcd, founding);
+        case Founding.Step.Join(var cluster) -> join(cluster, etcd);
         case Founding.Step.Wait _ -> throw new IllegalStateException("it has waited");
       }
     }
@@ -144,7 +164,7 @@ public final class EtcdTakeover {
   private static Founding.Step awaitTurn(
       Founding founding, EtcdCompanions others, EtcdCompanions.Announcement announcement) {
     var urls =
-        founding.members().stream()
+        founding.view().table().members().stream()
             .filter(member -> member.id() != founding.own().self().id())
             .flatMap(member -> member.peerUrls().stream())
             .toList();
@@ -167,24 +187,12 @@ public final class EtcdTakeover {
     return "%s has term %d, index %d".formatted(data.self().name(), data.term(), data.index());
   }
 
-  /** The founder alone can vote until others have its data: no two of them make a majority. */
-  private static MemberTable tableOf(long cluster, long founder, List<Member> members) {
-    return new MemberTable(
-        cluster,
-        members.stream()
-            .map(
-                member ->
-                    new Member(
-                        member.id(), "", member.peerUrls(), List.of(), member.id() != founder))
-            .toList());
-  }
-
   /** Begins without data, like a member that was added: the founder sends all. */
-  private void join(MemberTable cluster, EtcdMember etcd, Founding founding) throws IOException {
+  private void join(MemberTable cluster, EtcdMember etcd) throws IOException {
     try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
       Path part = directory.path();
       MemberWriter.writeEmpty(tools, part, cluster.atBirth());
-      if (!etcd.isLearner()) {
+      if (etcd.isVoter() || Founding.shallVote(cluster, etcd.id())) {
         new RejoinNote(disk, part).write(new Loss(List.of(), true));
       }
       var identity =
@@ -196,7 +204,7 @@ public final class EtcdTakeover {
     log.info(
         "this member gets its data from {}, which has founded the new cluster: etcd's own is in {};"
             + " delete it when you no longer want to go back",
-        founderOf(cluster, founding.members()),
+        founderOf(cluster, etcd.members().table().members()),
         original);
   }
 
@@ -209,7 +217,8 @@ public final class EtcdTakeover {
         .nameOrId();
   }
 
-  private long write(Path directory, EtcdStore from, EtcdMember etcd, MemberTable members)
+  private long write(
+      Path directory, EtcdStore from, EtcdMember etcd, MemberTable members, long last)
       throws IOException {
     var identity = new ServerIdentity(etcd.clusterId(), etcd.id(), tools.random().nextLong() | 1);
     var wal =
@@ -219,8 +228,7 @@ public final class EtcdTakeover {
             new MemberFile(identity, config.identity().name()),
             store -> {
               var copy = EtcdImport.run(EtcdMember.database(home), from, store, members);
-              // All of it: as after an election, what the newest member has is committed.
-              etcd.replay(copy, config.auth().bcryptCost(), etcd.lastIndex());
+              etcd.replay(copy, config.auth().bcryptCost(), last);
               return copy;
             });
   }

@@ -7,6 +7,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.command.AuthCommand;
 import dev.keelson.api.command.Caller;
 import dev.keelson.api.command.Command;
+import dev.keelson.api.command.LeaseCheckpoints;
 import dev.keelson.api.command.LeaseGrant;
 import dev.keelson.api.command.LeaseRevocation;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
@@ -28,6 +29,8 @@ import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.etcd.wal.EtcdRequest;
+import dev.keelson.etcd.wire.Fields;
+import dev.keelson.server.apply.StateImport;
 import dev.keelson.server.auth.Passwords;
 import java.util.Base64;
 import java.util.Optional;
@@ -38,12 +41,15 @@ final class RequestTranslation {
   /** etcd gives no lease less. */
   private static final long LEAST_TTL_SECONDS = 2;
 
-  /**
-   * Reads, logins, attributes of members and versions. A checkpoint of leases is among them:
-   * without it a lease lives longer than it would, never shorter.
-   */
+  /** etcd rejects a longer lease when it applies the entry. */
+  private static final long MAX_TTL_SECONDS = 9_000_000_000L;
+
+  /** The term in which {@link StateImport} runs all commands. */
+  private static final long IMPORT_TERM = 1;
+
+  /** Reads, logins, attributes of members and versions. */
   private static final Set<Integer> WITHOUT_EFFECT =
-      Set.of(3, EtcdRequest.LEASE_CHECKPOINT, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302);
+      Set.of(3, 1012, 1013, 1102, 1106, 1107, 1202, 1300, 1301, 1302, 9900);
 
   private final Passwords passwords;
 
@@ -61,7 +67,8 @@ final class RequestTranslation {
       return Optional.empty();
     }
     try {
-      return Optional.of(translated(request));
+      return Optional.of(translated(request))
+          .filter(command -> command.getLeaseGrant().getTtlSeconds() <= MAX_TTL_SECONDS);
     } catch (InvalidProtocolBufferException e) {
       throw new RestoreException("a request in etcd's log cannot be read: " + e.getMessage());
     }
@@ -83,9 +90,11 @@ final class RequestTranslation {
           byMember(command).setCompaction(CompactionRequest.parseFrom(body));
       case EtcdRequest.LEASE_GRANT -> byMember(command).setLeaseGrant(grant(body));
       case EtcdRequest.ALARM -> byMember(command).setAlarm(AlarmRequest.parseFrom(body));
+      case EtcdRequest.LEASE_CHECKPOINT -> byMember(command).setLeaseCheckpoints(checkpoints(body));
       default -> command.setAuth(authCommand(request.kind(), body));
     }
-    if (!command.hasCaller() && !request.user().isEmpty()) {
+    // Also without a name: etcd lets anyone revoke a lease that has no keys.
+    if (!command.hasCaller()) {
       command.setCaller(
           Caller.newBuilder().setUser(request.user()).setAuthRevision(request.authRevision()));
     }
@@ -102,6 +111,21 @@ final class RequestTranslation {
         .setLeaseId(request.getID())
         .setTtlSeconds(Math.max(LEAST_TTL_SECONDS, request.getTTL()))
         .build();
+  }
+
+  /** A checkpoint of 0 records a renewal; without it the lease would expire early. */
+  private static LeaseCheckpoints checkpoints(ByteString body)
+      throws InvalidProtocolBufferException {
+    var checkpoints = LeaseCheckpoints.newBuilder().setTerm(IMPORT_TERM);
+    for (ByteString encoded : Fields.parse(body).repeated(1)) {
+      var checkpoint = Fields.parse(encoded);
+      checkpoints.addCheckpoints(
+          LeaseCheckpoints.Checkpoint.newBuilder()
+              .setLeaseId(checkpoint.number(1))
+              .setRemainingSeconds(checkpoint.number(2))
+              .setEpoch(StateImport.INDEX));
+    }
+    return checkpoints.build();
   }
 
   private AuthCommand authCommand(int kind, ByteString body)
@@ -143,8 +167,9 @@ final class RequestTranslation {
             .build();
   }
 
+  /** A change to the empty password has no hash, and allows no login. */
   private AuthUserChangePasswordRequest hashed(AuthUserChangePasswordRequest request) {
-    return request.getHashedPassword().isEmpty()
+    return request.getHashedPassword().isEmpty() && !request.getPassword().isEmpty()
         ? request.toBuilder().clearPassword().setHashedPassword(hash(request.getPassword())).build()
         : request;
   }

@@ -10,6 +10,7 @@ import dev.keelson.server.transport.MemberQuery.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -37,7 +38,8 @@ class FoundingTest {
   }
 
   private static Step next(EtcdData own, Answer... answers) {
-    return new Founding(own, MEMBERS).next(List.of(answers));
+    var view = new EtcdMembers.View(new MemberTable(CLUSTER, MEMBERS), Set.of(), 0);
+    return new Founding(own, view).next(List.of(answers));
   }
 
   @Test
@@ -47,7 +49,9 @@ class FoundingTest {
     var shorter = data(3, 5, 19);
 
     assertThat(next(newest, waiting(behind), waiting(shorter)))
-        .isEqualTo(new Step.Found(List.of(behind, newest, shorter)));
+        .isInstanceOfSatisfying(
+            Step.Found.class,
+            found -> assertThat(found.all()).containsExactly(behind, newest, shorter));
     assertThat(next(behind, waiting(newest), waiting(shorter)))
         .isEqualTo(new Step.Wait("m2 to found the cluster, since it has the newest data"));
   }
@@ -75,7 +79,7 @@ class FoundingTest {
                 .filter(other -> !other.equals(own) && random.nextInt(4) > 0)
                 .map(FoundingTest::waiting)
                 .toList();
-        if (new Founding(own, MEMBERS).next(answers) instanceof Step.Found) {
+        if (next(own, answers.toArray(Answer[]::new)) instanceof Step.Found) {
           founders.add(own);
         }
       }
