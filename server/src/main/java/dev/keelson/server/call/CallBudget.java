@@ -3,15 +3,18 @@ package dev.keelson.server.call;
 import dev.keelson.server.config.HeapShare;
 
 /**
- * What calls may hold at once, all clients together (MEM-bound). Past it they are refused.
+ * The limits of the client memory budget, for all clients together (MEM-bound).
  *
- * @param maxCalls unary calls under way, and as many streaming ones
- * @param maxInboundBytes requests that are received and not answered yet
- * @param maxOutboundBytes large answers that are being read, or that clients have not taken yet
+ * @param maxBytes everything that client connections hold, on the heap and outside it
+ * @param maxCalls unary calls in progress, and as many streaming ones
+ * @param maxInboundBytes the share for requests in progress; past it new requests are refused
+ * @param maxOutboundBytes the share for responses that are being built or are not sent yet; past it
+ *     large reads wait
  * @param maxQueuedRangeReads range reads that wait for a thread
  * @param roomPatienceMillis how long a range read waits for room among the answers of others
  */
 public record CallBudget(
+    long maxBytes,
     int maxCalls,
     long maxInboundBytes,
     long maxOutboundBytes,
@@ -20,8 +23,27 @@ public record CallBudget(
   /** API servers that start list everything at once, and go on after seconds if one is refused. */
   private static final long ROOM_PATIENCE_MILLIS = 30_000;
 
+  /** What the rest of a member needs even in the smallest heap. */
+  private static final long RESERVED_HEAP_BYTES = 88L << 20;
+
   public static final CallBudget DEFAULT =
-      new CallBudget(100_000, 64L << 20, 256L << 20, 10_000, ROOM_PATIENCE_MILLIS);
+      new CallBudget(512L << 20, 100_000, 64L << 20, 256L << 20, 10_000, ROOM_PATIENCE_MILLIS);
+
+  /** With the default total. */
+  public CallBudget(
+      int maxCalls,
+      long maxInboundBytes,
+      long maxOutboundBytes,
+      int maxQueuedRangeReads,
+      long roomPatienceMillis) {
+    this(
+        DEFAULT.maxBytes,
+        maxCalls,
+        maxInboundBytes,
+        maxOutboundBytes,
+        maxQueuedRangeReads,
+        roomPatienceMillis);
+  }
 
   /** One under which no range read waits for room. */
   public CallBudget(
@@ -30,14 +52,15 @@ public record CallBudget(
   }
 
   /**
-   * The default, with answers that take a third of the heap at most while they are read, and with
-   * fewer requests beside a small heap.
+   * The budget for a heap: two thirds of its size in total, and one third for responses. A small
+   * heap gets a total of as little as one half, and fewer requests.
    *
    * @param requestBytes of the largest request
    */
   public static CallBudget fitting(long heapBytes, long requestBytes) {
     long least = new HeapShare(heapBytes).of(DEFAULT.maxInboundBytes);
     return new CallBudget(
+        Math.clamp(heapBytes - RESERVED_HEAP_BYTES, heapBytes / 2, heapBytes / 3 * 2),
         DEFAULT.maxCalls,
         Math.clamp(2 * requestBytes, least, DEFAULT.maxInboundBytes),
         heapBytes / 3,

@@ -12,6 +12,7 @@ record CallCompletion<T>(CallContext call, Consumer<Outcome<T>> next) implements
   @Override
   public void complete(Outcome<T> outcome) {
     call.resume(() -> next.accept(outcome));
+    call.releaseRequest();
   }
 
   @Override

@@ -47,15 +47,23 @@ public interface CallContext {
 
   /** As {@link #then}, for a call that deals with failures itself. */
   default <T> Completion<T> onOutcome(Consumer<Outcome<T>> next) {
+    retainRequest();
     return new CallCompletion<>(this, next);
   }
+
+  /** A queue refers to the request: its memory stays charged even if the call ends. */
+  default void retainRequest() {}
+
+  /** Ends one {@link #retainRequest}. */
+  default void releaseRequest() {}
 
   /** As {@link #resume}, some time later. */
   void resumeAfter(long millis, Runnable work);
 
   /**
    * Runs once the call has ended, however it did, on its connection's thread; at once if it has.
-   * For a handler that must take something back. Called on that thread, at most once.
+   * For a handler that waits indefinitely and must take something back. Called on that thread, at
+   * most once.
    */
   void whenOver(Runnable work);
 

@@ -16,6 +16,7 @@ public final class CallMeasures {
 
   private final Optional<Clock> clock;
   private volatile IntSupplier waiting = () -> 0;
+  private volatile Optional<Admission> budget = Optional.empty();
 
   /** Counts alone. */
   public CallMeasures() {
@@ -43,6 +44,16 @@ public final class CallMeasures {
   /** The port is open: this tells how much waits for its threads. */
   public void waitingIn(IntSupplier lanes) {
     waiting = lanes;
+  }
+
+  /** The port is open, with this client memory budget. */
+  public void budgetIs(Admission admission) {
+    budget = Optional.of(admission);
+  }
+
+  /** Empty until the port is open. */
+  public Optional<Admission> budget() {
+    return budget;
   }
 
   void received(int bytes) {

@@ -3,21 +3,31 @@ package dev.keelson.server.call;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.apply.AnswerTooLargeException;
 import dev.keelson.storage.mvcc.ReadMemory;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
 
 /**
  * What one range read has taken of the memory for answers (MEM-bound). Belongs to the reading
- * thread; closed when the answer has been handed on.
+ * thread; closed, by any thread, when the answer has been handed on.
  */
 public final class CallReadMemory implements ReadMemory, AutoCloseable {
   /** Taken at once, so that threads seldom meet at the count. */
   private static final long STEP_BYTES = 1 << 20;
 
   private final Admission admission;
+  private final LongPredicate beyondShare;
+  private final AtomicLong unreleased = new AtomicLong();
   private long admitted;
   private long used;
 
-  CallReadMemory(Admission admission) {
+  /**
+   * Takes nothing yet.
+   *
+   * @param beyondShare whether a read of this size may exceed the share of responses
+   */
+  CallReadMemory(Admission admission, LongPredicate beyondShare) {
     this.admission = admission;
+    this.beyondShare = beyondShare;
   }
 
   /**
@@ -27,13 +37,15 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
   public void take(long bytes) {
     used += bytes;
     while (used > admitted) {
-      if (!admission.admitAnswerPart(STEP_BYTES)) {
-        throw new AnswerTooLargeException(
-            admitted + STEP_BYTES > admission.maxOutboundBytes()
-                ? EtcdError.ANSWER_TOO_LARGE
-                : EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      long wanted = admitted + STEP_BYTES;
+      if (wanted > admission.maxOutboundBytes()) {
+        throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
       }
-      admitted += STEP_BYTES;
+      if (!admission.admitAnswerPart(STEP_BYTES, beyondShare.test(wanted))) {
+        throw new AnswerTooLargeException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      }
+      admitted = wanted;
+      unreleased.addAndGet(STEP_BYTES);
     }
   }
 
@@ -45,7 +57,9 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
 
   @Override
   public void close() {
-    admission.releaseAnswer(admitted);
-    admitted = 0;
+    long bytes = unreleased.getAndSet(0);
+    if (bytes > 0) {
+      admission.releaseAnswerPart(bytes);
+    }
   }
 }

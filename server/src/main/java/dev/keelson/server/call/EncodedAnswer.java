@@ -1,5 +1,6 @@
 package dev.keelson.server.call;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.MethodDescriptor;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -17,6 +18,15 @@ public interface EncodedAnswer {
     byte[] bytes = new byte[size()];
     writeTo(ByteBuffer.wrap(bytes));
     return bytes;
+  }
+
+  /** The size on the wire of any response. */
+  static int sizeOf(Object response) {
+    return switch (response) {
+      case MessageLite message -> message.getSerializedSize(); // kept in the message
+      case EncodedAnswer encoded -> encoded.size();
+      default -> 0; // no other kind of answer exists, but for tests
+    };
   }
 
   /** For a method with such answers. */

@@ -17,6 +17,7 @@ public record LinearizableReads(Replica replica, Access access) {
    *     that found the store up to date, which saves the way over the connection's
    */
   public void begin(CallContext call, Answer<?> answer, Runnable read) {
+    call.retainRequest();
     replica.awaitReadIndex(new Waiting(call, answer, access, read));
   }
 
@@ -28,6 +29,7 @@ public record LinearizableReads(Replica replica, Access access) {
         case Outcome.Success<Long> _ -> access.onFittingThread(call, read);
         case Outcome.Failure<Long>(var error) -> call.resume(() -> answer.fail(error));
       }
+      call.releaseRequest();
     }
 
     @Override

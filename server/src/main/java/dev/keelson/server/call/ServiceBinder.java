@@ -114,6 +114,10 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
     }
   }
 
+  static ClientAccount accountOf(ServerCall<?, ?> call) {
+    return requireNonNull(call.getAttributes().get(ClientAccount.KEY), "call without an account");
+  }
+
   private static CallLane laneOf(ServerCall<?, ?> call) {
     return requireNonNull(call.getAttributes().get(LANE), "connection without a lane");
   }

@@ -1,9 +1,11 @@
 package dev.keelson.server.call;
 
+
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.auth.AuthSession;
 import dev.keelson.server.call.CallContext.Extent;
+import dev.keelson.server.call.ClientAccount.Use;
 import dev.keelson.server.call.ServiceBinder.StreamCalls;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.KnownLength;
@@ -12,6 +14,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -24,11 +27,29 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   /** Between two looks for the first leader of a member that has just started. */
   private static final long LEADER_WAIT_MILLIS = 20;
 
+  /** The objects of a handler, such as a watch stream's queues. */
+  private static final int HANDLER_BYTES = 1 << 10;
+
+  /** What a handler builds around each request while it works on it. */
+  private static final int REQUEST_BYTES = 256;
+
+  /** The largest piece of a range that a handler sends at once. */
+  private static final int PIECE_BYTES = 2 << 20;
+
   private final ServerCall<InputStream, R> call;
   private final Metadata headers;
   private final StreamCalls<Q, R> method;
   private final CallEnvironment environment;
   private final CallLane lane;
+  private final ClientAccount account;
+  private final Holding handlerState;
+  private final Holding handlerResponses;
+
+  /** The requests that the handler has not finished with, and their sizes, oldest first. */
+  private final Holding requests;
+
+  private final ArrayDeque<Long> requestSizes = new ArrayDeque<>(1);
+
   private StreamReceiver<Q> receiver = new NoReceiver<>();
   private long startedNanos;
   private boolean admitted;
@@ -46,13 +67,17 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     this.method = method;
     this.environment = method.environment();
     this.lane = lane;
+    this.account = ServiceBinder.accountOf(call);
+    this.handlerState = account.holding(Use.STATE);
+    this.handlerResponses = account.holding(Use.OUTPUT);
+    this.requests = account.holding(Use.STATE);
   }
 
   /** Lets the call begin, or refuses it. */
   void start() {
     startedNanos = method.measures().callStarted();
-    admitted = environment.admission().admitStream();
-    if (admitted) {
+    admitted = environment.admission().admitStream(account.isLight(0));
+    if (admitted && requests.set(HANDLER_BYTES)) {
       pass();
     } else {
       fail(EtcdError.BUSY);
@@ -120,7 +145,18 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
       return;
     }
     method.measures().messageReceived(bytes.length);
-    receiver.message(method.reader().parse(bytes));
+    long objectBytes = method.reader().objectBytes(bytes);
+    if (objectBytes > environment.admission().maxParsedBytes()) {
+      fail(EtcdError.REQUEST_TOO_LARGE);
+      return;
+    }
+    long size = REQUEST_BYTES + bytes.length + objectBytes;
+    requestSizes.add(size);
+    if (requests.add(size)) {
+      receiver.message(method.reader().parse(bytes));
+    } else {
+      close(environment.admission().exhausted());
+    }
   }
 
   private void failTooLarge(int size) {
@@ -215,9 +251,28 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
   @Override
   public void requestMore(int count) {
-    if (!closed) {
-      call.request(count);
+    if (closed) {
+      return;
     }
+    for (int done = 0; done < count && !requestSizes.isEmpty(); done++) {
+      requests.add(-requestSizes.remove());
+    }
+    call.request(count);
+  }
+
+  @Override
+  public void hold(long bytes) {
+    handlerState.set(bytes);
+  }
+
+  @Override
+  public void holdResponses(long bytes) {
+    handlerResponses.set(bytes);
+  }
+
+  @Override
+  public boolean hasResponseMemory() {
+    return account.hasResponseMemory(PIECE_BYTES);
   }
 
   @Override
@@ -260,6 +315,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     }
     ended = true;
     environment.streams().remove(this);
+    handlerState.close();
+    handlerResponses.close();
+    requests.close();
     if (admitted) {
       environment.admission().releaseStream();
     }
@@ -284,7 +342,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
     @Override
     public void run(ReadView view) {
-      if (!ended) {
+      if (!ended && !account.isClosed()) {
         var found = read.apply(view);
         execute(() -> then.accept(found));
       }

@@ -17,7 +17,23 @@ public interface StreamSink<R> {
 
   void send(R message);
 
-  /** Lets so many more messages come. */
+  /**
+   * Charges the memory that the handler keeps for this call to the client memory budget, until the
+   * call is over. Thread-safe.
+   *
+   * @param bytes the total, not a difference
+   */
+  default void hold(long bytes) {}
+
+  /** As {@link #hold}, for responses that wait to be sent; they count in the share of responses. */
+  default void holdResponses(long bytes) {}
+
+  /** Whether another large response may be built now. */
+  default boolean hasResponseMemory() {
+    return true;
+  }
+
+  /** Lets so many more messages come; as many earlier ones are no longer held. */
   void requestMore(int count);
 
   /** Ends the call well. */

@@ -1,10 +1,10 @@
 package dev.keelson.server.call;
 
-import com.google.protobuf.MessageLite;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.apply.AnswerTooLargeException;
 import dev.keelson.server.auth.AuthSession;
+import dev.keelson.server.call.ClientAccount.Use;
 import dev.keelson.server.call.ServiceBinder.UnaryCalls;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.KnownLength;
@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One unary call, between the gRPC library and its handler. What the library tells of it comes on
@@ -24,19 +25,14 @@ import java.util.function.Function;
  */
 final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     implements CallContext, Answer<R> {
-  /** Answers below this size are not worth counting. */
-  private static final int SMALL_ANSWER_BYTES = 64 << 10;
+  /** What a stored value is assumed to take while its size is not known. */
+  private static final int LARGE_VALUE_BYTES = 2 << 20;
+
+  private static final byte[] NO_MESSAGE = {};
 
   @SuppressWarnings("rawtypes") // there is no class literal of a parameterized type
   private static final AtomicIntegerFieldUpdater<UnaryCall> ANSWERED =
       AtomicIntegerFieldUpdater.newUpdater(UnaryCall.class, "answered");
-
-  @SuppressWarnings("rawtypes")
-  private static final AtomicIntegerFieldUpdater<UnaryCall> HELD =
-      AtomicIntegerFieldUpdater.newUpdater(UnaryCall.class, "held");
-
-  /** The call is over: what its answer held from now on would never be released. */
-  private static final int CLOSED = -1;
 
   private final ServerCall<InputStream, R> call;
   private final Metadata headers;
@@ -44,6 +40,16 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   private final UnaryCalls<Q, R> all;
   private final CallEnvironment environment;
   private final CallLane lane;
+  private final ClientAccount account;
+
+  /** The message, from its last byte until the client ends the stream. */
+  private final Holding unstarted;
+
+  private final RequestMemory requestMemory;
+
+  /** The response, until the client has read it. */
+  private final Holding unread;
+
   private final long startedNanos;
   private final long begunNanos;
 
@@ -56,20 +62,18 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   /** What a handler wants done in the end. */
   private Runnable atEnd = () -> {};
 
-  private boolean admitted;
+  private byte[] message = NO_MESSAGE;
 
   /** It reads few keys, whose values count only once they are answered. */
   private boolean readsPoints;
-
-  private int requestBytes;
 
   /** The request, once it is read. */
   private Object asked = "";
 
   private volatile int answered;
 
-  /** Bytes of a large answer that the client has not taken yet. */
-  private volatile int held;
+  /** The memory of the latest range read, which its response takes over. */
+  private volatile @Nullable CallReadMemory reading;
 
   UnaryCall(
       ServerCall<InputStream, R> call, Metadata headers, UnaryCalls<Q, R> all, CallLane lane) {
@@ -79,45 +83,44 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     this.all = all;
     this.environment = all.environment();
     this.lane = lane;
+    this.account = ServiceBinder.accountOf(call);
+    this.unstarted = account.holding(Use.INPUT);
+    this.requestMemory = new RequestMemory(account);
+    this.unread = account.holding(Use.OUTPUT);
     this.startedNanos = all.measures().callStarted();
     this.begunNanos = environment.slowCalls().begin();
   }
 
   @Override
-  public void onMessage(InputStream message) {
+  public void onMessage(InputStream stream) {
     if (received) {
       begin = () -> fail(StatusCode.INTERNAL, "more than one request message for a unary call");
       return;
     }
     received = true;
     try {
-      begin = receive(message);
+      receive(stream);
     } catch (IOException e) {
-      begin = () -> fail(StatusCode.INTERNAL, "grpc: error unmarshalling request");
+      begin = this::failUnreadable;
     }
   }
 
-  private Runnable receive(InputStream message) throws IOException {
+  private void receive(InputStream stream) throws IOException {
     int max = environment.maxMessageBytes();
-    if (message instanceof KnownLength) {
-      int size = message.available();
-      if (size > max) {
-        return () -> failTooLarge(size);
-      }
-      requestBytes = size;
+    int knownSize = stream instanceof KnownLength ? stream.available() : 0;
+    // A compressed message's size is known only when it is read.
+    byte[] bytes = stream.readNBytes(max + 1);
+    int size = Math.max(knownSize, bytes.length);
+    if (size > max) {
+      begin = () -> failTooLarge(size);
+    } else if (unstarted.set(size)) {
       all.measures().messageReceived(size);
-      var request = all.reader().read(message, size);
-      return () -> start(request);
+      message = bytes;
+      begin = this::parse;
+    } else {
+      unstarted.close();
+      refuseForMemory();
     }
-    // Compressed: its size is known only when it is read.
-    byte[] bytes = message.readNBytes(max + 1);
-    if (bytes.length > max) {
-      return () -> failTooLarge(bytes.length);
-    }
-    requestBytes = bytes.length;
-    all.measures().messageReceived(bytes.length);
-    var request = all.reader().parse(bytes);
-    return () -> start(request);
   }
 
   @Override
@@ -125,17 +128,38 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     begin.run();
   }
 
+  private void parse() {
+    byte[] bytes = message;
+    forgetMessage();
+    try {
+      long objectBytes = all.reader().objectBytes(bytes);
+      if (objectBytes > environment.admission().maxParsedBytes()) {
+        fail(EtcdError.REQUEST_TOO_LARGE);
+      } else if (requestMemory.admit(bytes.length + objectBytes)) {
+        start(all.reader().parse(bytes));
+      } else {
+        refuseForMemory();
+      }
+    } catch (IOException e) {
+      failUnreadable();
+    }
+  }
+
+  private void forgetMessage() {
+    message = NO_MESSAGE;
+    unstarted.close();
+  }
+
+  private void refuseForMemory() {
+    boolean isLogin = method.right() == Right.NONE;
+    fail(isLogin ? EtcdError.BUSY : EtcdError.REQUEST_TOO_MANY_REQUESTS);
+  }
+
   private void start(Q request) {
     asked = request;
     var refusal = environment.gate().refuse(headers, method.allowedOnLearner().test(request));
     if (refusal.isPresent()) {
       fail(refusal.get());
-      return;
-    }
-    admitted = environment.admission().admitCall(requestBytes);
-    if (!admitted) {
-      boolean isLogin = method.right() == Right.NONE;
-      fail(isLogin ? EtcdError.BUSY : EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return;
     }
     try {
@@ -171,13 +195,19 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   private void release() {
     over = true;
     atEnd.run();
-    if (admitted) {
-      environment.admission().releaseCall(requestBytes);
-    }
-    int answerBytes = HELD.getAndSet(this, CLOSED);
-    if (answerBytes > 0) {
-      environment.admission().releaseAnswer(answerBytes);
-    }
+    forgetMessage();
+    unread.close();
+    requestMemory.release();
+  }
+
+  @Override
+  public void retainRequest() {
+    requestMemory.retain();
+  }
+
+  @Override
+  public void releaseRequest() {
+    requestMemory.release();
   }
 
   @Override
@@ -201,6 +231,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       work.run();
     } else {
       atEnd = work;
+      requestMemory.park();
     }
   }
 
@@ -211,7 +242,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public boolean hasAnswerMemory() {
-    return environment.admission().hasOutboundMemory();
+    return account.hasResponseMemory(LARGE_VALUE_BYTES);
   }
 
   @Override
@@ -238,6 +269,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     switch (extent) {
       case POINT -> {
         readsPoints = true;
+        retainRequest();
         lane.read(new CallRead(read));
       }
       case RANGE -> readRange(read, environment.admission().roomPatienceMillis());
@@ -268,31 +300,41 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     var bounded =
         new CallRead(
             view -> {
-              try (var memory = environment.admission().readMemory()) {
+              try (var memory = account.readMemory()) {
+                reading = memory;
                 read.accept(new BoundedView(view, memory));
               } catch (AnswerTooLargeException e) {
                 refused.accept(e.error());
               }
             });
+    retainRequest();
     if (!hasAnswerMemory() || !environment.readPool().offer(extent, bounded)) {
+      releaseRequest();
       refused.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
   }
 
   @Override
   public void success(R response) {
-    int largeBytes = largeBytes(response);
-    if (largeBytes > 0 && readsPoints && !hasAnswerMemory()) {
+    int size = EncodedAnswer.sizeOf(response);
+    boolean large = size > ClientAccount.SMALL_BYTES;
+    if (large && readsPoints && !account.hasResponseMemory(size)) {
       fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      return;
+    }
+    var read = reading;
+    if (read != null) {
+      read.close();
+    }
+    if (!unread.set(size) && large) {
+      unread.close();
+      close(environment.admission().exhausted()); // not "too many requests": a write is applied
       return;
     }
     if (!settle(Status.Code.OK)) {
       return;
     }
     all.measures().messageSent(response);
-    if (largeBytes > 0) {
-      hold(largeBytes);
-    }
     call.sendHeaders(new Metadata());
     call.close(send(response), new Metadata());
   }
@@ -305,25 +347,6 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     } catch (RuntimeException e) {
       environment.failures().callFailed(method.name(), e);
       return Status.INTERNAL.withDescription(EtcdError.INTERNAL_ERROR.message());
-    }
-  }
-
-  /** 0 for an answer that is not worth counting. */
-  private static int largeBytes(Object response) {
-    int size =
-        switch (response) {
-          case MessageLite message -> message.getSerializedSize(); // kept in the message
-          case EncodedAnswer encoded -> encoded.size();
-          default -> 0; // no other kind of answer exists, but for tests
-        };
-    return size > SMALL_ANSWER_BYTES ? size : 0;
-  }
-
-  /** A large answer counts until the client has taken it, or gone. */
-  private void hold(int bytes) {
-    environment.admission().holdAnswer(bytes);
-    if (held == CLOSED || !HELD.compareAndSet(this, 0, bytes)) {
-      environment.admission().releaseAnswer(bytes);
     }
   }
 
@@ -361,6 +384,10 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
         RequestChecks.messageTooLarge(size, environment.maxMessageBytes()));
   }
 
+  private void failUnreadable() {
+    fail(StatusCode.INTERNAL, "grpc: error unmarshalling request");
+  }
+
   private void refuseMissingRequest() {
     fail(StatusCode.INTERNAL, "no request message for a unary call");
   }
@@ -391,6 +418,16 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     @Override
     public void whenOver(Runnable work) {
       UnaryCall.this.whenOver(work);
+    }
+
+    @Override
+    public void retainRequest() {
+      UnaryCall.this.retainRequest();
+    }
+
+    @Override
+    public void releaseRequest() {
+      UnaryCall.this.releaseRequest();
     }
 
     @Override
@@ -427,10 +464,12 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       if (!isCancelled()) {
         read.accept(view);
       }
+      releaseRequest(); // after an exception, failed() does
     }
 
     @Override
     public void failed(RuntimeException cause) {
+      releaseRequest();
       failUnexpectedly(cause);
     }
   }

@@ -3,14 +3,13 @@ package dev.keelson.server.gateway;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.DynamicMessage;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.MessageOrBuilder;
 import dev.keelson.api.status.EtcdError;
-import dev.keelson.server.apply.AnswerTooLargeException;
 import dev.keelson.server.call.CallLane;
 import dev.keelson.server.call.CallTimeout;
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ClientAccount.Use;
 import dev.keelson.server.call.Credentials;
-import dev.keelson.server.call.EncodedAnswer;
+import dev.keelson.server.call.Holding;
 import dev.keelson.server.call.MessageBytes;
 import dev.keelson.server.call.RequestChecks;
 import dev.keelson.server.call.ServiceBinder;
@@ -26,16 +25,16 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.Future;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * One call over HTTP, in the clothes of a gRPC call. It lives on its connection's thread; answers
@@ -44,8 +43,11 @@ import java.util.concurrent.TimeUnit;
 final class GatewayCall extends ServerCall<InputStream, Object> implements HttpReceiver {
   private static final String JSON = "application/json";
 
-  /** Their text takes several times as much, all at once. */
-  private static final int MAX_ANSWER_BYTES = 32 << 20;
+  /** The array of a request that waits, and its place in the queue. */
+  private static final int MESSAGE_BYTES = 32;
+
+  /** Copies of a request's text that exist while it is parsed. */
+  private static final int PARSE_COPIES = 4;
 
   private static final Map<String, String> HEADERS =
       Map.of("Grpc-Metadata-Content-Type", "application/grpc");
@@ -54,18 +56,27 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   private final HttpHead head;
   private final HttpExchange exchange;
   private final GatewayEnvironment environment;
+  private final ClientAccount account;
+  private final Consumer<Status> evicted = this::breakOff;
+
+  /** The request text that is held here. */
+  private final Holding input;
+
+  /** The response of a unary call, from its printing until it is sent. */
+  private final Holding output;
+
   private final Attributes connection;
   private final boolean streamsIn;
   private final boolean streamsOut;
   private final JsonSplitter splitter = new JsonSplitter(this::offer);
-  private final ByteArrayOutputStream text = new ByteArrayOutputStream();
+  private ByteArrayOutputStream text = new ByteArrayOutputStream();
   private final ArrayDeque<byte[]> messages = new ArrayDeque<>();
   private ServerCall.Listener<InputStream> listener = new ServerCall.Listener<>() {};
   private Runnable stopTimer = () -> {};
   private int requested;
 
-  /** Bytes of the body that count against the budget for as long as they are held here. */
-  private int counted;
+  /** The memory of {@link #messages}. */
+  private long queuedBytes;
 
   private boolean started;
   private boolean heard;
@@ -74,11 +85,18 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   private boolean begun;
   private boolean closed;
   private boolean told;
-  private String answer = "";
+  private ByteBuf answer = Unpooled.EMPTY_BUFFER;
   private volatile boolean cancelled;
 
   GatewayCall(
-      GatewayMethod method, HttpHead head, HttpExchange exchange, GatewayEnvironment environment) {
+      GatewayMethod method,
+      HttpHead head,
+      HttpExchange exchange,
+      GatewayEnvironment environment,
+      ClientAccount account) {
+    this.account = account;
+    this.input = account.holding(Use.INPUT);
+    this.output = account.holding(Use.OUTPUT);
     this.method = method;
     this.head = head;
     this.exchange = exchange;
@@ -93,8 +111,9 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
    * As for a gRPC connection. Unlike a gateway that stands apart, this one knows the certificate of
    * its own client (GW11).
    */
-  private static Attributes connection(CallLane lane, ClientSecurity client) {
-    var attributes = Attributes.newBuilder().set(ServiceBinder.LANE, lane);
+  private Attributes connection(CallLane lane, ClientSecurity client) {
+    var attributes =
+        Attributes.newBuilder().set(ServiceBinder.LANE, lane).set(ClientAccount.KEY, account);
     client
         .certificateUser()
         .ifPresent(user -> attributes.set(Credentials.OfCall.CERTIFICATE_USER, user));
@@ -102,6 +121,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   }
 
   void start() {
+    account.addListener(evicted);
     var headers = head.headers();
     CallTimeout.nanos(headers.get("grpc-timeout", ""))
         .ifPresent(
@@ -119,9 +139,14 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   }
 
   private void timeOut() {
+    breakOff(Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
+  }
+
+  /** Responds in place of the handler, and cancels it. */
+  private void breakOff(Status status) {
     if (!closed) {
       cancelled = true;
-      finish(Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
+      finish(status);
       tell(false);
     }
   }
@@ -132,11 +157,6 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
       return true;
     }
     int size = part.readableBytes();
-    if (!environment.admission().holdPartial(size)) {
-      refuse(EtcdError.REQUEST_TOO_MANY_REQUESTS.message());
-      return false;
-    }
-    counted += size;
     if (!streamsIn) {
       var bytes = new byte[size];
       part.readBytes(bytes);
@@ -152,8 +172,9 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
       refuse(RequestChecks.messageTooLarge(held, environment.maxMessageBytes()));
       return false;
     }
-    if (streamsIn && messages.isEmpty()) {
-      release(counted - held);
+    if (!chargeInput()) {
+      refuseForMemory();
+      return false;
     }
     return messages.isEmpty();
   }
@@ -177,27 +198,44 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   private void offer(byte[] object) {
     messages.add(object);
+    queuedBytes += MESSAGE_BYTES + object.length;
   }
 
   private void refuse(String message) {
     finish(Status.RESOURCE_EXHAUSTED.withDescription(message));
   }
 
-  private void release(int bytes) {
-    counted -= bytes;
-    environment.admission().releasePartial(bytes);
+  private void refuseForMemory() {
+    finish(
+        streamsOut
+            ? environment.admission().exhausted()
+            : statusOf(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+  }
+
+  private static Status statusOf(EtcdError error) {
+    return Status.fromCodeValue(error.code().number()).withDescription(error.message());
+  }
+
+  /** Unfinished text counts twice, because its array grows by doubling. */
+  private boolean chargeInput() {
+    return input.set(2L * (splitter.held() + text.size()) + queuedBytes);
+  }
+
+  private void forgetMessages() {
+    messages.clear();
+    queuedBytes = 0;
   }
 
   @Override
   public void bodyEnded() {
-    if (closed) {
+    if (closed || (inputOver && !streamsIn)) {
       return;
     }
     if (!streamsIn) {
-      messages.add(text.toByteArray());
-      text.reset();
+      offer(text.toByteArray());
+      text = new ByteArrayOutputStream(); // reset() would keep the array
     } else if (splitter.held() > 0) {
-      messages.add(splitter.rest()); // its reader tells what is wrong with it
+      offer(splitter.rest()); // its reader tells what is wrong with it
     }
     inputOver = true;
     pump();
@@ -214,23 +252,35 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   private void pump() {
     while (requested > 0 && !messages.isEmpty() && !closed) {
       byte[] object = messages.remove();
-      if (messages.isEmpty() && !streamsIn) {
-        release(counted);
-      }
-      try {
-        var request = DynamicMessage.newBuilder(method.descriptor().getInputType());
-        environment.json().read(object, request);
-        requested--;
-        heard = true;
-        listener.onMessage(new MessageBytes(request.build().toByteArray()));
-      } catch (JsonException e) {
-        messages.clear();
-        endInput(e);
+      queuedBytes -= MESSAGE_BYTES + object.length;
+      long objectBytes = JsonMessages.objectBytes(object);
+      if (objectBytes > environment.admission().maxParsedBytes()) {
+        finish(statusOf(EtcdError.REQUEST_TOO_LARGE));
+      } else if (input.add(objectBytes + (long) PARSE_COPIES * object.length)) {
+        pass(object);
+      } else {
+        refuseForMemory();
       }
     }
+    chargeInput();
     if (inputOver && messages.isEmpty() && !halfClosed && !closed) {
       halfClosed = true;
       listener.onHalfClose();
+    }
+  }
+
+  private void pass(byte[] object) {
+    try {
+      var request = DynamicMessage.newBuilder(method.descriptor().getInputType());
+      environment.json().read(object, request);
+      requested--;
+      heard = true;
+      var message = new MessageBytes(request.build().toByteArray());
+      chargeInput(); // the listener charges the message
+      listener.onMessage(message);
+    } catch (JsonException e) {
+      forgetMessages();
+      endInput(e);
     }
   }
 
@@ -250,9 +300,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     }
     pump();
     if (messages.isEmpty() && !closed) {
-      if (streamsIn) {
-        release(counted - splitter.held());
-      }
+
       exchange.readOn();
     }
   }
@@ -262,48 +310,31 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   @Override
   public void sendMessage(Object message) {
-    if (size(message) > MAX_ANSWER_BYTES) {
-      var refusal = AnswerTooLargeException.errorFor(message);
-      close(
-          Status.fromCodeValue(refusal.code().number()).withDescription(refusal.message()),
-          new Metadata());
+    var printing = account.holding(Use.OUTPUT);
+    try {
+      var json = new JsonResponse(method, environment, printing).print(message);
+      onLoop(() -> send(json, printing));
+    } catch (StatusException e) {
+      printing.close();
+      close(e.getStatus(), new Metadata());
+    } catch (RuntimeException e) {
+      printing.close();
+      throw e;
+    }
+  }
+
+  private void send(ByteBuf json, Holding printing) {
+    printing.close();
+    if (closed) {
       return;
     }
-    var json = print(message);
     if (streamsOut) {
-      var line = ("{\"result\":" + json + "}\n").getBytes(UTF_8);
-      onLoop(() -> sendLine(line));
+      begin();
+      exchange.send(json);
     } else {
-      onLoop(() -> answer = json);
+      answer = json;
+      output.set(json.capacity());
     }
-  }
-
-  private static int size(Object message) {
-    return switch (message) {
-      case MessageLite known -> known.getSerializedSize();
-      case EncodedAnswer encoded -> encoded.size();
-      default -> 0; // no other kind of answer exists, but for tests
-    };
-  }
-
-  /** Some answers come encoded already, for many at once. */
-  private String print(Object message) {
-    if (message instanceof MessageOrBuilder known) {
-      return environment.json().print(known);
-    }
-    var marshaller = method.definition().getMethodDescriptor().getResponseMarshaller();
-    try (var bytes = marshaller.stream(message)) {
-      return environment
-          .json()
-          .print(DynamicMessage.parseFrom(method.descriptor().getOutputType(), bytes));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private void sendLine(byte[] line) {
-    begin();
-    exchange.send(Unpooled.wrappedBuffer(line));
   }
 
   private void begin() {
@@ -327,11 +358,10 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     if (closed) {
       return;
     }
-    closed = true;
-    stopTimer.run();
-    release(counted);
+    var json = answer;
+    release();
     if (!streamsOut && status.isOk()) {
-      exchange.reply(new HttpReply(200, JSON, answer, HEADERS));
+      respond(json);
       return;
     }
     if (!status.isOk()) {
@@ -346,6 +376,30 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     exchange.finish();
   }
 
+  /** A large response is sent in chunked encoding, which saves two copies of it. */
+  private void respond(ByteBuf json) {
+    if (json.readableBytes() <= ClientAccount.SMALL_BYTES) {
+      exchange.reply(new HttpReply(200, JSON, json.toString(UTF_8), HEADERS));
+    } else {
+      begin();
+      exchange.send(json);
+      exchange.finish();
+    }
+  }
+
+  /** Drops everything that this call holds; all of it is on the heap. */
+  private void release() {
+    closed = true;
+    stopTimer.run();
+    account.removeListener(evicted);
+    forgetMessages();
+    splitter.rest();
+    text = new ByteArrayOutputStream();
+    answer = Unpooled.EMPTY_BUFFER;
+    input.close();
+    output.close();
+  }
+
   @Override
   public void writable() {
     if (!closed) {
@@ -357,11 +411,8 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   public void ended(boolean answered) {
     cancelled |= !answered;
     if (!closed) {
-      closed = true;
-      stopTimer.run();
-      release(counted);
+      release();
     }
-    messages.clear();
     tell(answered);
   }
 

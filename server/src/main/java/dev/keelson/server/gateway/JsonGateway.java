@@ -6,6 +6,7 @@ import dev.keelson.server.call.Admission;
 import dev.keelson.server.call.ApiMethod;
 import dev.keelson.server.call.CallEnvironment;
 import dev.keelson.server.call.CallLanes;
+import dev.keelson.server.call.ClientAccount;
 import dev.keelson.server.call.UnknownMethods;
 import dev.keelson.server.http.HttpExchange;
 import dev.keelson.server.http.HttpHead;
@@ -97,7 +98,7 @@ public final class JsonGateway implements HttpService {
   }
 
   @Override
-  public HttpReceiver open(HttpHead head, HttpExchange exchange) {
+  public HttpReceiver open(HttpHead head, HttpExchange exchange, ClientAccount account) {
     var path = head.path();
     if (path.startsWith(OLD_PREFIX)) {
       path = PREFIX + path.substring(OLD_PREFIX.length());
@@ -113,7 +114,7 @@ public final class JsonGateway implements HttpService {
     if (method == null) {
       return refuse(exchange, new GatewayError(StatusCode.UNIMPLEMENTED, unknown.refusal(name)));
     }
-    var call = new GatewayCall(method, head, exchange, environment);
+    var call = new GatewayCall(method, head, exchange, environment, account);
     call.start();
     return call;
   }

@@ -33,6 +33,9 @@ final class JsonMessages {
   /** As deep as the wire's reader goes, counted in braces and brackets. */
   private static final int MAX_DEPTH = 1_000;
 
+  /** What a value of a request takes as part of a DynamicMessage. */
+  private static final int VALUE_BYTES = 256;
+
   private static final Pattern PLACE = Pattern.compile(" at line (\\d+) column (\\d+)");
 
   private static final Pattern NUMBER = Pattern.compile("-?\\d+");
@@ -51,6 +54,22 @@ final class JsonMessages {
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("only messages of type Any can fail to print", e);
     }
+  }
+
+  /** As above, without holding the text as a string. */
+  void print(MessageOrBuilder message, Appendable target) throws IOException {
+    printer.appendTo(message, target);
+  }
+
+  /** Estimates the memory of the objects that {@link #read} builds from this text. */
+  static long objectBytes(byte[] text) {
+    long values = 0;
+    for (byte next : text) {
+      if (next == '{' || next == ',') {
+        values++;
+      }
+    }
+    return values * VALUE_BYTES;
   }
 
   /**

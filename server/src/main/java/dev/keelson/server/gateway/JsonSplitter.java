@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 
 /** Cuts a body into the JSON objects it is a sequence of, as they come. */
 final class JsonSplitter {
-  private final ByteArrayOutputStream object = new ByteArrayOutputStream();
+  private ByteArrayOutputStream object = new ByteArrayOutputStream();
   private final Consumer<byte[]> whole;
   private int depth;
   private boolean inString;
@@ -27,7 +27,7 @@ final class JsonSplitter {
   /** Those bytes, which are its no more. */
   byte[] rest() {
     byte[] bytes = object.toByteArray();
-    object.reset();
+    object = new ByteArrayOutputStream(); // reset() would keep the array
     return bytes;
   }
 

@@ -1,5 +1,8 @@
 package dev.keelson.server.grpc;
 
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ClientAccount.Use;
+import dev.keelson.server.call.Holding;
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -17,6 +20,12 @@ import java.io.InputStream;
 final class AnswerStreamCall<R> extends GrpcCall<R> {
   /** What may wait for the client before the sender pauses. */
   private static final int MAX_UNSENT_BYTES = 64 << 10;
+
+  /** Netty's objects for a frame that waits for the client's window. */
+  private static final int FRAME_BYTES = 256;
+
+  /** The buffers of {@link #answers} and of the frames that are not sent yet. */
+  private final Holding output;
 
   private ByteBuf answers = Unpooled.EMPTY_BUFFER;
   private int unsentBytes;
@@ -37,6 +46,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
       MethodDescriptor<InputStream, R> method,
       Decompressor decompressor) {
     super(connection, context, stream, method, decompressor);
+    this.output = connection.account().holding(Use.OUTPUT);
   }
 
   @Override
@@ -49,8 +59,19 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
     if (isOver()) {
       return;
     }
+    int size = AnswerBytes.sizeOf(message);
+    if (!output.add(size) && size > ClientAccount.SMALL_BYTES) {
+      output.add(-size);
+      refuse(connection.account().admission().exhausted());
+      return;
+    }
     int before = answers.readableBytes();
-    answers = AnswerBytes.append(message, answers, lastFrameBytes, context.alloc());
+    int capacity = answers.capacity();
+    try {
+      answers = AnswerBytes.append(message, answers, lastFrameBytes, context.alloc());
+    } finally {
+      output.add((long) answers.capacity() - capacity - size);
+    }
     unsentBytes += answers.readableBytes() - before;
     announce();
   }
@@ -76,23 +97,37 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
     var frame = answers;
     answers = Unpooled.EMPTY_BUFFER;
     if (isOver()) {
-      frame.release();
+      drop(frame);
       return;
     }
     if (frame.isReadable()) {
       writeHeaders();
-      int size = frame.readableBytes();
-      lastFrameBytes = Math.min(size, MAX_UNSENT_BYTES);
-      var sent =
-          connection
-              .encoder()
-              .writeData(context, stream.id(), frame, 0, false, context.newPromise());
-      sent.addListener(_ -> taken(size));
+      lastFrameBytes = Math.min(frame.readableBytes(), MAX_UNSENT_BYTES);
+      writeData(frame);
     }
     if (closed) {
       writeEnd(
           headersSent ? GrpcHeaders.last(status, trailers) : GrpcHeaders.alone(status, trailers));
     }
+  }
+
+  private void writeData(ByteBuf frame) {
+    int size = frame.readableBytes();
+    int heldBytes = FRAME_BYTES + frame.capacity();
+    output.add(FRAME_BYTES);
+    connection
+        .encoder()
+        .writeData(context, stream.id(), frame, 0, false, context.newPromise())
+        .addListener(
+            _ -> {
+              output.add(-heldBytes);
+              taken(size);
+            });
+  }
+
+  private void drop(ByteBuf frame) {
+    output.add(-frame.capacity());
+    frame.release();
   }
 
   private void writeHeaders() {
@@ -109,6 +144,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
   private void taken(int size) {
     boolean waited = unsentBytes >= MAX_UNSENT_BYTES;
     unsentBytes -= size;
+
     if (waited && isReady()) {
       tellReady();
     }
@@ -116,7 +152,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
 
   @Override
   void end(Status refusal) {
-    answers.release();
+    drop(answers);
     answers = Unpooled.EMPTY_BUFFER;
     writeEnd(
         headersSent

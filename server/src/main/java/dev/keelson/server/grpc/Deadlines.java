@@ -2,8 +2,10 @@ package dev.keelson.server.grpc;
 
 import dev.keelson.machine.time.Clock;
 import io.netty.channel.ChannelHandlerContext;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the calls of one connection whose clients wait no longer. One timer serves them all: nearly
@@ -21,6 +23,7 @@ final class Deadlines {
   private final LongUnaryOperator expire;
 
   private long nextLookNanos = NEVER;
+  private @Nullable Future<?> timer;
 
   Deadlines(Clock clock, LongUnaryOperator expire) {
     this.clock = clock;
@@ -39,15 +42,24 @@ final class Deadlines {
 
   private void lookAt(ChannelHandlerContext context, long now, long deadline) {
     long wait = Math.max(deadline - now, LEAST_WAIT_NANOS);
-    long due = now + wait;
-    nextLookNanos = due;
-    var _ = context.executor().schedule(() -> look(context, due), wait, TimeUnit.NANOSECONDS);
+    nextLookNanos = now + wait;
+    if (timer == null) {
+      context.channel().closeFuture().addListener(_ -> cancelTimer());
+    }
+    cancelTimer();
+    if (context.channel().isOpen()) {
+      timer = context.executor().schedule(() -> look(context), wait, TimeUnit.NANOSECONDS);
+    }
   }
 
-  private void look(ChannelHandlerContext context, long due) {
-    if (nextLookNanos != due) {
-      return; // an earlier one took its place
+  /** A timer keeps its connection in memory, and a deadline may be a year away. */
+  private void cancelTimer() {
+    if (timer != null) {
+      timer.cancel(false);
     }
+  }
+
+  private void look(ChannelHandlerContext context) {
     nextLookNanos = NEVER;
     long now = clock.nanoTime();
     long next = expire.applyAsLong(now);

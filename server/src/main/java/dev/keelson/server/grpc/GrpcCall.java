@@ -1,6 +1,8 @@
 package dev.keelson.server.grpc;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.call.ClientAccount.Use;
+import dev.keelson.server.call.Holding;
 import dev.keelson.server.call.MessageBytes;
 import dev.keelson.server.call.RequestChecks;
 import io.grpc.Attributes;
@@ -21,12 +23,16 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 
 /**
  * One gRPC call on its stream. What comes from the client is handled on the connection's thread;
  * what goes to it is written there, all that is ready at once.
  */
 abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements ChannelFutureListener {
+  /** The HTTP/2 stream with its flow control state, and this call. */
+  private static final int STREAM_BYTES = 1 << 10;
+
   final GrpcConnection connection;
   final ChannelHandlerContext context;
   final Http2Stream stream;
@@ -37,6 +43,12 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
   private Listener<InputStream> listener = new Listener<>() {};
 
   private final MessageReader reader = new MessageReader();
+
+  /** The stream and its headers. */
+  private final Holding state;
+
+  /** The buffers of {@link #reader} and {@link #unread}. */
+  private final Holding input;
 
   /** What came before anybody asked for it; the stream's window bounds it. */
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
@@ -66,6 +78,13 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
     this.stream = stream;
     this.method = method;
     this.decompressor = decompressor;
+    this.state = connection.account().holding(Use.STATE);
+    this.input = connection.account().holding(Use.INPUT);
+  }
+
+  /** Charges the stream to the budget; false if there is no memory for it. */
+  final boolean admit(int headerBytes) {
+    return state.set(STREAM_BYTES + headerBytes);
   }
 
   final void open(Listener<InputStream> opened) {
@@ -82,14 +101,32 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
       readFrom(data);
     }
     if (isOver() || !data.isReadable()) {
+      chargeInput();
       return size;
     }
     int kept = data.readableBytes();
     if (!unread.isReadable()) {
-      unread = context.alloc().heapBuffer(kept);
+      unread = Unpooled.buffer(kept);
     }
+    unread.discardSomeReadBytes();
     unread.writeBytes(data); // a copy: a slice would keep all that was read of the socket with it
+    chargeInput();
     return size - kept;
+  }
+
+  private void chargeInput() {
+    if (!input.set((long) reader.allocatedBytes() + unread.capacity()) && !isOver()) {
+      refuse(outOfMemory());
+    }
+  }
+
+  /** A unary call has not begun, and its client may safely retry. A stream's client reconnects. */
+  final Status outOfMemory() {
+    var error =
+        method.getType() == MethodDescriptor.MethodType.UNARY
+            ? EtcdError.REQUEST_TOO_MANY_REQUESTS
+            : EtcdError.BUSY;
+    return Status.fromCodeValue(error.code().number()).withDescription(error.message());
   }
 
   final void inputEnded() {
@@ -111,6 +148,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
     if (isOver() || !unread.isReadable()) {
       forgetUnread();
     }
+    chargeInput();
   }
 
   private void forgetUnread() {
@@ -131,7 +169,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
     if (inputEnded && !source.isReadable() && !isOver() && !halfClosed) {
       halfClosed = true;
       if (reader.heldBytes() > 0) {
-        refuse(Status.INTERNAL.withDescription("unexpected EOF"), reader.heldBytes());
+        refuse(Status.INTERNAL.withDescription("unexpected EOF"));
       } else {
         listener.onHalfClose();
       }
@@ -139,29 +177,29 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
   }
 
   private void readMessage(ByteBuf data) {
-    int heldBefore = reader.heldBytes();
     if (reader.read(data, connection.maxMessageBytes())) {
-      connection.admission().releasePartial(heldBefore);
+      input.set(unread.capacity()); // the listener charges the message
       tell(reader.isCompressed(), reader.take());
     } else if (reader.announcedBytes() > connection.maxMessageBytes()) {
       var text =
           RequestChecks.messageTooLarge(reader.announcedBytes(), connection.maxMessageBytes());
-      refuse(Status.RESOURCE_EXHAUSTED.withDescription(text), heldBefore);
-    } else if (!connection.admission().holdPartial(reader.heldBytes() - heldBefore)) {
-      var error = EtcdError.REQUEST_TOO_MANY_REQUESTS;
-      refuse(
-          Status.fromCodeValue(error.code().number()).withDescription(error.message()), heldBefore);
+      refuse(Status.RESOURCE_EXHAUSTED.withDescription(text));
     }
   }
 
   private void tell(boolean compressed, byte[] message) {
     if (compressed && decompressor.equals(Codec.Identity.NONE)) {
       var text = "grpc: compressed flag set with identity or empty encoding";
-      refuse(Status.INTERNAL.withDescription(text), 0);
+      refuse(Status.INTERNAL.withDescription(text));
       return;
     }
     requested--;
-    listener.onMessage(compressed ? decompressed(message) : new MessageBytes(message));
+    // Closing frees the native memory of a decompressor.
+    try (var bytes = compressed ? decompressed(message) : new MessageBytes(message)) {
+      listener.onMessage(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a message in memory cannot be closed", e);
+    }
   }
 
   private InputStream decompressed(byte[] bytes) {
@@ -173,9 +211,8 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
   }
 
   /** Ends the call and gives up what it has of the message. */
-  private void refuse(Status status, int heldBefore) {
+  final void refuse(Status status) {
     reader.forget();
-    connection.admission().releasePartial(heldBefore);
     breakOff(status);
   }
 
@@ -240,7 +277,8 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
 
   /** The stream is gone: after its end was written, or because the client or connection is. */
   final void streamClosed() {
-    connection.admission().releasePartial(reader.heldBytes());
+    state.close();
+    input.close();
     reader.forget();
     if (!reading) {
       forgetUnread();

@@ -1,8 +1,12 @@
 package dev.keelson.server.grpc;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.machine.time.Clock;
-import dev.keelson.server.call.Admission;
 import dev.keelson.server.call.CallEnvironment;
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ConnectionMeter;
 import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.Metadata;
@@ -10,6 +14,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.WriteBufferWaterMark;
@@ -28,6 +34,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +66,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   private final AtomicBoolean announced = new AtomicBoolean();
 
   private volatile Attributes client = Attributes.EMPTY;
+  private @Nullable ClientAccount account;
 
   /**
    * The client has changed its settings, and headers must say so once: the next answer's go through
@@ -106,16 +114,42 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   }
 
   /** What is known of the client once the connection may be used. */
-  public void belongsTo(Attributes known) {
-    client = known;
+  public void belongsTo(Channel channel, Attributes known) {
+    account = ConnectionMeter.accountOf(channel);
+    client = known.toBuilder().set(ClientAccount.KEY, account).build();
+    account.addListener(status -> evicted(channel, status));
+  }
+
+  /** The socket is closed after this. */
+  private void evicted(Channel channel, Status status) {
+    var context = channel.pipeline().context(handler);
+    if (context == null) {
+      return; // the connection does not speak HTTP/2
+    }
+    forEachCall(
+        call -> {
+          if (!call.isOver()) {
+            call.refuse(status);
+          }
+        });
+    var _ =
+        encoder()
+            .frameWriter()
+            .writeGoAway(
+                context,
+                handler.connection().remote().lastStreamCreated(),
+                Http2Error.ENHANCE_YOUR_CALM.code(),
+                Unpooled.copiedBuffer(String.valueOf(status.getDescription()), US_ASCII),
+                context.newPromise());
+    context.flush();
   }
 
   Attributes client() {
     return client;
   }
 
-  Admission admission() {
-    return environment.admission();
+  ClientAccount account() {
+    return requireNonNull(account, "a frame came before the connection was ready");
   }
 
   int maxMessageBytes() {
@@ -190,14 +224,17 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
             ? new SingleAnswerCall<>(this, context, stream, type, known)
             : new AnswerStreamCall<>(this, context, stream, type, known);
     stream.setProperty(key, call);
+    var metadata = GrpcHeaders.metadata(headers);
     GrpcHeaders.timeout(headers)
         .ifPresent(nanos -> call.expiresAt(deadlines.after(context, nanos)));
-    if (!GrpcHeaders.isPost(headers)) {
+    if (!call.admit(GrpcHeaders.keptBytes(headers, metadata))) {
+      call.end(call.outOfMemory());
+    } else if (!GrpcHeaders.isPost(headers)) {
       call.end(Status.INTERNAL.withDescription("gRPC calls are made with POST"));
     } else if (decompressor.isEmpty()) {
       call.end(GrpcHeaders.unknownEncoding(headers));
     } else {
-      call.open(start(method, call, GrpcHeaders.metadata(headers)));
+      call.open(start(method, call, metadata));
     }
     return call;
   }
@@ -253,24 +290,33 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   /** Ends the calls whose deadline has passed; the earliest of those that are left. */
   private long expire(long now) {
     long[] next = {Deadlines.NEVER};
+    forEachCall(
+        call -> {
+          long deadline = call.deadlineNanos();
+          if (deadline != Deadlines.NEVER && deadline - now <= 0) {
+            call.expire();
+          } else {
+            next[0] = Math.min(next[0], deadline);
+          }
+        });
+    return next[0];
+  }
+
+  private void forEachCall(Consumer<GrpcCall<?>> visit) {
     try {
       handler
           .connection()
           .forEachActiveStream(
               stream -> {
                 @Nullable GrpcCall<?> call = stream.getProperty(key);
-                long deadline = call == null ? Deadlines.NEVER : call.deadlineNanos();
-                if (deadline != Deadlines.NEVER && deadline - now <= 0) {
-                  call.expire();
-                } else {
-                  next[0] = Math.min(next[0], deadline);
+                if (call != null) {
+                  visit.accept(call);
                 }
                 return true;
               });
     } catch (Http2Exception e) {
       throw new IllegalStateException("no visit throws it", e);
     }
-    return next[0];
   }
 
   // To the client

@@ -94,6 +94,17 @@ final class GrpcHeaders {
     return count == 0 ? new Metadata() : InternalMetadata.newMetadata(count, found);
   }
 
+  /** The bytes of a request's headers that its call keeps. */
+  static int keptBytes(Http2Headers headers, Metadata metadata) {
+    int bytes = text(headers.path()).length();
+    if (InternalMetadata.headerCount(metadata) > 0) {
+      for (byte[] part : InternalMetadata.serialize(metadata)) {
+        bytes += part.length;
+      }
+    }
+    return bytes;
+  }
+
   /** The end of an answer with no message. */
   static Http2Headers alone(Status status, Metadata trailers) {
     var headers = last(status, trailers);

@@ -65,6 +65,11 @@ final class MessageReader {
     return prefixBytes + bodyBytes;
   }
 
+  /** The size of the array that holds it. */
+  int allocatedBytes() {
+    return body.length;
+  }
+
   boolean isCompressed() {
     return flag != 0;
   }

@@ -2,6 +2,9 @@ package dev.keelson.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ClientAccount.Use;
+import dev.keelson.server.call.Holding;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -14,7 +17,6 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
-import java.util.ArrayDeque;
 import java.util.Locale;
 import java.util.Map;
 
@@ -23,14 +25,23 @@ final class Http2Exchange implements HttpExchange {
   /** What may wait for the client before the sender pauses. */
   private static final int MAX_UNSENT_BYTES = 64 << 10;
 
+  /** The most that the receiver gets at once of what has waited. */
+  private static final int PART_BYTES = 16 << 10;
+
+  /** Netty's objects for a frame that waits for the client's window. */
+  private static final int FRAME_BYTES = 256;
+
   private final Http2ConnectionHandler handler;
   private final ChannelHandlerContext context;
   private final Http2Stream stream;
   private final boolean headAlone;
+  private final Holding state;
+  private final Holding input;
+  private final Holding output;
   private HttpReceiver receiver = HttpReceiver.NOBODY;
 
-  /** Parts that came while the receiver had paused; the stream's window bounds them. */
-  private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
+  /** What came while the receiver had paused. A copy: a slice would keep a whole read buffer. */
+  private ByteBuf waiting = Unpooled.EMPTY_BUFFER;
 
   private boolean reading = true;
   private boolean received;
@@ -49,11 +60,20 @@ final class Http2Exchange implements HttpExchange {
       Http2ConnectionHandler handler,
       ChannelHandlerContext context,
       Http2Stream stream,
-      boolean headAlone) {
+      boolean headAlone,
+      ClientAccount account) {
     this.handler = handler;
     this.context = context;
     this.stream = stream;
     this.headAlone = headAlone;
+    this.state = account.holding(Use.STATE);
+    this.input = account.holding(Use.INPUT);
+    this.output = account.holding(Use.OUTPUT);
+  }
+
+  /** Charges the request's head to the budget; false if there is no memory for it. */
+  boolean admit(long headBytes) {
+    return state.set(headBytes);
   }
 
   void open(HttpReceiver opened) {
@@ -66,7 +86,11 @@ final class Http2Exchange implements HttpExchange {
   int receive(ByteBuf part, int padding, boolean last) {
     received |= last;
     if (!reading && !finished && part.isReadable()) {
-      waiting.add(part.retainedDuplicate());
+      if (!waiting.isReadable()) {
+        waiting = Unpooled.buffer(part.readableBytes());
+      }
+      waiting.discardSomeReadBytes().writeBytes(part);
+      input.set(waiting.capacity());
       return padding;
     }
     int size = part.readableBytes() + padding; // the receiver reads it
@@ -78,8 +102,10 @@ final class Http2Exchange implements HttpExchange {
     if (finished || over) {
       return;
     }
-    reading = !part.isReadable() || receiver.body(part);
-    if (received && waiting.isEmpty() && !finished && !bodyEnded) {
+    if (part.isReadable()) {
+      reading = receiver.body(part);
+    }
+    if (received && !waiting.isReadable() && !finished && !bodyEnded) {
       bodyEnded = true;
       receiver.bodyEnded();
     }
@@ -92,16 +118,20 @@ final class Http2Exchange implements HttpExchange {
     }
     reading = true;
     int passed = 0;
-    while (reading && !waiting.isEmpty()) {
-      var part = waiting.remove();
-      passed += part.readableBytes();
-      try {
-        pass(part);
-      } finally {
-        part.release();
-      }
+    while (reading && waiting.isReadable()) {
+      int size = Math.min(waiting.readableBytes(), PART_BYTES);
+      passed += size;
+      pass(waiting.readSlice(size));
+    }
+    if (!waiting.isReadable()) {
+      forgetWaiting();
     }
     allow(passed);
+  }
+
+  private void forgetWaiting() {
+    waiting = Unpooled.EMPTY_BUFFER; // on the heap, and not pooled
+    input.set(0);
   }
 
   private void allow(int bytes) {
@@ -119,8 +149,8 @@ final class Http2Exchange implements HttpExchange {
 
   /** The stream has ended: after the answer, or because its client has gone. */
   void closed() {
-    waiting.forEach(ByteBuf::release);
-    waiting.clear();
+    forgetWaiting();
+    state.close();
     if (!finished) {
       end(false);
     }
@@ -207,9 +237,15 @@ final class Http2Exchange implements HttpExchange {
   private void write(ByteBuf part, boolean last) {
     int size = part.readableBytes();
     unsentBytes += size;
+    int heldBytes = FRAME_BYTES + part.capacity();
+    output.add(heldBytes);
     var sent =
         handler.encoder().writeData(context, stream.id(), part, 0, last, context.newPromise());
-    sent.addListener(_ -> taken(size));
+    sent.addListener(
+        _ -> {
+          output.add(-heldBytes);
+          taken(size);
+        });
     if (last) {
       finishWith(sent);
     }

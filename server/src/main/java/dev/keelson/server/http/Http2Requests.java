@@ -1,5 +1,6 @@
 package dev.keelson.server.http;
 
+import dev.keelson.server.call.ConnectionMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -111,7 +112,8 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
       ChannelHandlerContext context, Http2Stream stream, Http2Headers headers) {
     var method = text(headers.method());
     boolean headAlone = method.equals(HttpMethod.HEAD.name());
-    var exchange = new Http2Exchange(handler, context, stream, headAlone);
+    var account = ConnectionMeter.accountOf(context.channel());
+    var exchange = new Http2Exchange(handler, context, stream, headAlone, account);
     stream.setProperty(key, exchange);
     try {
       var path = text(headers.path());
@@ -119,8 +121,13 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
         exchange.reply(HttpReply.plain(503, "The member has not joined its cluster yet.\n"));
         return exchange;
       }
+      if (!exchange.admit(HttpHeads.bytesOf(path, headers))) {
+        exchange.reply(
+            HttpReply.plain(503, account.admission().exhausted().getDescription() + "\n"));
+        return exchange;
+      }
       var head = routes.head(context.channel(), method, path, plain(headers));
-      exchange.open(routes.open(head, exchange));
+      exchange.open(routes.open(head, exchange, account));
     } catch (IllegalArgumentException e) {
       exchange.reply(HttpReply.plain(400, "Bad Request\n")); // such as an invalid escape
     }

@@ -1,5 +1,8 @@
 package dev.keelson.server.http;
 
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ClientAccount.Use;
+import dev.keelson.server.call.Holding;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -17,7 +20,18 @@ import java.util.concurrent.TimeUnit;
 final class HttpConnection extends ChannelDuplexHandler {
   private static final long LOOK_MILLIS = 10;
 
+  /** The objects of a part of a body. */
+  private static final int PART_BYTES = 256;
+
   private final HttpRoutes routes;
+  private final ClientAccount account;
+
+  /** The head of the current request. */
+  private final Holding state;
+
+  /** All of {@link #waiting}; released when that is empty, because its parts share buffers. */
+  private final Holding input;
+
   private Optional<OpenExchange> current = Optional.empty();
 
   /** Set once the connection was upgraded; it then carries nothing else. */
@@ -29,21 +43,48 @@ final class HttpConnection extends ChannelDuplexHandler {
   private boolean working;
   private boolean looksLater;
 
-  HttpConnection(HttpRoutes routes) {
+  HttpConnection(HttpRoutes routes, ClientAccount account) {
     this.routes = routes;
+    this.account = account;
+    this.state = account.holding(Use.STATE);
+    this.input = account.holding(Use.INPUT);
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (socket.isPresent()) {
       socket.get().receive(message);
-    } else if (message instanceof HttpObject object) {
+    } else if (message instanceof HttpObject object && !account.isClosed()) {
+      account.decoded();
       waiting.add(object);
       work(context);
+      if (!waiting.isEmpty() && !input.add(bytesOf(object))) {
+        account.evict(); // a queued request cannot be refused before its turn
+        dropWaiting();
+      }
     } else {
       ReferenceCountUtil.release(message);
-      close(context);
+      if (!account.isClosed()) {
+        close(context);
+      }
     }
+  }
+
+  private static long bytesOf(HttpObject object) {
+    return PART_BYTES
+        + switch (object) {
+          case HttpRequest request -> HttpHeads.bytesOf(request.uri(), request.headers());
+          case LastHttpContent last ->
+              last.content().capacity() + HttpHeads.bytesOf(last.trailingHeaders());
+          case HttpContent part -> part.content().capacity();
+          default -> 0;
+        };
+  }
+
+  private void dropWaiting() {
+    waiting.forEach(ReferenceCountUtil::release);
+    waiting.clear();
+    input.set(0);
   }
 
   /** Handles what has been read as far as possible, and stops reading while something must wait. */
@@ -61,6 +102,9 @@ final class HttpConnection extends ChannelDuplexHandler {
       }
     }
     working = false;
+    if (waiting.isEmpty()) {
+      input.set(0);
+    }
     context.channel().config().setAutoRead(waiting.isEmpty());
     if (!waiting.isEmpty() && current.isEmpty()) {
       lookLater(context);
@@ -111,6 +155,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private void begin(ChannelHandlerContext context, HttpRequest request) {
+    state.set(bytesOf(request));
     try {
       var head =
           routes.head(context.channel(), request.method().name(), request.uri(), request.headers());
@@ -123,7 +168,7 @@ final class HttpConnection extends ChannelDuplexHandler {
       }
       var exchange = new OpenExchange(context, request, () -> next(context), () -> work(context));
       current = Optional.of(exchange);
-      exchange.open(routes.open(head, exchange));
+      exchange.open(routes.open(head, exchange, account));
     } catch (IllegalArgumentException e) {
       close(context); // an invalid escape in the query
     }
@@ -131,18 +176,20 @@ final class HttpConnection extends ChannelDuplexHandler {
 
   private void upgrade(
       ChannelHandlerContext context, HttpRequest request, HttpService service, HttpHead head) {
+    context.pipeline().addBefore(context.name(), null, new WebSocketFragments(account));
     if (!WebSocketUpgrade.accept(context, request, service.maxBodyBytes())) {
       close(context);
       return;
     }
-    var exchange = new WebSocketExchange(context);
+    var exchange = new WebSocketExchange(context, account);
     socket = Optional.of(exchange);
-    exchange.open(service.open(head, exchange));
+    exchange.open(service.open(head, exchange, account));
   }
 
   /** The answer was sent: handles the next request. */
   private void next(ChannelHandlerContext context) {
     current = Optional.empty();
+    state.set(0);
     work(context);
   }
 
@@ -158,8 +205,9 @@ final class HttpConnection extends ChannelDuplexHandler {
   public void channelInactive(ChannelHandlerContext context) {
     var open = current;
     current = Optional.empty();
-    waiting.forEach(ReferenceCountUtil::release);
-    waiting.clear();
+    dropWaiting();
+    state.close();
+    input.close();
     open.ifPresent(OpenExchange::gone);
     socket.ifPresent(WebSocketExchange::closed);
     context.fireChannelInactive();

@@ -1,10 +1,11 @@
 package dev.keelson.server.http;
 
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ConnectionMeter;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.util.Map;
@@ -63,7 +64,9 @@ public final class HttpRoutes {
   /** Sets up the pipeline of a new HTTP/1.1 connection. */
   public void serve(ChannelPipeline pipeline) {
     pipeline.addLast(
-        new IdleStateHandler(0, 0, IDLE_SECONDS), new HttpServerCodec(), new HttpConnection(this));
+        new IdleStateHandler(0, 0, IDLE_SECONDS),
+        HttpHeads.codec(),
+        new HttpConnection(this, ConnectionMeter.accountOf(pipeline.channel())));
   }
 
   /**
@@ -90,7 +93,7 @@ public final class HttpRoutes {
         policy.trustsCertificate(headers) ? client : client.withoutUser());
   }
 
-  HttpReceiver open(HttpHead head, HttpExchange exchange) {
+  HttpReceiver open(HttpHead head, HttpExchange exchange, ClientAccount account) {
     var host = HttpPolicy.hostOf(head.headers());
     if (!mayName(host, head) && !FOR_EVERYBODY.contains(head.path())) {
       return new Whole(exchange, () -> exchange.reply(wrongHost(host)));
@@ -105,7 +108,7 @@ public final class HttpRoutes {
     var parent = parentOf(head.path());
     var service = services.get(parent);
     if (service != null) {
-      return service.open(head, answers);
+      return service.open(head, answers, account);
     }
     return new Whole(answers, () -> dispatch(head, parent, answers));
   }

@@ -2,6 +2,9 @@ package dev.keelson.server.http;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.keelson.server.call.ClientAccount;
+import dev.keelson.server.call.ClientAccount.Use;
+import dev.keelson.server.call.Holding;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -24,7 +27,13 @@ import java.util.Map;
  * answer a message. Closing either side ends the call. Confined to the connection's thread.
  */
 final class WebSocketExchange implements HttpExchange {
+  private static final int FRAME_BYTES = 256;
+
   private final ChannelHandlerContext connection;
+
+  /** All of {@link #waiting}; released when that is empty. */
+  private final Holding input;
+
   private HttpReceiver receiver = HttpReceiver.NOBODY;
 
   /** Read but not handled yet: at most what one read of the socket returned. */
@@ -35,7 +44,8 @@ final class WebSocketExchange implements HttpExchange {
   private boolean asked;
   private boolean over;
 
-  WebSocketExchange(ChannelHandlerContext connection) {
+  WebSocketExchange(ChannelHandlerContext connection, ClientAccount account) {
+    this.input = account.holding(Use.INPUT);
     this.connection = connection;
   }
 
@@ -48,8 +58,12 @@ final class WebSocketExchange implements HttpExchange {
   void receive(Object message) {
     if (message instanceof WebSocketFrame frame) {
       asked = false;
+      int size = FRAME_BYTES + frame.content().capacity();
       waiting.add(frame);
       work();
+      if (!waiting.isEmpty()) {
+        input.add(size);
+      }
     } else {
       ReferenceCountUtil.release(message); // the end of the upgrade request
     }
@@ -69,6 +83,9 @@ final class WebSocketExchange implements HttpExchange {
       }
     }
     working = false;
+    if (waiting.isEmpty()) {
+      input.set(0);
+    }
     connection.channel().config().setAutoRead(waiting.isEmpty());
   }
 
@@ -121,6 +138,7 @@ final class WebSocketExchange implements HttpExchange {
   void closed() {
     waiting.forEach(ReferenceCountUtil::release);
     waiting.clear();
+    input.close();
     gone();
   }
 

@@ -1,5 +1,6 @@
 package dev.keelson.server.metrics;
 
+import dev.keelson.server.call.Admission;
 import dev.keelson.server.call.CallMeasures;
 import dev.keelson.server.call.MethodMeasures;
 import java.util.List;
@@ -33,6 +34,7 @@ record RpcMeters(CallMeasures calls) {
 
   void register(MetricFamilies families) {
     registerDurations(families);
+    registerBudget(families);
     families.counters(
         "grpc_server_started_total", "Calls begun", LABELS, each(MethodMeasures::started));
     families.counters(
@@ -60,6 +62,21 @@ record RpcMeters(CallMeasures calls) {
                             CODES.get(code));
                       }
                     }));
+  }
+
+  private void registerBudget(MetricFamilies families) {
+    families.gauge(
+        "keelson_client_memory_bytes",
+        "Memory that client connections hold",
+        () -> calls.budget().map(Admission::usedBytes).orElse(0L));
+    families.gauge(
+        "keelson_client_memory_limit_bytes",
+        "Size of the client memory budget",
+        () -> calls.budget().map(Admission::limitBytes).orElse(0L));
+    families.counter(
+        "keelson_client_memory_evictions_total",
+        "Client connections closed to free memory",
+        () -> calls.budget().map(Admission::evictions).orElse(0L));
   }
 
   /** Those of a member with {@code --metrics=extensive}. */

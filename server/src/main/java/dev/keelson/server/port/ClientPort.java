@@ -92,6 +92,7 @@ public final class ClientPort implements AutoCloseable {
     }
     long lookMillis = Math.max(1, electionTimeoutMillis / LOOKS_IN_ELECTION_TIMEOUT);
     loops.repeat(lookMillis, streams::look);
+    loops.repeat(Admission.TICK_MILLIS, environment.admission()::tick);
     return port;
   }
 
@@ -105,6 +106,7 @@ public final class ClientPort implements AutoCloseable {
     var unknown = UnknownMethods.beside(services);
     var lanes = new CallLanes(dependencies.views());
     dependencies.monitoring().calls().waitingIn(lanes::depth);
+    dependencies.monitoring().calls().budgetIs(environment.admission());
     var gateway = new JsonGateway(api.methods(), services, unknown, lanes, environment);
     var routes = new PortRoutes(config, dependencies, gateway);
     var tls =

@@ -3,6 +3,7 @@ package dev.keelson.server.port;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.server.call.CallEnvironment;
 import dev.keelson.server.call.CallLanes;
+import dev.keelson.server.call.ConnectionMeter;
 import dev.keelson.server.call.Credentials;
 import dev.keelson.server.call.ServiceBinder;
 import dev.keelson.server.grpc.GrpcConnection;
@@ -63,11 +64,14 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
     var calls = GrpcConnection.install(grpc, methods, environment, clock);
     Http2Requests.install(grpc, http);
+    DecodedFrames.install(grpc);
     var sniffer = new ProtocolSniffer(grpc, http::serve, sniffTimeoutMillis, joined);
     var marker = new ConnectionMarker(calls, sniffer);
-    return InternalProtocolNegotiators.waitUntilActiveHandler(
-        tls.map(handshakes -> handshakes.before(marker)).orElse(marker),
-        grpc.getNegotiationLogger());
+    var first =
+        InternalProtocolNegotiators.waitUntilActiveHandler(
+            tls.map(handshakes -> handshakes.before(marker)).orElse(marker),
+            grpc.getNegotiationLogger());
+    return ConnectionMeter.before(first, environment.admission(), tls.isPresent());
   }
 
   @Override
@@ -101,7 +105,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
         ClientSecurity.of(channel)
             .certificateUser()
             .ifPresent(user -> attributes.set(Credentials.OfCall.CERTIFICATE_USER, user));
-        calls.belongsTo(attributes.build());
+        calls.belongsTo(channel, attributes.build());
         context.pipeline().replace(this, null, next);
         context.fireUserEventTriggered(event);
       } else {

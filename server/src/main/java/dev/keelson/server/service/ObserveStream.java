@@ -42,6 +42,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private int round;
 
   private boolean begun;
+  private long waitingBytes;
   private Runnable whenTaken = () -> {};
 
   ObserveStream(
@@ -197,11 +198,13 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   private void tell(long revision, KeyValue leader) {
-    waiting.add(
+    var response =
         LeaderResponse.newBuilder()
             .setHeader(headers.at(revision))
             .setKv(WireKeyValues.of(leader))
-            .build());
+            .build();
+    waiting.add(response);
+    waitingBytes += response.getSerializedSize();
     writable();
   }
 
@@ -212,8 +215,11 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   @Override
   public void writable() {
     while (!waiting.isEmpty() && sink.isWritable()) {
-      sink.send(waiting.poll());
+      var next = waiting.remove();
+      waitingBytes -= next.getSerializedSize();
+      sink.send(next);
     }
+    sink.hold(waitingBytes);
     if (waiting.isEmpty()) {
       var next = whenTaken;
       whenTaken = () -> {};

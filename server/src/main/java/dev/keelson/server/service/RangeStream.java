@@ -27,6 +27,7 @@ import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -225,7 +226,10 @@ final class RangeStream {
     private final ArrayDeque<RangeAnswer> sorted = new ArrayDeque<>();
     private Optional<Position> waiting = Optional.empty();
     private @Nullable AuthSession session;
-    private long heldBytes;
+
+    /** The client has not taken what was sent. */
+    private boolean paused;
+
     private boolean asked;
     private volatile boolean ended;
 
@@ -294,11 +298,11 @@ final class RangeStream {
 
     @Override
     public void writable() {
-      if (heldBytes == 0 || !sink.isWritable()) {
+      if (!paused || !sink.isWritable()) {
         return;
       }
+      paused = false;
       if (sorted.isEmpty()) {
-        release();
         readOn();
       } else {
         sendSorted();
@@ -311,7 +315,7 @@ final class RangeStream {
 
     /** Once the answers of others leave room: it holds none meanwhile. */
     private void readOn(long patienceMillis) {
-      if (admission.hasOutboundMemory()) {
+      if (sink.hasResponseMemory()) {
         var position = waiting.orElseThrow();
         waiting = Optional.empty();
         sink.read(view -> pieceAt(position, view), this::deliver, sink::fail);
@@ -324,12 +328,29 @@ final class RangeStream {
     }
 
     private Piece pieceAt(Position position, ReadView view) {
-      return position.isFirst() && !stillHolds()
-          ? new Piece.Refused(EtcdError.AUTH_OLD_REVISION)
-          : read(position, view);
+      if (position.isFirst() && !stillHolds()) {
+        return new Piece.Refused(EtcdError.AUTH_OLD_REVISION);
+      }
+      var piece = read(position, view);
+      sink.holdResponses(bytesOf(piece)); // it may wait for the connection's thread
+      return piece;
+    }
+
+    private static long bytesOf(Piece piece) {
+      return switch (piece) {
+        case Piece.Kvs(var message, _) -> message.size();
+        case Piece.Last(var message) -> message.size();
+        case Piece.Sorted(var messages) -> bytesOf(messages);
+        case Piece.Refused _ -> 0;
+      };
+    }
+
+    private static long bytesOf(Collection<RangeAnswer> messages) {
+      return messages.stream().mapToLong(RangeAnswer::size).sum();
     }
 
     private void deliver(Piece piece) {
+      sink.holdResponses(0); // what is sent is charged by the connection
       switch (piece) {
         case Piece.Kvs(var message, var next) -> {
           send(message);
@@ -337,7 +358,7 @@ final class RangeStream {
           if (sink.isWritable()) {
             readOn();
           } else {
-            hold(message.size());
+            paused = true;
           }
         }
         case Piece.Last(var message) -> {
@@ -360,7 +381,8 @@ final class RangeStream {
       do {
         send(sorted.remove());
       } while (!sorted.isEmpty() && sink.isWritable());
-      hold(sorted.stream().mapToLong(RangeAnswer::size).sum());
+      sink.holdResponses(bytesOf(sorted));
+      paused = true;
       if (sorted.isEmpty()) {
         finish();
       }
@@ -374,20 +396,10 @@ final class RangeStream {
       }
     }
 
-    /** What the client has not taken yet counts against the answers of all. */
-    private void hold(long bytes) {
-      admission.holdAnswer(bytes - heldBytes);
-      heldBytes = bytes;
-    }
-
-    private void release() {
-      hold(0);
-    }
-
     @Override
     public void ended() {
       ended = true;
-      release();
+      sorted.clear();
     }
   }
 }

@@ -25,6 +25,8 @@ import io.grpc.netty.InternalProtocolNegotiators;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.AsciiString;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -137,8 +139,17 @@ public final class StreamPort implements AutoCloseable {
       implements InternalProtocolNegotiator.ProtocolNegotiator {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-      GrpcConnection.install(grpc, methods, environment, new SystemClock()).belongsTo(client);
-      return InternalProtocolNegotiators.serverPlaintext().newHandler(grpc);
+      var calls = GrpcConnection.install(grpc, methods, environment, new SystemClock());
+      return new ChannelInboundHandlerAdapter() {
+        @Override
+        public void handlerAdded(ChannelHandlerContext context) {
+          ConnectionMeter.install(context.channel(), environment.admission(), false);
+          calls.belongsTo(context.channel(), client);
+          context
+              .pipeline()
+              .replace(this, null, InternalProtocolNegotiators.serverPlaintext().newHandler(grpc));
+        }
+      };
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.keelson.server.gateway;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
@@ -13,6 +15,7 @@ import dev.keelson.server.call.CallEnvironment;
 import dev.keelson.server.call.CallGate;
 import dev.keelson.server.call.CallLanes;
 import dev.keelson.server.call.CallMeasures;
+import dev.keelson.server.call.ConnectionMeter;
 import dev.keelson.server.call.FailureLog;
 import dev.keelson.server.call.OpenStreams;
 import dev.keelson.server.call.ReadPool;
@@ -36,6 +39,7 @@ import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -86,6 +90,7 @@ final class GatewayPort implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    ConnectionMeter.install(channel, admission, false);
                     routes.serve(channel.pipeline());
                   }
                 })
@@ -121,7 +126,13 @@ final class GatewayPort implements AutoCloseable {
   @Override
   public void close() {
     server.close().syncUninterruptibly();
-    loops.close();
-    readPool.close();
+    try {
+      await("all memory is released")
+          .pollDelay(Duration.ZERO)
+          .until(admission::usedBytes, used -> used == 0);
+    } finally {
+      loops.close();
+      readPool.close();
+    }
   }
 }

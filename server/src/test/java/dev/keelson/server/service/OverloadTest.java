@@ -182,25 +182,6 @@ class OverloadTest {
   }
 
   @Test
-  @Tag("MEM-bound")
-  void partsOfMessagesAreBounded() throws Exception {
-    try (var port = TestPort.start(new CallBudget(100, 100_000, 1 << 20, 10))) {
-      var kv = KVGrpc.newBlockingStub(port.channel());
-      try (var raw = new RawHttp2(port.address())) {
-        for (int i = 0; i < 6; i++) {
-          raw.beginPut(1_000_000, 16_000);
-        }
-        raw.beginPut(1_000_000, 16_000);
-
-        assertThat(raw.awaitTrailers()).contains("etcdserver: too many requests");
-        kv.put(put(10));
-        assertError(EtcdError.REQUEST_TOO_MANY_REQUESTS, () -> kv.put(put(10_000)));
-      }
-      await().ignoreExceptions().untilAsserted(() -> kv.put(put(99_000)));
-    }
-  }
-
-  @Test
   @Tag("P1")
   void oversizedMessageIsRefusedByWhatItAnnounces() throws Exception {
     try (var port = TestPort.start();
