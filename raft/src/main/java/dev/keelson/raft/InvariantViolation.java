@@ -4,7 +4,7 @@ package dev.keelson.raft;
  * The node is in a state that must be impossible. Caught only at a thread's root, where it stops
  * this member loudly.
  */
-public final class InvariantViolation extends RuntimeException {
+public sealed class InvariantViolation extends RuntimeException permits LostEntries {
   private static final long serialVersionUID = 1;
 
   public InvariantViolation(String message) {

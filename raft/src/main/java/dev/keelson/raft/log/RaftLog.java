@@ -74,6 +74,15 @@ public final class RaftLog {
     return index >= firstIndex() - 1 && index <= last.index() && termAt(index) == position.term();
   }
 
+  /** Whether a log that holds the position cannot hold all that is committed here. */
+  public boolean contradictsCommitted(LogPosition position) {
+    long base = firstIndex() - 1;
+    if (position.index() < base) {
+      return position.term() > termAt(base); // terms never fall along a log
+    }
+    return position.index() <= commit && termAt(position.index()) != position.term();
+  }
+
   /** Adds entries; the first may stand at or before the end, then all from there on is replaced. */
   public void append(List<Entry> entries) {
     long first = entries.getFirst().index();

@@ -2,6 +2,8 @@ package dev.keelson.raft.role;
 
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.Invariant;
+import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.LostEntries;
 import dev.keelson.raft.Message;
 
 /** Handles append requests, heartbeats and snapshots of the term's leader (Raft 5.3). */
@@ -13,6 +15,10 @@ final class AppendHandler {
   // What the last acceptance told a leader.
   private long acceptedTerm;
   private long acceptedIndex;
+
+  // What the last heartbeat said that this member has acknowledged.
+  private long confirmedTerm;
+  private long confirmedIndex;
 
   AppendHandler(
       MemberState member, RoleTransitions transitions, SnapshotInstallation installation) {
@@ -28,13 +34,19 @@ final class AppendHandler {
     }
     var log = member.log;
     var previous = request.previous();
+    requireCommittedAtLeader(request.from(), previous);
     if (previous.index() < log.commit()) {
       // Late or duplicated. What is committed here is in the leader's log as well.
-      checkCommitted(request);
+      request
+          .entries()
+          .forEach(entry -> requireCommittedAtLeader(request.from(), entry.position()));
       accept(request.from(), log.commit());
       return;
     }
     if (!log.holds(previous)) {
+      if (confirmedTerm == member.term() && previous.index() <= confirmedIndex) {
+        throw LostEntries.here(request.from(), previous.index(), log.lastIndex());
+      }
       member.effects.send(
           new Message.AppendRejected(
               member.id(),
@@ -57,17 +69,9 @@ final class AppendHandler {
     }
   }
 
-  private void checkCommitted(Message.AppendRequest request) {
-    var log = member.log;
-    for (var entry : request.entries()) {
-      if (entry.index() >= log.firstIndex() && entry.index() <= log.commit()) {
-        Invariant.check(
-            log.termAt(entry.index()) == entry.term(),
-            "member %d sends %s, committed is term %d",
-            request.from(),
-            entry.position(),
-            log.termAt(entry.index()));
-      }
+  private void requireCommittedAtLeader(long leader, LogPosition theirs) {
+    if (member.log.contradictsCommitted(theirs)) {
+      throw LostEntries.atLeader(leader, theirs, member.log.commit());
     }
   }
 
@@ -111,13 +115,34 @@ final class AppendHandler {
 
   void heartbeat(Message.Heartbeat heartbeat) {
     // The leader never sends a commit index above what it knows this member to hold.
-    member.commitTo(heartbeat.commit());
+    var log = member.log;
+    long commit = heartbeat.commit();
+    if (commit > log.lastIndex()) {
+      throw LostEntries.here(heartbeat.from(), commit, log.lastIndex());
+    }
+    confirmedTerm = member.term();
+    confirmedIndex = commit;
+    if (commit > log.commit() && isKnownToMatch(commit)) {
+      member.commitTo(commit);
+    }
     member.effects.send(
         new Message.HeartbeatResponse(
             member.id(), heartbeat.from(), member.term(), heartbeat.readRound(), member.stopping));
   }
 
+  /**
+   * An old copy of the disk may hold other entries than those that the leader saw acknowledged.
+   * They must not be committed on the leader's word.
+   */
+  private boolean isKnownToMatch(long index) {
+    return (acceptedTerm == member.term() && acceptedIndex >= index)
+        || (!installation.isRunning() && member.log.termAt(index) == member.term());
+  }
+
   void snapshotArrived(Message.SnapshotArrived message) {
+    if (!installation.isRunning()) {
+      requireCommittedAtLeader(message.from(), message.snapshot().position());
+    }
     installation.arrived(message);
   }
 }

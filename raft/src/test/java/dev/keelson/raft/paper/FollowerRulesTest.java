@@ -9,6 +9,7 @@ import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.InvariantViolation;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.LostEntries;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
@@ -188,6 +189,38 @@ class FollowerRulesTest {
     assertThatThrownBy(() -> member.receive(append(2, LogPosition.ZERO, entries(2), 2)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("committed");
+  }
+
+  @Test
+  @Tag("MB-stale")
+  void leaderWithoutACommittedEntryIsNoticedByItsProbe() {
+    var member = holding(1, 1);
+    member.receive(append(1, new LogPosition(1, 2), List.of(), 2));
+
+    assertThatThrownBy(() -> member.receive(append(2, new LogPosition(2, 1), List.of(), 1)))
+        .isInstanceOfSatisfying(LostEntries.class, lost -> assertThat(lost.isLostHere()).isFalse());
+  }
+
+  @Test
+  @Tag("MB-stale")
+  void oldCopyWithAShorterLogIsNoticed() {
+    var member = holding(1, 1);
+
+    assertThatThrownBy(() -> member.receive(new Message.Heartbeat(2, 1, 2, 5, 0)))
+        .isInstanceOfSatisfying(LostEntries.class, lost -> assertThat(lost.isLostHere()).isTrue());
+  }
+
+  /** It had replaced these entries by the leader's before its disk was put back. */
+  @Test
+  @Tag("MB-stale")
+  void oldCopyDoesNotCommitEntriesThatTheLeaderHasReplaced() {
+    var member = holding(1, 1, 1);
+
+    member.receive(new Message.Heartbeat(2, 1, 2, 3, 0));
+    assertThat(member.status().commitIndex()).isZero();
+
+    assertThatThrownBy(() -> member.receive(append(2, new LogPosition(2, 3), List.of(), 3)))
+        .isInstanceOfSatisfying(LostEntries.class, lost -> assertThat(lost.isLostHere()).isTrue());
   }
 
   @Test

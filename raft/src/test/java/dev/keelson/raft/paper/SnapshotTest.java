@@ -147,8 +147,9 @@ class SnapshotTest {
     long[] terms = new long[22];
     java.util.Arrays.fill(terms, 3);
     var member = follower(terms);
-    member.receive(new Message.Heartbeat(2, 1, 4, 22, 0));
+    member.receive(new Message.AppendRequest(2, 1, 4, new LogPosition(3, 22), List.of(), 22));
     member.takeSent();
+    member.takeAnswers();
 
     member.receive(arrived());
 

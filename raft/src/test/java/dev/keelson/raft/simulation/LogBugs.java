@@ -108,6 +108,7 @@ final class LogBugs {
   /** Mutant 14: a member commits entries that were not compared with the leader's. */
   static final class CommitsUnverified extends AlteredCore {
     private long leaderCommit;
+    private boolean isDisguised;
 
     CommitsUnverified(RaftConfig config, RestoredState state, LogReader log, RandomSource random) {
       super(config, state, log, random);
@@ -118,15 +119,27 @@ final class LogBugs {
       if (message instanceof Message.AppendRequest request) {
         leaderCommit = Math.max(leaderCommit, request.commit());
       }
-      if (message instanceof Message.Heartbeat heartbeat) {
-        return new Message.Heartbeat(
-            heartbeat.from(),
-            heartbeat.to(),
-            heartbeat.term(),
-            Math.min(leaderCommit, log.lastIndex()),
-            heartbeat.readRound());
+      long commit = Math.min(leaderCommit, log.lastIndex());
+      // A heartbeat commits only verified entries, so it arrives as an append that seems to match.
+      isDisguised =
+          message instanceof Message.Heartbeat
+              && message.term() == status().term()
+              && commit > status().commitIndex();
+      if (!isDisguised) {
+        return message;
       }
-      return message;
+      var own = new LogPosition(log.termAt(commit), commit);
+      return new Message.AppendRequest(
+          message.from(), message.to(), message.term(), own, List.of(), commit);
+    }
+
+    @Override
+    Message sent(Message message) {
+      boolean isAnswer =
+          message instanceof Message.AppendAccepted || message instanceof Message.AppendRejected;
+      return isDisguised && isAnswer
+          ? new Message.HeartbeatResponse(message.from(), message.to(), message.term(), 0)
+          : message;
     }
   }
 

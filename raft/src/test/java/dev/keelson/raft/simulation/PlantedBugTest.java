@@ -116,7 +116,7 @@ public class PlantedBugTest {
         of(RaftMutant.COUNTS_LATE_VOTES, 121, "I1"),
         of(RaftMutant.VOTES_FOR_SHORT_LOGS, 0, "I7"),
         of(RaftMutant.SKIPS_THE_MATCH_CHECK, 23, "I3"),
-        of(RaftMutant.COMMITS_UNVERIFIED, 2, "I5"),
+        of(RaftMutant.COMMITS_UNVERIFIED, 9, "I5"),
         of(RaftMutant.FORGETS_ITS_VOTE, 113, "I2"),
         of(RaftMutant.FORGETS_ITS_TERM, 4, "I2"),
         of(RaftMutant.ONE_LESS_THAN_A_MAJORITY, 1, "I6"),
