@@ -4,6 +4,7 @@ import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** The segments of a log that is not opened, as files. */
 public final class LogFiles {
@@ -18,8 +19,8 @@ public final class LogFiles {
   }
 
   /**
-   * Leaves the directory without a log. What it had stays under other names, until the next one is
-   * put aside. Can be interrupted, and run again.
+   * Leaves the directory without a log. What it had stays under other names, and overwrites no log
+   * that was put aside earlier. Can be interrupted, and run again.
    *
    * @throws Disk.DirectoryLockedException if a process uses the log
    */
@@ -28,11 +29,19 @@ public final class LogFiles {
       return;
     }
     DataDirectoryLock.requireFree(disk, directory.resolve(DataDirectoryLock.FILE_NAME));
-    for (String name : disk.list(directory)) {
-      if (name.endsWith(SegmentName.SUFFIX)) {
-        disk.rename(directory.resolve(name), directory.resolve(name + ASIDE_SUFFIX));
-      }
+    var names = disk.list(directory);
+    var segments = names.stream().filter(name -> name.endsWith(SegmentName.SUFFIX)).toList();
+    String suffix = ASIDE_SUFFIX;
+    for (int number = 2; anyEndsWith(names, suffix); number++) {
+      suffix = ASIDE_SUFFIX + "." + number;
+    }
+    for (String name : segments) {
+      disk.rename(directory.resolve(name), directory.resolve(name + suffix));
     }
     disk.syncDirectory(directory);
+  }
+
+  private static boolean anyEndsWith(List<String> names, String suffix) {
+    return names.stream().anyMatch(name -> name.endsWith(suffix));
   }
 }
