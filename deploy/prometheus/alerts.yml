@@ -90,6 +90,12 @@ groups:
         expr: increase(keelson_state_differences_total[1h]) > 0
         annotations:
           summary: "a member's state differs: docs/operate/when-it-breaks.md, A member that differs"
+      - alert: KeelsonMemberReplaced
+        expr: increase(keelson_member_replacements_total[1h]) > 0
+        annotations:
+          summary: >-
+            A member lost its data and was replaced automatically. The server log of
+            {{ $labels.instance }} names it. Check that member's disk and mounts.
       - alert: KeelsonMemberLags
         expr: >-
           scalar(max(etcd_server_proposals_applied_total)) - etcd_server_proposals_applied_total > 10000

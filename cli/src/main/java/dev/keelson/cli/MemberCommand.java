@@ -24,6 +24,9 @@ final class MemberCommand {
 
   private static final Duration CLOSED_WITHIN = Duration.ofSeconds(10);
 
+  /** Starts in one process; after that a supervisor decides. */
+  private static final int MAX_STARTS = 3;
+
   private final String name;
   private final String version;
 
@@ -98,10 +101,21 @@ final class MemberCommand {
     if (run.stopWithStdin()) {
       stopWithStdin();
     }
-    try (var server = KeelsonServer.start(run.config())) {
-      member.set(() -> leave(server));
-      manager.started(server);
-      return end(server, log);
+    try {
+      for (int start = 1; ; start++) {
+        MemberStop how;
+        try (var server = KeelsonServer.start(run.config())) {
+          member.set(() -> leave(server));
+          manager.started(server);
+          how = end(server, log);
+        }
+        if (start == MAX_STARTS
+            || !(how instanceof MemberStop.Replaced one && one.restartHeals())) {
+          return how.exitCode();
+        }
+        member.set(() -> {});
+        log.info("starting the member again to rejoin its cluster");
+      }
     } catch (StartException e) {
       LogSetup.end(); // the reason is the last line of the log
       return refuse(e.exitCode(), String.valueOf(e.getMessage()));
@@ -115,13 +129,13 @@ final class MemberCommand {
    * disk, must not keep the process: it would look alive and keep its ports and locks (DK-stop,
    * OV-oom).
    */
-  private static int end(KeelsonServer server, Logger log) throws InterruptedException {
+  private static MemberStop end(KeelsonServer server, Logger log) throws InterruptedException {
     var how = server.awaitStop();
     if (how instanceof MemberStop.Failed(var thread, var _) && !server.awaitClosed(CLOSED_WITHIN)) {
       log.error("the member failed in {} and cannot be closed: the process ends as it is", thread);
       halt(how.exitCode());
     }
-    return server.awaitTermination().exitCode();
+    return server.awaitTermination();
   }
 
   /**

@@ -3,8 +3,10 @@ package dev.keelson.server;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.PeerAddresses.Likeness;
 import dev.keelson.server.cluster.ClusterBirth;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
@@ -25,8 +27,10 @@ import java.util.stream.Stream;
  *
  * @param birth the members with which the log begins
  * @param loss what it was before; the others must take it back then
+ * @param peerUrls of the members that it can ask for that
  */
-record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> loss) {
+record ClusterEntry(
+    MemberTable birth, ServerIdentity identity, Optional<Loss> loss, List<String> peerUrls) {
   private static final Duration ASK_NEW = Duration.ofSeconds(1);
   private static final Duration ASK_EXISTING = Duration.ofSeconds(2);
   private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
@@ -95,10 +99,10 @@ record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> l
     }
     for (var known : answers) {
       if (known.clusterId() == birth.clusterId()) {
-        requireFirstStart(known, id);
+        requireFirstStart(config, known, id);
       }
     }
-    return new ClusterEntry(birth, identity(birth, id, random), noLoss());
+    return new ClusterEntry(birth, identity(birth, id, random), noLoss(), List.of());
   }
 
   private static Optional<Loss> noLoss() {
@@ -137,9 +141,10 @@ record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> l
         .allMatch(there::contains);
   }
 
-  private static ClusterEntry comingBack(MemberTable known, Loss loss, RandomSource random) {
-    long id = random.nextLong() | 1;
-    return new ClusterEntry(known.atBirth(), identity(known, id, random), Optional.of(loss));
+  static ClusterEntry comingBack(MemberTable known, Loss loss, RandomSource random) {
+    long id = Lineage.next(loss.ids().getFirst(), loss.voted(), random.nextLong());
+    return new ClusterEntry(
+        known.atBirth(), identity(known, id, random), Optional.of(loss), known.peerUrls());
   }
 
   private static ClusterEntry joining(ServerConfig config, RandomSource random, MemberLookup lookup)
@@ -153,8 +158,9 @@ record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> l
           return comingBack(table, loss.get(), random);
         }
         var self = requireSameMembers(config, table, new PeerAddresses(lookup));
-        requireFirstStart(table, self.id());
-        return new ClusterEntry(table.atBirth(), identity(table, self.id(), random), noLoss());
+        requireFirstStart(config, table, self.id());
+        return new ClusterEntry(
+            table.atBirth(), identity(table, self.id(), random), noLoss(), List.of());
       } catch (StartException e) {
         if (round == ROUNDS) {
           throw e;
@@ -176,7 +182,7 @@ record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> l
   }
 
   /** Names come later than their members, and leave the version as it is. */
-  private static MemberTable latest(List<MemberTable> answers) {
+  static MemberTable latest(List<MemberTable> answers) {
     return Collections.max(
         answers,
         Comparator.comparingLong(MemberTable::version)
@@ -198,7 +204,8 @@ record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> l
   }
 
   /** MB-id: an id whose member has run before is nothing for an empty disk. */
-  private static void requireFirstStart(MemberTable table, long id) throws StartException {
+  private static void requireFirstStart(ServerConfig config, MemberTable table, long id)
+      throws StartException {
     if (table.isRemoved(id)) {
       throw new StartException(
           "member %x was removed from the cluster; add it again and start it with".formatted(id)
@@ -207,11 +214,15 @@ record ClusterEntry(MemberTable birth, ServerIdentity identity, Optional<Loss> l
     var known = table.find(id);
     if (known.isPresent() && known.get().hasRun()) {
       throw new StartException(
-          ("member %x has already been bootstrapped, and this data directory is empty: its data"
-                  + " was lost; remove the member, add it again and start it with"
-                  + " --initial-cluster-state=existing. If the cluster was restored from a backup"
-                  + " just now, restore this member from that, too")
-              .formatted(id));
+          "member %s has already been bootstrapped, and this data directory is empty: %s"
+              .formatted(
+                  config.identity().name(),
+                  known.get().incarnation() == PeerDisks.RESTORED_ELSEWHERE
+                      ? "the cluster was restored from a backup; restore this member from that, too"
+                      : "its data was lost or its volume is not mounted. If a majority of the"
+                          + " others is running, remove the member, add it again and start it"
+                          + " with --initial-cluster-state=existing; if not, run keelson recover"
+                          + " on the newest remaining data"));
     }
   }
 

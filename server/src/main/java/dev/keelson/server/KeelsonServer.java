@@ -22,7 +22,6 @@ import dev.keelson.server.port.ClientPort;
 import dev.keelson.server.port.ClientPortConfig;
 import dev.keelson.server.port.ListenAddress;
 import dev.keelson.server.port.PortSecurity;
-import dev.keelson.server.rejoin.FalseStart;
 import dev.keelson.server.scrub.Scrub;
 import dev.keelson.server.security.CertificateWatch;
 import dev.keelson.server.service.Monitoring;
@@ -297,8 +296,7 @@ public final class KeelsonServer implements AutoCloseable {
       return;
     }
     switch (how) {
-      case MemberStop.Replaced(var detail, _) ->
-          log.error("member stops: {}; its data directory is not the one it had", detail);
+      case MemberStop.Replaced(var detail, _) -> log.error("member stops: {}", detail);
       case MemberStop.Removed _ ->
           log.warn(
               "member was removed from the cluster for good and stops; delete its data directory"
@@ -310,24 +308,10 @@ public final class KeelsonServer implements AutoCloseable {
     CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
         .execute(
             () -> {
-              if (stop.complete(how instanceof MemberStop.Replaced one ? judged(one) : how)) {
+              if (stop.complete(how)) {
                 shutDownByItself();
               }
             });
-  }
-
-  /** Data that is not the right one is kept, unless there is none. */
-  private MemberStop judged(MemberStop.Replaced how) {
-    boolean isEmpty = config.membership().rejoin() && core().replica().status().lastIndex() == 0;
-    try {
-      if (isEmpty) {
-        FalseStart.note(machine.disk(), config.identity().dataDir());
-      }
-      return new MemberStop.Replaced(how.detail(), isEmpty);
-    } catch (IOException e) {
-      log.error("cannot note in the data directory that it is empty", e);
-      return how;
-    }
   }
 
   private void open() throws StartException {
@@ -486,6 +470,7 @@ public final class KeelsonServer implements AutoCloseable {
                 core.leases()::stats,
                 core.watch()::stats,
                 transport()::stats,
+                core::replacements,
                 calls,
                 health,
                 watchdog::stalls,

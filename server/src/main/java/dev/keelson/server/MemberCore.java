@@ -21,6 +21,7 @@ import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.metrics.MetricSources;
+import dev.keelson.server.rejoin.Errands;
 import dev.keelson.server.rejoin.Rejoin;
 import dev.keelson.server.rejoin.ReturningMembers;
 import dev.keelson.server.replica.ApplyStage;
@@ -86,6 +87,7 @@ public final class MemberCore implements AutoCloseable {
   private final ReconfigurationRules rules;
   private final ReturningMembers returning;
   private final Optional<Rejoin> rejoin;
+  private final Departure departure;
   private final BootstrapChecks bootstrap;
 
   /** What a member is put into. */
@@ -143,6 +145,9 @@ public final class MemberCore implements AutoCloseable {
             gate,
             machine.clock(),
             machine.random().nextLong());
+    var errands = new Errands(machine.workers(), around.events);
+    closeStack.add(errands);
+    this.departure = new Departure(config, around, storage, errands, inbox::status);
     var diskBytes = sizesOf(machine.space());
     this.space = spaceGuard(quotaRule(config, diskBytes.getFirst()));
     this.reclaimer = new SpaceReclaimer(store(), machine.space(), this::trimWal, machine.clock());
@@ -154,9 +159,9 @@ public final class MemberCore implements AutoCloseable {
             config.membership().strictReconfigCheck(),
             config.membership().maxLearners(),
             transport::isConnected);
-    this.returning =
-        new ReturningMembers(inbox, store().members()::table, rules, inbox, machine.clock());
-    this.rejoin = new RejoinSetup(config, around, storage).make(inbox, rules);
+    var setup = new RejoinSetup(config, around, storage);
+    this.returning = setup.forOthers(inbox, rules, errands);
+    this.rejoin = setup.make(inbox, rules);
     rejoin.ifPresent(
         back -> {
           closeStack.add(back);
@@ -189,7 +194,7 @@ public final class MemberCore implements AutoCloseable {
   private void membersChanged(MemberTable table) {
     transport.membersChanged();
     if (table.isRemoved(identity().memberId())) {
-      around.events.memberRemoved();
+      departure.removed(table);
     }
   }
 
@@ -329,8 +334,7 @@ public final class MemberCore implements AutoCloseable {
                 config.timing().snapshotCatchupEntries(),
                 machine.tuning().maxLaggingBytes())
             .trimmedBy(walTrimmedTo::get);
-    var loop =
-        new ReplicaLoop(node, inbox, wal, apply, outgoing, transport, retention, around.events);
+    var loop = new ReplicaLoop(node, inbox, wal, apply, outgoing, transport, retention, departure);
     closeStack.add(loop);
     flushLoop.start();
     leases.start();
@@ -405,8 +409,7 @@ public final class MemberCore implements AutoCloseable {
 
   /** Takes the messages of peers. */
   public PeerListener router() {
-    return new PeerMessageRouter(
-        inbox, leases, returning, bootstrap, around.events::memberExpelled);
+    return new PeerMessageRouter(inbox, leases, returning, bootstrap, departure);
   }
 
   /** Where snapshots of peers arrive. */
@@ -424,6 +427,10 @@ public final class MemberCore implements AutoCloseable {
 
   BootstrapChecks bootstrap() {
     return bootstrap;
+  }
+
+  long replacements() {
+    return returning.replacements();
   }
 
   /** By which data directories peers are known. */

@@ -27,17 +27,18 @@ public sealed interface MemberStop {
   }
 
   /**
-   * The cluster knows this member with other data, which was lost: it must not act (MB-id).
+   * Its data is not what the cluster expects of this member, so it must not act (MB-id).
    *
-   * @param isEmpty whether it has none either, so that its next start can be another member's
+   * @param detail the cause and the remedy, for the operator
+   * @param restartHeals whether its next start moves the data aside and rejoins
    */
-  record Replaced(String detail, boolean isEmpty) implements MemberStop {
+  record Replaced(String detail, boolean restartHeals) implements MemberStop {
     private static final int REPLACED = 72;
     private static final int START_AGAIN = 1;
 
     @Override
     public int exitCode() {
-      return isEmpty ? START_AGAIN : REPLACED;
+      return restartHeals ? START_AGAIN : REPLACED;
     }
   }
 

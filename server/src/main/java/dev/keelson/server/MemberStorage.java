@@ -2,11 +2,14 @@ package dev.keelson.server;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.raft.EntryType;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.membership.ConfigurationCodec;
 import dev.keelson.server.apply.LiveStore;
 import dev.keelson.server.apply.MemberRegister;
 import dev.keelson.server.apply.VersionRegister;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.MemberFile;
 import dev.keelson.server.cluster.MemberTable;
@@ -14,7 +17,7 @@ import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.recovery.ForcedCluster;
-import dev.keelson.server.rejoin.FalseStart;
+import dev.keelson.server.rejoin.FormerData;
 import dev.keelson.server.rejoin.RejoinNote;
 import dev.keelson.server.rejoin.SeparateLog;
 import dev.keelson.server.restore.EtcdTakeover;
@@ -35,6 +38,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +58,11 @@ final class MemberStorage implements AutoCloseable {
 
   /** Small files beside the data. */
   private record Notes(
-      InstallMarker marker, DivergedMarker diverged, PeerDisks peerDisks, RejoinNote rejoin) {}
+      MemberDirectory files,
+      InstallMarker marker,
+      DivergedMarker diverged,
+      PeerDisks peerDisks,
+      RejoinNote rejoin) {}
 
   private MemberStorage(
       CloseStack closeStack,
@@ -81,7 +89,13 @@ final class MemberStorage implements AutoCloseable {
       throws StartException {
     var closeStack = new CloseStack();
     try {
-      return open(config, around, closeStack);
+      var storage = open(config, around, closeStack, noEntry());
+      var readmission = Readmission.of(config, around, storage);
+      if (readmission.isEmpty()) {
+        return storage;
+      }
+      closeStack.close();
+      return open(config, around, closeStack, readmission.get().moveDataAside());
     } catch (IOException | EngineException e) {
       closeStack.close();
       throw refusal(e, config.identity().dataDir());
@@ -92,17 +106,19 @@ final class MemberStorage implements AutoCloseable {
   }
 
   private static MemberStorage open(
-      ServerConfig config, MemberCore.Surroundings around, CloseStack closeStack)
+      ServerConfig config,
+      MemberCore.Surroundings around,
+      CloseStack closeStack,
+      Optional<ClusterEntry> decided)
       throws IOException, StartException {
     var machine = around.machine();
     var disk = machine.disk();
     var tools = new Tools(disk, machine.engines(), machine.random());
-    if (config.membership().rejoin()) {
-      FalseStart.putAside(disk, config.identity().dataDir(), config.identity().walDir());
+    if (decided.isEmpty()) {
+      EtcdTakeover.runIfNeeded(tools, config, around.lookup().companions(config));
+      ForcedCluster.runIfAsked(tools, config);
+      putHalfAside(config, around);
     }
-    EtcdTakeover.runIfNeeded(tools, config, around.lookup().companions(config));
-    ForcedCluster.runIfAsked(tools, config);
-    putHalfAside(config, around);
     var place = config.identity();
     var directories = MemberDirectory.of(disk, place.dataDir(), place.walDir());
     var directory = directories.home();
@@ -115,7 +131,8 @@ final class MemberStorage implements AutoCloseable {
     var diverged = new DivergedMarker(disk, directory);
     diverged.requireNone();
     Optional<MemberFile> existing = MemberFile.read(disk, directory);
-    var entering = existing.isEmpty() ? Optional.of(enter(config, around, directory)) : noEntry();
+    var entering =
+        existing.isEmpty() ? Optional.of(enter(config, around, directory, decided)) : noEntry();
     var self =
         existing.isPresent() ? existing.get() : MemberFile.read(disk, directory).orElseThrow();
     var state = StateDirectory.open(disk, directory.resolve(ServerConfig.Identity.STATE));
@@ -146,7 +163,7 @@ final class MemberStorage implements AutoCloseable {
             store,
             wal,
             state,
-            new Notes(marker, diverged, peerDisks, new RejoinNote(disk, directory)));
+            new Notes(directories, marker, diverged, peerDisks, new RejoinNote(disk, directory)));
     closeStack.add(storage::closeWalUnlessTaken);
     completeInstallation(marker, wal, store.current().applied());
     requireMatch(wal, store.current().applied(), directory);
@@ -164,13 +181,12 @@ final class MemberStorage implements AutoCloseable {
     if (missing.isEmpty()) {
       return;
     }
-    // The first builds' data is not in a directory that could be renamed.
-    if (files.home().equals(place.dataDir()) || !isMissed(config, around)) {
+    if (!FormerData.canMoveAside(place.dataDir(), files) || !isMissed(config, around)) {
       throw new DamagedDataException(
           missing.get(),
           "put that back, or start this member while a majority of the others serves");
     }
-    separate.putRestAside();
+    FormerData.moveAside(disk, place.dataDir(), files);
   }
 
   /** Whether a majority of the others may take this member back. */
@@ -187,13 +203,20 @@ final class MemberStorage implements AutoCloseable {
   }
 
   private static ClusterEntry enter(
-      ServerConfig config, MemberCore.Surroundings around, Path directory)
+      ServerConfig config,
+      MemberCore.Surroundings around,
+      Path directory,
+      Optional<ClusterEntry> decided)
       throws StartException, IOException {
-    var planned = ClusterEntry.of(config, around.machine().random(), around.lookup());
+    var planned =
+        decided.isPresent()
+            ? decided.get()
+            : ClusterEntry.of(config, around.machine().random(), around.lookup());
     var entry = new BackupGuard(config, around).check(planned);
     var note = new RejoinNote(around.machine().disk(), directory);
     if (entry.loss().isPresent()) {
       note.write(entry.loss().get());
+      note.writePeerUrls(entry.peerUrls());
     } else {
       note.clear(); // of a start that was broken off
     }
@@ -265,7 +288,8 @@ final class MemberStorage implements AutoCloseable {
   private static void requireOwnData(MemberFile self, MemberTable table, ServerConfig config)
       throws StartException {
     long id = self.identity().memberId();
-    if (table.isRemoved(id)) {
+    // A member that was replaced starts, and learns from its peers who has its place now.
+    if (table.isRemoved(id) && Lineage.successor(table, id).isEmpty()) {
       throw new RemovedException(
           "member %x was removed from the cluster for good; delete %s before the member is added"
                   .formatted(id, config.identity().dataDir())
@@ -357,6 +381,26 @@ final class MemberStorage implements AutoCloseable {
 
   LiveStore store() {
     return store;
+  }
+
+  MemberDirectory files() {
+    return notes.files;
+  }
+
+  /** Whether a key was ever written to this store. */
+  boolean hasClientWrites() {
+    return store.current().revision() > 1;
+  }
+
+  /** Whether the log ends as a recovery leaves it, with this member as the only one. */
+  boolean wasRecovered() {
+    long last = wal.lastIndex();
+    if (last < wal.firstIndex()) {
+      return false;
+    }
+    var entry = wal.read(last, last + 1, Long.MAX_VALUE).getFirst();
+    return entry.type() == EntryType.CONFIGURATION
+        && ConfigurationCodec.decode(entry.payload()).members().equals(Set.of(identity.memberId()));
   }
 
   /** Where the store's files are. */

@@ -8,7 +8,7 @@ import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.rejoin.ReturningMembers;
 import dev.keelson.server.replica.ReplicaInbox;
 import dev.keelson.server.transport.PeerListener;
-import java.util.function.Consumer;
+import java.util.List;
 
 /** Hands messages of peers to the replica or the leases. */
 record PeerMessageRouter(
@@ -16,7 +16,7 @@ record PeerMessageRouter(
     LeaseLoop leases,
     ReturningMembers returning,
     BootstrapChecks bootstrap,
-    Consumer<MemberStop> expelled)
+    Departure departure)
     implements PeerListener {
   @Override
   public void onMessage(Message message) {
@@ -60,8 +60,21 @@ record PeerMessageRouter(
     return returning.heard(process);
   }
 
+  /**
+   * A member with a leader learns every change from it, and needs no claim, unless its own log
+   * already holds such a change. A member without peers may be one that has lost its data.
+   */
   @Override
-  public void onExpelled(long peer, boolean replaced, String detail) {
-    expelled.accept(replaced ? new MemberStop.Replaced(detail, false) : new MemberStop.Removed());
+  public boolean mayKnowMore(long peer, long membersVersion) {
+    var status = replica.status();
+    return !status.hasLeader()
+        || status.leaderId() == peer
+        || Long.compareUnsigned(membersVersion, status.configuration().version()) <= 0
+        || (status.configuration().version() == 0 && status.configuration().members().size() == 1);
+  }
+
+  @Override
+  public void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {
+    departure.refused(peer, peerUrls, replaced, detail);
   }
 }

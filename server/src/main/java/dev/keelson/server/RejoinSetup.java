@@ -5,19 +5,35 @@ import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.rejoin.AddressProof;
 import dev.keelson.server.rejoin.Loss;
 import dev.keelson.server.rejoin.Rejoin;
+import dev.keelson.server.rejoin.ReturningMembers;
 import dev.keelson.server.replica.ReplicaInbox;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
 /** Finds out what this member must ask of the others: to be taken back, or to vote. */
 record RejoinSetup(ServerConfig config, MemberCore.Surroundings around, MemberStorage storage) {
   /** How long another member may take to answer. */
   private static final Duration ASK = Duration.ofSeconds(1);
+
+  /** How long a process that has just started may take to answer, with its first TLS handshake. */
+  private static final Duration PROVE = Duration.ofSeconds(3);
+
+  /** What this member does for others while it leads. */
+  ReturningMembers forOthers(ReplicaInbox replica, ReconfigurationRules rules, Executor errands) {
+    var clock = around.machine().clock();
+    var proof =
+        new AddressProof(
+            (url, process) -> around.lookup().ask(url, process, PROVE), errands, clock);
+    return new ReturningMembers(
+        replica, storage.store().members()::table, rules, replica, proof, clock);
+  }
 
   /** Empty if this member is at home, or may not come back by itself. */
   Optional<Rejoin> make(ReplicaInbox replica, ReconfigurationRules rules) throws StartException {
@@ -56,7 +72,8 @@ record RejoinSetup(ServerConfig config, MemberCore.Surroundings around, MemberSt
   }
 
   private Rejoin make(
-      Optional<Loss> loss, boolean shallVote, ReplicaInbox replica, ReconfigurationRules rules) {
+      Optional<Loss> loss, boolean shallVote, ReplicaInbox replica, ReconfigurationRules rules)
+      throws IOException {
     var identity = storage.identity();
     var urls = advertised();
     var member =
@@ -71,8 +88,9 @@ record RejoinSetup(ServerConfig config, MemberCore.Surroundings around, MemberSt
     var members = storage.store().members();
     var others =
         Stream.concat(
-                members.table().members().stream().flatMap(other -> other.peerUrls().stream()),
-                config.initialCluster().peerUrls().values().stream().flatMap(List::stream))
+                Stream.of(members.table().peerUrls(), storage.rejoin().readPeerUrls()),
+                config.initialCluster().peerUrls().values().stream())
+            .flatMap(List::stream)
             .distinct()
             .filter(url -> !urls.contains(url))
             .toList();

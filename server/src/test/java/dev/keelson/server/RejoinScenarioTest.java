@@ -2,12 +2,15 @@ package dev.keelson.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.etcdserverpb.MemberUpdateRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -69,26 +72,36 @@ class RejoinScenarioTest {
       cluster.stop(0);
       assertThat(cluster.client(2).put("with its vote", "1")).isPositive();
       assertThat(cluster.client(2).get("k")).isEqualTo("1");
-
-      cluster.start(0);
-      tellsItsNewAddress(cluster);
     }
   }
 
-  /** As a container that is given another address at each start. */
-  private static void tellsItsNewAddress(TestCluster cluster) throws StartException {
-    long id = idOf(cluster, 0, 2);
-    cluster.stop(2);
-    cluster.move(2);
+  @Test
+  void anotherAddressNeedsMemberUpdate() throws StartException, IOException {
+    try (var cluster = cluster()) {
+      long id = idOf(cluster, 0, 2);
+      var recorded = cluster.peerUrl(2);
+      cluster.stop(2);
+      var volume = Files.move(cluster.dataDir(2), directory.resolve("volume"));
+      cluster.move(2);
+      String command = "keelson member update %x --peer-urls=%s".formatted(id, cluster.peerUrl(2));
 
-    cluster.start(2);
+      cluster.start(2);
+      soon().until(() -> health(cluster, 2).contains(command));
+      cluster.stop(2);
+      cluster.wipe(2);
+      Files.move(volume, cluster.dataDir(2));
+      cluster.start(2);
+      soon().until(() -> health(cluster, 2).contains(command));
+      assertThat(members(cluster, 0))
+          .hasSize(3)
+          .anyMatch(one -> one.getID() == id && one.getPeerURLsList().equals(List.of(recorded)));
 
-    soon()
-        .until(
-            () ->
-                members(cluster, 2).stream()
-                    .filter(one -> one.getPeerURLsList().contains(cluster.peerUrl(2)))
-                    .anyMatch(one -> one.getID() == id));
+      var update = MemberUpdateRequest.newBuilder().setID(id).addPeerURLs(cluster.peerUrl(2));
+      var _ = ClusterGrpc.newBlockingStub(cluster.client(0).channel()).memberUpdate(update.build());
+
+      soon().until(() -> health(cluster, 2).contains("\"health\":\"true\""));
+      assertThat(idOf(cluster, 2, 2)).isEqualTo(id);
+    }
   }
 
   private static String health(TestCluster cluster, int member)

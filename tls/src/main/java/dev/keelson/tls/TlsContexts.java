@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -47,6 +48,7 @@ public final class TlsContexts {
       SslContext dialling,
       OwnKeyManager dialler,
       CertificateVerifier servers,
+      Optional<X509Certificate> ownAsCaller,
       List<CertificateLife> lives) {}
 
   private TlsContexts(
@@ -163,6 +165,42 @@ public final class TlsContexts {
     }
   }
 
+  /**
+   * Checks that a trusted certificate may act as the member at some hosts. A CA that also signs
+   * clients vouches for more than members, so the certificate must be valid for one of the hosts.
+   * That is not required where the settings say which certificates are peers, nor where members
+   * connect with certificates that do not name them, as this member's own then shows.
+   *
+   * @param ownHosts of this member's peer URLs; empty if they are not known yet
+   * @return why the certificate may not; empty if it may
+   */
+  public Optional<String> refusalAsMember(
+      X509Certificate caller, List<String> hosts, List<String> ownHosts) {
+    var allowed = settings.allowed();
+    var own = made.ownAsCaller();
+    if (settings.selfSigned().isPresent()
+        || allowed.anyAddress()
+        || !allowed.commonNames().isEmpty()
+        || !allowed.hostNames().isEmpty()
+        || own.isEmpty()) {
+      return Optional.empty();
+    }
+    try {
+      boolean namesMembers =
+          ownHosts.isEmpty()
+              ? settings.dialling().isEmpty() || settings.dialling().equals(settings.listening())
+              : ownHosts.stream().anyMatch(new CertifiedHosts(own.get())::cover);
+      var certified = new CertifiedHosts(caller);
+      return !namesMembers || hosts.stream().anyMatch(certified::cover)
+          ? Optional.empty()
+          : Optional.of(
+              "its certificate is valid for %s, not for %s"
+                  .formatted(certified, hosts.isEmpty() ? "a member" : String.join(" or ", hosts)));
+    } catch (CertificateParsingException e) {
+      return Optional.of("its certificate cannot be parsed: " + e.getMessage());
+    }
+  }
+
   // ---- Files that change ------------------------------------------------------------------------
 
   /**
@@ -242,7 +280,9 @@ public final class TlsContexts {
                     new OwnKeyManager(listener.map(FileSource::value)),
                     verifier,
                     demandsCertificate));
-    return new Made(listening, factory.dialling(own, verifier), own, verifier, lives());
+    var ownAsCaller = dialler.or(() -> listener).map(source -> source.value().certificate());
+    return new Made(
+        listening, factory.dialling(own, verifier), own, verifier, ownAsCaller, lives());
   }
 
   private boolean hasEdwardsKey() {

@@ -37,6 +37,11 @@ public record MemberTable(
     return members.stream().filter(member -> member.id() == id).findFirst();
   }
 
+  /** Whether this is the table of a cluster that started with this member only, unchanged since. */
+  public boolean hasOnlyFounder(long id) {
+    return version == 0 && members.size() == 1 && members.getFirst().id() == id;
+  }
+
   public boolean isRemoved(long id) {
     return removed.contains(id);
   }
@@ -47,6 +52,11 @@ public record MemberTable(
 
   public List<Member> learners() {
     return members.stream().filter(Member::learner).toList();
+  }
+
+  /** The peer URLs of all members. */
+  public List<String> peerUrls() {
+    return members.stream().flatMap(member -> member.peerUrls().stream()).distinct().toList();
   }
 
   /** Whether another member is reached at one of these URLs. */

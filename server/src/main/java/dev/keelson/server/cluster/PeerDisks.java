@@ -19,14 +19,16 @@ import org.slf4j.LoggerFactory;
  * remembered on disk before any message of the peer is taken. Thread-safe.
  */
 public final class PeerDisks {
+  /**
+   * The incarnation reported for a peer that must have restored data, though we have not met it.
+   */
+  public static final long RESTORED_ELSEWHERE = 1;
+
   private static final Logger log = LoggerFactory.getLogger(PeerDisks.class);
 
   private static final String FILE_NAME = "PEERS";
   private static final String HEADER = "keelson-peers 1";
   private static final int MAX_BYTES = 64 << 10;
-
-  /** Of a peer that has data, though we have not met it. */
-  private static final long RESTORED_ELSEWHERE = 1;
 
   /** Far above any cluster; the file stays below what is read of it. */
   private static final int MAX_PEERS = 1_024;

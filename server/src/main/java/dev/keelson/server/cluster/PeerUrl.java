@@ -1,5 +1,6 @@
 package dev.keelson.server.cluster;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -28,6 +29,16 @@ public record PeerUrl(boolean isSecure, String host, int port) {
     return port > MAX_PORT
         ? Optional.empty()
         : Optional.of(new PeerUrl(matcher.group(1) != null, host, port));
+  }
+
+  /** Whether the text is an https URL. */
+  public static boolean isHttps(String text) {
+    return parse(text).filter(PeerUrl::isSecure).isPresent();
+  }
+
+  /** Whether at least one of the URLs is https. */
+  public static boolean anySecure(List<String> urls) {
+    return urls.stream().anyMatch(PeerUrl::isHttps);
   }
 
   @Override

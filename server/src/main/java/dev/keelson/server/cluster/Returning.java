@@ -3,8 +3,8 @@ package dev.keelson.server.cluster;
 import java.util.List;
 
 /**
- * A process that wants to be a member again: without its data under a new id, or with it at another
- * address.
+ * A process that wants to be a member again, under a new id because it lost its data. With its data
+ * it only asks who answers at a URL.
  *
  * @param self as it wants to stand in the table of members
  * @param lost the ids that it had while it had data; empty if it still has that
@@ -14,6 +14,14 @@ public record Returning(Member self, List<Long> lost) {
   public Returning {
     self = new Member(self.id(), self.name(), self.peerUrls(), List.of(), true, self.incarnation());
     lost = List.copyOf(lost);
+  }
+
+  /**
+   * Whether the member is this process under another id, perhaps one that it has never heard of.
+   */
+  public boolean wasFormerly(Member member) {
+    return member.id() != self.id()
+        && (lost.contains(member.id()) || Lineage.areRelated(member.id(), self.id()));
   }
 
   /** Whether it can be a member at all. */

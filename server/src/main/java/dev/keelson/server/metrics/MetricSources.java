@@ -36,6 +36,7 @@ public record MetricSources(
     Supplier<LeaseStats> leases,
     Supplier<WatchStats> watches,
     Supplier<List<PeerStats>> peers,
+    LongSupplier replacements,
     CallMeasures calls,
     HealthMeasures health,
     Supplier<List<Stall>> stalls,

@@ -50,6 +50,10 @@ record NetworkMeters(MetricSources sources) {
         "Bytes that wait to be sent to a peer",
         List.of("peer"),
         each(PeerStats::queuedBytes));
+    families.counter(
+        "keelson_member_replacements_total",
+        "Members that lost their data and that this one, as the leader, replaced automatically",
+        sources.replacements()::getAsLong);
     var calls = sources.calls();
     families.counter(
         "etcd_network_client_grpc_received_bytes_total", "Bytes of requests", calls::receivedBytes);

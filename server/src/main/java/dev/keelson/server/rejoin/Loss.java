@@ -1,5 +1,6 @@
 package dev.keelson.server.rejoin;
 
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import java.util.List;
@@ -36,7 +37,7 @@ public record Loss(List<Long> ids, boolean voted) {
         ? Optional.of(
             new Loss(
                 namesakes.stream().map(Member::id).toList(),
-                namesakes.stream().anyMatch(Loss::votes)))
+                namesakes.stream().anyMatch(member -> votes(table, member))))
         : Optional.empty();
   }
 
@@ -44,8 +45,10 @@ public record Loss(List<Long> ids, boolean voted) {
     return Set.copyOf(member.peerUrls()).equals(Set.copyOf(peerUrls));
   }
 
-  /** Also one that was coming back itself: it had a name, and no time to tell its client URLs. */
-  private static boolean votes(Member member) {
-    return !member.learner() || member.clientUrls().isEmpty();
+  /** Also one that was rejoining itself, and had not been promoted yet. */
+  private static boolean votes(MemberTable table, Member member) {
+    return !member.learner()
+        || Lineage.replacedVoter(table, member.id())
+        || member.clientUrls().isEmpty();
   }
 }

@@ -15,21 +15,26 @@ import dev.keelson.server.replica.Replica;
 import dev.keelson.server.transport.MemberQuery;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Brings this member back into its cluster ("keelson-rejoin"). Without the data that it had, it
  * asks the others until they have its new id in place of the lost one, and votes again once it has
- * caught up. With its data at another address, it asks until they know that. A learner that shall
- * vote only waits until it has caught up.
+ * caught up. With its data at another address, it reports that an operator must update it. A
+ * learner that shall vote only waits until it has caught up.
  */
 public final class Rejoin implements Round, AutoCloseable {
   public static final String WORKER = "keelson-rejoin";
+
+  /** What a member without a leader answers. */
+  static final String A_LEADER = "a leader";
 
   private static final Logger log = LoggerFactory.getLogger(Rejoin.class);
   private static final long PAUSE_NANOS = 1_000_000_000;
@@ -48,8 +53,11 @@ public final class Rejoin implements Round, AutoCloseable {
 
   private int rounds;
 
-  /** Whether the new address has proved to be this member's. */
-  private boolean isFound;
+  /** Rounds in a row in which a majority answered, and none had anything to report. */
+  private int roundsIgnored;
+
+  /** Of the members as the others last listed them: the flags may not name the leader. */
+  private List<String> learnedUrls = List.of();
 
   private volatile boolean promoting;
   private volatile Optional<String> waitsFor = Optional.empty();
@@ -112,7 +120,8 @@ public final class Rejoin implements Round, AutoCloseable {
   private boolean isReplaced() {
     var table = parts.members.get();
     boolean isDone =
-        table.find(self.self().id()).isPresent() && self.lost().stream().allMatch(table::isRemoved);
+        table.find(self.self().id()).isPresent()
+            && table.members().stream().noneMatch(self::wasFormerly);
     if (!isDone) {
       ask();
     }
@@ -135,10 +144,11 @@ public final class Rejoin implements Round, AutoCloseable {
     }
     parts.note.clear();
     log.info(
-        "this member is {} a {} member={}",
+        "this member is {} a {} member={} name={}",
         isReturned ? "back as" : "now",
         known.get().learner() ? "learner" : "voter",
-        Long.toHexString(self.self().id()));
+        Long.toHexString(self.self().id()),
+        self.self().name());
     return true;
   }
 
@@ -151,11 +161,14 @@ public final class Rejoin implements Round, AutoCloseable {
         || known.get().peerUrls().equals(self.self().peerUrls())) {
       return true;
     }
-    // The flags may tell an address that the member had before it was given the known one.
-    isFound = isFound || self.self().peerUrls().stream().allMatch(this::leadsHere);
-    if (++rounds > ROUNDS_TO_BE_REACHED && isFound) {
-      ask();
+    if (++rounds <= ROUNDS_TO_BE_REACHED) {
+      return false;
     }
+    // The flags may name this address in another way, or one that the member had before.
+    if (known.get().peerUrls().stream().anyMatch(this::leadsHere)) {
+      return true;
+    }
+    tell(ReturningMembers.needsUpdate(known.get(), self.self()));
     return false;
   }
 
@@ -164,24 +177,53 @@ public final class Rejoin implements Round, AutoCloseable {
   }
 
   private void ask() {
-    var answers = peerUrls.stream().map(parts.ask).flatMap(Optional::stream).toList();
-    var told = answers.stream().map(MemberQuery.Answer::waitsFor).filter(text -> !text.isEmpty());
-    var reason = told.findFirst();
-    if (reason.isPresent()) {
-      tell(reason.get());
-    } else if (answers.isEmpty()) {
+    long clusterId = parts.members.get().clusterId();
+    var answers =
+        Stream.concat(peerUrls.stream(), learnedUrls.stream())
+            .distinct()
+            .filter(url -> !self.self().peerUrls().contains(url))
+            .map(parts.ask)
+            .flatMap(Optional::stream)
+            .filter(answer -> answer.by() != self.self().id())
+            .filter(answer -> answer.members().clusterId() == clusterId)
+            .toList();
+    if (answers.isEmpty()) {
       tell("another member to answer");
-    } else {
-      tell(answers.stream().anyMatch(this::isTaken) ? "the data of the others" : "a leader");
+      return;
     }
+    var latest =
+        answers.stream()
+            .map(MemberQuery.Answer::members)
+            .max(Comparator.comparingLong(MemberTable::version))
+            .orElseThrow();
+    learnedUrls = latest.peerUrls();
+    tell(reasonIn(answers, latest));
   }
 
-  private boolean isTaken(MemberQuery.Answer answer) {
-    return answer
-        .members()
-        .find(self.self().id())
-        .filter(known -> known.peerUrls().equals(self.self().peerUrls()))
-        .isPresent();
+  private String reasonIn(List<MemberQuery.Answer> answers, MemberTable latest) {
+    var told = answers.stream().map(MemberQuery.Answer::waitsFor).toList();
+    long silentVoters =
+        latest.voters().stream()
+            .filter(
+                voter ->
+                    answers.stream()
+                        .anyMatch(one -> one.by() == voter.id() && one.waitsFor().isEmpty()))
+            .count();
+    var reason =
+        told.stream().filter(text -> !text.isEmpty() && !text.equals(A_LEADER)).findFirst();
+    boolean isIgnored = reason.isEmpty() && silentVoters > latest.voters().size() / 2;
+    roundsIgnored = isIgnored ? roundsIgnored + 1 : 0;
+    if (reason.isPresent()) {
+      return reason.get();
+    }
+    if (latest.find(self.self().id()).isPresent()) {
+      return "the data of the others";
+    }
+    // The first release answers the query, but does not know the request in it.
+    return roundsIgnored > ROUNDS_TO_BE_REACHED
+        ? "a leader that can take it back: a majority answers, but the leader is unreachable or"
+            + " runs a release without rejoin; upgrade the leader, or replace this member by hand"
+        : A_LEADER;
   }
 
   /**

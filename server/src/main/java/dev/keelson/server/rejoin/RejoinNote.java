@@ -2,13 +2,11 @@ package dev.keelson.server.rejoin;
 
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.server.cluster.DamagedFileException;
-import dev.keelson.server.cluster.LineChecksum;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The note in a data directory that its member has lost another one, and is not back yet. It is
@@ -19,31 +17,26 @@ public final class RejoinNote {
   private static final String HEADER = "keelson-returns 1 ";
   private static final String VOTER = "voter";
   private static final String LEARNER = "learner";
-  private static final int MAX_BYTES = 4_096;
 
-  private final Disk disk;
-  private final Path directory;
-  private final Path file;
+  private final NoteFile file;
+
+  /** A file of its own, since the previous release must be able to read the other one. */
+  private final NoteFile peers;
 
   public RejoinNote(Disk disk, Path directory) {
-    this.disk = disk;
-    this.directory = directory;
-    this.file = directory.resolve(FILE_NAME);
+    this.file = new NoteFile(disk, directory, FILE_NAME);
+    this.peers = new NoteFile(disk, directory, FILE_NAME + "-to");
   }
 
   /** Empty if the member is at home. */
   public Optional<Loss> read() throws IOException {
-    if (!disk.exists(file)) {
+    var content = file.read();
+    if (content.isEmpty()) {
       return Optional.empty();
     }
-    var buffer = ByteBuffer.allocate(MAX_BYTES);
-    try (var opened = disk.open(file, Disk.Mode.READ)) {
-      opened.read(buffer, 0);
-    }
-    var text = new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
-    var lines = LineChecksum.opened(file, text).lines().toList();
+    var lines = content.get();
     if (lines.isEmpty() || !lines.getFirst().startsWith(HEADER)) {
-      throw new DamagedFileException(file);
+      throw new DamagedFileException(file.path());
     }
     try {
       return Optional.of(
@@ -51,30 +44,30 @@ public final class RejoinNote {
               lines.stream().skip(1).map(line -> Long.parseUnsignedLong(line, 16)).toList(),
               lines.getFirst().endsWith(VOTER)));
     } catch (NumberFormatException e) {
-      throw new DamagedFileException(file);
+      throw new DamagedFileException(file.path());
     }
   }
 
-  /** Durable when this returns, though not at once: a crash before leaves no member. */
+  /** Durable when this returns. */
   public void write(Loss loss) throws IOException {
-    clear();
-    var text =
-        loss.ids().stream()
-            .map(id -> Long.toHexString(id) + "\n")
-            .collect(Collectors.joining("", HEADER + (loss.voted() ? VOTER : LEARNER) + "\n", ""));
-    try (var opened = disk.open(file, Disk.Mode.CREATE)) {
-      var sealed = LineChecksum.sealed(text);
-      opened.write(ByteBuffer.wrap(sealed.getBytes(StandardCharsets.UTF_8)), 0);
-      opened.syncData();
-    }
-    disk.syncDirectory(directory);
+    var header = HEADER + (loss.voted() ? VOTER : LEARNER);
+    file.write(
+        Stream.concat(Stream.of(header), loss.ids().stream().map(Long::toHexString)).toList());
+  }
+
+  /** Where the members were when the loss was noticed; the flags may not name them. */
+  public List<String> readPeerUrls() throws IOException {
+    return peers.read().orElse(List.of());
+  }
+
+  /** Durable when this returns. */
+  public void writePeerUrls(List<String> urls) throws IOException {
+    peers.write(urls);
   }
 
   /** Durable when this returns. */
   public void clear() throws IOException {
-    if (disk.exists(file)) {
-      disk.delete(file);
-      disk.syncDirectory(directory);
-    }
+    peers.delete();
+    file.delete();
   }
 }

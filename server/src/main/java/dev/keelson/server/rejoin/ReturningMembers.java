@@ -7,21 +7,26 @@ import dev.keelson.server.cluster.MemberPlan;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.log.LogLimiter;
 import dev.keelson.server.replica.MembershipLog;
+import dev.keelson.server.replica.Outcome;
 import dev.keelson.server.replica.Replica;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a member does, while it leads, for processes that want to be members again: one without its
- * data gets a new id, and the ones that it had are removed; one that has moved gets its new
- * address. They ask again until it is done. Thread-safe, and never blocks.
+ * What a leader does for a process that lost its data: it adds the process under a new id, and
+ * removes the ids that it had. The process must answer at the peer URLs on record, and keeps those
+ * URLs whatever it claims. It asks again until it is done. Thread-safe, and never blocks.
  */
 public final class ReturningMembers {
   private static final Logger log = LoggerFactory.getLogger(ReturningMembers.class);
@@ -32,11 +37,16 @@ public final class ReturningMembers {
   /** A process that did not ask for so long has gone. */
   private static final long GONE_NANOS = 2 * SETTLED_NANOS;
 
+  private static final String SETTLES = "the others to take it back";
+
   private final Replica replica;
   private final Supplier<MemberTable> members;
   private final ReconfigurationRules rules;
   private final MembershipLog changes;
+  private final AddressProof proof;
   private final Clock clock;
+  private final LogLimiter limiter;
+  private final AtomicLong replacements = new AtomicLong();
 
   /** The process that asks last for each name of a member; guarded by this. */
   private final Map<String, Claim> claims = new HashMap<>();
@@ -55,12 +65,20 @@ public final class ReturningMembers {
       Supplier<MemberTable> members,
       ReconfigurationRules rules,
       MembershipLog changes,
+      AddressProof proof,
       Clock clock) {
     this.replica = replica;
     this.members = members;
     this.rules = rules;
     this.changes = changes;
+    this.proof = proof;
     this.clock = clock;
+    this.limiter = new LogLimiter(clock);
+  }
+
+  /** How many members this one has replaced as the leader. */
+  public long replacements() {
+    return replacements.get();
   }
 
   /**
@@ -69,87 +87,108 @@ public final class ReturningMembers {
    * @return what it waits for; empty if for nothing but its data, or if another member leads
    */
   public synchronized String heard(Returning returning) {
-    if (!replica.status().isLeader()) {
-      return "";
+    var status = replica.status();
+    if (!status.isLeader()) {
+      return status.hasLeader() ? "" : Rejoin.A_LEADER;
     }
     var table = members.get();
-    if (table.isRemoved(returning.self().id())) {
+    var self = returning.self();
+    if (table.isRemoved(self.id())) {
       return "an operator: it was removed from the cluster";
     }
-    return returning.lost().isEmpty() ? move(table, returning) : replace(table, returning);
-  }
-
-  private String replace(MemberTable table, Returning returning) {
-    var self = returning.self();
-    var lost = returning.lost().stream().map(table::find).flatMap(Optional::stream).toList();
+    if (returning.lost().isEmpty()) {
+      // The previous release asks to be moved like this.
+      return table
+          .find(self.id())
+          .filter(known -> !known.peerUrls().equals(self.peerUrls()))
+          .map(known -> needsUpdate(known, self))
+          .orElse("");
+    }
+    var lost = table.members().stream().filter(returning::wasFormerly).toList();
     if (lost.isEmpty()) {
       return table.find(self.id()).isPresent()
           ? ""
           : "an operator: the member that it was is not in the cluster any more";
     }
-    boolean isNameTaken =
-        lost.stream().anyMatch(member -> !member.name().equals(self.name()))
-            || othersOf(table, returning).stream()
-                .anyMatch(member -> member.name().equals(self.name()));
-    if (isNameTaken) {
-      return "an operator: another member has its name";
-    }
-    return judge(
-        table, returning, lost, MemberPlan.replace(table, returning, lost.getFirst().id()));
+    return conflict(table, returning, lost).orElseGet(() -> replace(table, returning, lost));
   }
 
-  private String move(MemberTable table, Returning returning) {
+  /** What a process waits for that is not at the address on record. */
+  static String needsUpdate(Member recorded, Member process) {
+    return ("an operator: the cluster has %s at %s, where this process does not answer; if the"
+            + " member has moved, run keelson member update %x --peer-urls=%s")
+        .formatted(
+            recorded.nameOrId(),
+            String.join(",", recorded.peerUrls()),
+            recorded.id(),
+            String.join(",", process.peerUrls()));
+  }
+
+  private static Optional<String> conflict(
+      MemberTable table, Returning returning, List<Member> lost) {
     var self = returning.self();
-    var known = table.find(self.id());
-    if (known.isEmpty() || known.get().incarnation() != self.incarnation()) {
-      return "an operator: its data is not that of a member";
+    var urls = Set.copyOf(lost.getFirst().peerUrls());
+    var others =
+        table.members().stream()
+            .filter(member -> member.id() != self.id() && !lost.contains(member))
+            .toList();
+    if (lost.stream().anyMatch(one -> !one.name().equals(self.name()))
+        || lost.stream().anyMatch(one -> !urls.equals(Set.copyOf(one.peerUrls())))
+        || others.stream().anyMatch(one -> one.name().equals(self.name()))) {
+      return Optional.of("an operator: another member has its name");
     }
-    if (known.get().peerUrls().equals(self.peerUrls())
-        || rules.activity().isConnected(self.id(), Duration.ZERO)) {
-      return "";
-    }
-    var wish = new MemberPlan.Update(self.id(), self.peerUrls());
-    return wish.on(table, rules, true) instanceof MemberPlan.Propose plan
-        ? judge(table, returning, List.of(known.get()), plan)
-        : "an operator: another member has its address";
+    return others.stream().anyMatch(one -> !Collections.disjoint(one.peerUrls(), self.peerUrls()))
+        ? Optional.of("an operator: another member has its address")
+        : Optional.empty();
   }
 
-  /** Neither itself nor what it has lost. */
-  private static List<Member> othersOf(MemberTable table, Returning returning) {
-    return table.members().stream()
-        .filter(member -> member.id() != returning.self().id())
-        .filter(member -> !returning.lost().contains(member.id()))
-        .toList();
-  }
-
-  /**
-   * Makes the change once nothing has stood against it for a while.
-   *
-   * @param former as what it stands in the table
-   */
-  private String judge(
-      MemberTable table, Returning returning, List<Member> former, MemberPlan.Propose plan) {
+  /** Makes the next change once nothing has stood against it for a while. */
+  private String replace(MemberTable table, Returning returning, List<Member> lost) {
     var self = returning.self();
-    if (former.stream().anyMatch(member -> isHere(member.id()))) {
+    var former = lost.getFirst();
+    boolean claimsOtherUrls = Collections.disjoint(former.peerUrls(), self.peerUrls());
+    if (lost.stream().anyMatch(member -> isHere(member.id()))) {
       claims.remove(self.name());
-      return "the end of another process that serves under its name";
+      return claimsOtherUrls
+          ? refuse(former, self)
+          : "the end of another process that serves under its name";
     }
     if (!rules.hasMajority(table)) {
       claims.remove(self.name());
       return "a majority of the members";
     }
-    if (othersOf(table, returning).stream()
-        .anyMatch(member -> member.peerUrls().stream().anyMatch(self.peerUrls()::contains))) {
-      return "an operator: another member has its address";
+    // Before the claim: a process that has proved nothing must not hold up the real member.
+    var result = proof.check(returning, former, table.clusterId());
+    if (result == AddressProof.Result.NOT_THERE) {
+      return claimsOtherUrls
+          ? refuse(former, self)
+          : "the leader to reach it at " + String.join(",", former.peerUrls());
+    }
+    if (result == AddressProof.Result.NOT_CHECKED_YET) {
+      return SETTLES;
     }
     long settled = claim(self);
     if (settled < 0) {
       return "the end of another process that wants its name";
     }
     if (settled >= SETTLED_NANOS && !underWay) {
-      change(plan, self);
+      change(table, returning, former);
     }
-    return "the others to take it back";
+    return SETTLES;
+  }
+
+  private String refuse(Member recorded, Member process) {
+    limiter
+        .admit(recorded.name())
+        .ifPresent(
+            _ ->
+                log.warn(
+                    "refused a process that claims a member's name at another address name={}"
+                        + " recorded={} claimed={}",
+                    recorded.name(),
+                    recorded.peerUrls(),
+                    process.peerUrls()));
+    return needsUpdate(recorded, process);
   }
 
   private boolean isHere(long member) {
@@ -168,17 +207,40 @@ public final class ReturningMembers {
   }
 
   /** The leader refuses it if the members have changed since. */
-  private void change(MemberPlan.Propose plan, Member self) {
+  private void change(MemberTable table, Returning returning, Member former) {
+    var self = returning.self().withPeerUrls(former.peerUrls());
+    var plan = MemberPlan.replace(table, new Returning(self, returning.lost()), former.id());
+    if (plan.change().hasAdd()) {
+      log.info(
+          "adding the replacement for a member that lost its data name={} new={}",
+          self.name(),
+          Long.toHexString(self.id()));
+    }
     underWay = true;
-    log.info(
-        "taking a member back name={} member={} urls={}: {}",
-        self.name(),
-        Long.toHexString(self.id()),
-        self.peerUrls(),
-        plan.change().getChangeCase());
     changes.change(
         plan.change(),
         MemberRegister.configurationOf(plan.next().atVersion(plan.next().version() + 1)),
-        _ -> underWay = false);
+        outcome -> {
+          underWay = false;
+          if (!(outcome instanceof Outcome.Success<?>)) {
+            return;
+          }
+          if (plan.change().hasAdd()) {
+            heard(returning); // at once: if the old disk returned now, both ids would stay
+          } else {
+            replaced(former, self);
+          }
+        });
+  }
+
+  private void replaced(Member former, Member self) {
+    replacements.incrementAndGet();
+    log.warn(
+        "replaced a member automatically name={} old={} new={} urls={}: it lost its data; check"
+            + " its disk and its mounts",
+        self.name(),
+        Long.toHexString(former.id()),
+        Long.toHexString(self.id()),
+        self.peerUrls());
   }
 }

@@ -8,8 +8,6 @@ import dev.keelson.storage.wal.LogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A log with a directory of its own, which can be lost alone, or be all that is left. Neither half
@@ -17,13 +15,8 @@ import org.slf4j.LoggerFactory;
  * (MB-id).
  */
 public final class SeparateLog {
-  private static final Logger log = LoggerFactory.getLogger(SeparateLog.class);
-
   /** In the data directory once there is a log elsewhere. A crash before that loses nothing. */
   private static final String MADE = "MEMBER.log-elsewhere";
-
-  /** Where data without its log goes. */
-  private static final String ASIDE = MemberDirectory.HOME + ".lost";
 
   private final Disk disk;
   private final Path dataDir;
@@ -53,19 +46,6 @@ public final class SeparateLog {
         ? Optional.of(
             "%s has the data of a member, and %s no log of it".formatted(dataDir, files.wal()))
         : Optional.empty();
-  }
-
-  /** The other half is from now on not there either. Can be interrupted, and run again. */
-  public void putRestAside() throws IOException {
-    LogFiles.putAside(disk, files.wal());
-    if (MemberFile.exists(disk, files.home())) {
-      DataDirectoryLock.requireFree(disk, files.home().resolve(DataDirectoryLock.FILE_NAME));
-      Path aside = dataDir.resolve(ASIDE);
-      disk.deleteTree(aside); // of an earlier time
-      disk.rename(files.home(), aside);
-      disk.syncDirectory(dataDir);
-    }
-    log.warn("put aside what was left of this member's data: delete *.lost when it is back");
   }
 
   /** The log exists, durably: from now on it must not be missing. */

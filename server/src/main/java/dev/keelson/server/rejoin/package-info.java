@@ -1,4 +1,4 @@
-/** Members that come back without their data, or at another address. */
+/** Members that rejoin after losing their data, and data that can no longer take part. */
 @NullMarked
 package dev.keelson.server.rejoin;
 

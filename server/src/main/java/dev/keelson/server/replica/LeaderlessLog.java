@@ -44,6 +44,14 @@ final class LeaderlessLog {
       return false;
     }
     sayNanos = nowNanos + AGAIN_NANOS;
+    if (!status.configuration().contains(status.id())) {
+      // Its configuration is still that of the bootstrap, which says nothing about the majority.
+      log.info(
+          "no leader has contacted this new member yet member={} ms={}",
+          Long.toHexString(status.id()),
+          (nowNanos - sinceNanos) / MILLI);
+      return true;
+    }
     log.warn(
         "no leader member={} term={} ms={}: a majority of {} is down, out of reach, or does not"
             + " know this member",

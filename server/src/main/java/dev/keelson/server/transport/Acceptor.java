@@ -2,16 +2,17 @@ package dev.keelson.server.transport;
 
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Refusal;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.transport.DisconnectReason.Cause;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** The connections that peers have dialled, at most one a peer. Belongs to the event loop. */
 final class Acceptor {
@@ -23,24 +24,23 @@ final class Acceptor {
   private final TransportContext context;
   private final LongFunction<PeerCounters> counters;
   private final LongConsumer heardFrom;
-  private final Consumer<UnknownPeer> unknownPeers;
+  private final PeerClaims claims;
   private final Map<InboundPeer, FrameConnection> inbound = new LinkedHashMap<>();
 
   /**
    * Accepts for one transport.
    *
    * @param heardFrom called for every peer that has connected
-   * @param unknownPeers called for every peer that is not in our table yet
    */
   Acceptor(
       TransportContext context,
       LongFunction<PeerCounters> counters,
       LongConsumer heardFrom,
-      Consumer<UnknownPeer> unknownPeers) {
+      PeerClaims claims) {
     this.context = context;
     this.counters = counters;
     this.heardFrom = heardFrom;
-    this.unknownPeers = unknownPeers;
+    this.claims = claims;
   }
 
   PeerCounters countersOf(long peer) {
@@ -80,29 +80,46 @@ final class Acceptor {
   void welcomed(Hello hello) {
     var members = context.members().get();
     if (Handshake.mayHaveBeenAdded(hello, members) || Handshake.hasMoved(hello, members)) {
-      unknownPeers.accept(
-          new UnknownPeer(
-              hello.getFromMember(), hello.getPeerUrlsList(), hello.getMembersVersion()));
+      claims.add(hello);
+    } else {
+      claims.remove(hello.getFromMember());
     }
     heardFrom.accept(hello.getFromMember());
   }
 
   void refused(FrameConnection connection, Hello hello, Refusal refusal) {
+    var members = context.members().get();
+    long self = context.self().memberId();
+    long from = hello.getFromMember();
+    // A founder that lost its data knows no peers. It calls back to learn what became of its id.
+    if (refusal.getReason() == Refusal.Reason.WRONG_ADDRESSEE
+        && members.hasOnlyFounder(self)
+        && Handshake.mayHaveBeenAdded(hello, members)
+        && new CallerCheck(context, connection.certificate()).faultAtClaimedUrls(hello).isEmpty()) {
+      claims.add(hello);
+    }
+    boolean isPartOfRejoin =
+        Lineage.areRelated(hello.getToMember(), self)
+            || (refusal.getReason() == Refusal.Reason.UNKNOWN_SENDER
+                && members.find(from).isEmpty()
+                && !Lineage.relatives(members, from).isEmpty());
     String reason = Handshake.nameOf(refusal.getReason());
     context
         .limiter()
         .admit("refused " + reason)
         .ifPresent(
             suppressed ->
-                LOG.warn(
-                    "peer refused member={} peer={} remote={} reason={} detail=\"{}\""
-                        + " suppressed={}",
-                    Handshake.hex(context.self().memberId()),
-                    Handshake.hex(hello.getFromMember()),
-                    connection.remote(),
-                    reason,
-                    refusal.getDetail(),
-                    suppressed));
+                LOG.atLevel(isPartOfRejoin ? Level.INFO : Level.WARN)
+                    .log(
+                        "peer refused member={} peer={} name={} remote={} reason={} detail=\"{}\""
+                            + " suppressed={}",
+                        Handshake.hex(self),
+                        Handshake.hex(from),
+                        Handshake.nameOf(from, members, hello.getPeerUrlsList()),
+                        connection.remote(),
+                        reason,
+                        refusal.getDetail(),
+                        suppressed));
   }
 
   void closed(InboundPeer handler, FrameConnection connection, DisconnectReason reason) {

@@ -9,9 +9,13 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * One TCP connection that speaks frames. Belongs to the event loop.
@@ -96,6 +100,18 @@ final class FrameConnection extends ByteToMessageDecoder {
 
   String remote() {
     return String.valueOf(channel.remoteAddress());
+  }
+
+  /** The other side's certificate; empty without TLS, or if it was not asked for one. */
+  Optional<X509Certificate> certificate() {
+    var tls = channel.pipeline().get(SslHandler.class);
+    try {
+      return tls == null
+          ? Optional.empty()
+          : Optional.of((X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
+    } catch (SSLPeerUnverifiedException e) {
+      return Optional.empty();
+    }
   }
 
   /** Called once per tick; true if nothing was received in this many ticks together. */

@@ -3,9 +3,11 @@ package dev.keelson.server.transport;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Refusal;
 import dev.keelson.api.peer.Welcome;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.PeerDisks;
+import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.version.ClusterVersion;
 import java.util.List;
@@ -80,12 +82,25 @@ final class Handshake {
           "cluster id is " + hex(self.clusterId()) + ", not " + hex(hello.getClusterId()));
     }
     if (hello.getToMember() != self.memberId()) {
-      return refuse(
-          Refusal.Reason.WRONG_ADDRESSEE,
-          "this is member " + hex(self.memberId()) + ", not " + hex(hello.getToMember()));
+      // A caller with an old table may know none of the current ids, and must still learn its fate.
+      return judgeSender(hello, members)
+          .filter(Handshake::isFinal)
+          .or(() -> refuse(Refusal.Reason.WRONG_ADDRESSEE, whoThisIs(hello.getToMember())));
     }
     return judgeVersion(hello.getFromMember(), hello.getSpeaks())
         .or(() -> judgeSender(hello, members));
+  }
+
+  private static boolean isFinal(Refusal refusal) {
+    return refusal.getReason() == Refusal.Reason.REMOVED
+        || refusal.getReason() == Refusal.Reason.REPLACED;
+  }
+
+  private String whoThisIs(long expected) {
+    return Lineage.areRelated(expected, self.memberId())
+        ? "this member lost its data as %s, and its new id is %s"
+            .formatted(hex(expected), hex(self.memberId()))
+        : "this is member " + hex(self.memberId()) + ", not " + hex(expected);
   }
 
   /** It would not know what the others write. */
@@ -114,11 +129,21 @@ final class Handshake {
     }
     if (from == self.memberId()
         || (members.find(from).isEmpty() && !mayHaveBeenAdded(hello, members))) {
-      return refuse(
-          Refusal.Reason.UNKNOWN_SENDER,
-          hex(from) + " is no other member of cluster " + hex(self.clusterId()));
+      return Optional.of(unknownSender(from, members));
     }
     return judgeDisk(from, hello.getIncarnation());
+  }
+
+  static Refusal unknownSender(long from, MemberTable members) {
+    String detail =
+        Lineage.relatives(members, from).stream()
+            .findFirst()
+            .map(
+                former ->
+                    "member %s is rejoining as %s and has not been added yet"
+                        .formatted(former.nameOrId(), hex(from)))
+            .orElse(hex(from) + " is no other member of cluster " + hex(members.clusterId()));
+    return Refusal.newBuilder().setReason(Refusal.Reason.UNKNOWN_SENDER).setDetail(detail).build();
   }
 
   /** It knows a change of the members that we have not applied: it may have been added by that. */
@@ -127,13 +152,22 @@ final class Handshake {
         && hello.getMembersVersion() > members.version();
   }
 
-  /** It knows a change of the members that we have not applied: by that it is elsewhere. */
+  /**
+   * It knows a change of the members that we have not applied: by that it is elsewhere. A claim
+   * never takes a member from TLS to plain text.
+   */
   static boolean hasMoved(Hello hello, MemberTable members) {
     return hello.getMembersVersion() > members.version()
         && hello.getPeerUrlsCount() > 0
         && members
             .find(hello.getFromMember())
             .filter(known -> !known.peerUrls().equals(hello.getPeerUrlsList()))
+            .filter(
+                known ->
+                    !PeerUrl.anySecure(known.peerUrls())
+                        || hello.getPeerUrlsList().stream()
+                            .allMatch(
+                                url -> PeerUrl.isHttps(url) || known.peerUrls().contains(url)))
             .isPresent();
   }
 
@@ -146,7 +180,8 @@ final class Handshake {
           refuse(
               Refusal.Reason.CLUSTER_ID,
               "member %s was restored from a backup, member %s was not: restore all members from it"
-                  .formatted(hex(self.memberId()), hex(peer)));
+                  .formatted(
+                      label(self.memberId(), disks.members()), label(peer, disks.members())));
     };
   }
 
@@ -155,8 +190,9 @@ final class Handshake {
     return ServerIdentity.isRestored(self.clusterId(), incarnation)
         ? ("member %s was restored from a backup, while its cluster goes on without that: stop and"
                 + " restore all members, or start this one with an empty data directory")
-            .formatted(hex(peer))
-        : "member " + hex(peer) + " has lost its data: remove it and add it again";
+            .formatted(label(peer, disks.members()))
+        : "member %s has lost its data: its data directory is not the one that the cluster knows"
+            .formatted(label(peer, disks.members()));
   }
 
   /** Whether a caller's disk must be remembered before it is welcome. */
@@ -185,6 +221,29 @@ final class Handshake {
   /** A reason as it stands in logs. */
   static String nameOf(Refusal.Reason reason) {
     return reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** A member for messages: its name and id, or only the id while no name is known. */
+  static String label(long id, MemberTable members) {
+    return members
+        .find(id)
+        .filter(Member::isStarted)
+        .map(member -> member.name() + " (" + hex(id) + ")")
+        .orElse(hex(id));
+  }
+
+  /** A member for log fields: its name, or its peer URL while no name is known. */
+  static String nameOf(long id, MemberTable members, List<String> urls) {
+    return members
+        .find(id)
+        .or(() -> Lineage.relatives(members, id).stream().findFirst())
+        .flatMap(
+            member ->
+                member.isStarted()
+                    ? Optional.of(member.name())
+                    : member.peerUrls().stream().findFirst())
+        .or(() -> urls.stream().filter(url -> PeerUrl.parse(url).isPresent()).findFirst())
+        .orElse("unknown");
   }
 
   static String hex(long id) {

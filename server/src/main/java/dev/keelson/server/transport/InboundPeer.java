@@ -139,7 +139,7 @@ final class InboundPeer implements FrameHandler {
     if (request.getMagic() != Handshake.MAGIC) {
       throw new FrameException("the magic is " + Integer.toHexString(request.getMagic()));
     }
-    String waitsFor = request.hasReturning() ? onReturning(request) : "";
+    String waitsFor = request.hasReturning() ? onReturning(connection, request) : "";
     var members = firstContacts.disks().membersAsMet();
     connection.send(
         FrameKind.MEMBERS_ANSWER,
@@ -152,13 +152,19 @@ final class InboundPeer implements FrameHandler {
     connection.close(Cause.STRANGER, "answered");
   }
 
-  private String onReturning(MembersRequest request) throws FrameException {
+  private String onReturning(FrameConnection connection, MembersRequest request)
+      throws FrameException {
     var process =
         new Returning(MemberTableCodec.decode(request.getReturning()), request.getLostList());
     if (!process.isWhole()) {
       throw new FrameException("a member without an id, a disk, a name or an address");
     }
-    return context.listener().onReturning(process);
+    return new CallerCheck(context, connection.certificate())
+        .faultAsFormer(process, context.members().get())
+        .map(
+            fault ->
+                "an operator: " + fault + "; if the member has moved, run keelson member update")
+        .orElseGet(() -> context.listener().onReturning(process));
   }
 
   private void onHello(FrameConnection connection, Hello hello) throws FrameException {
@@ -194,7 +200,9 @@ final class InboundPeer implements FrameHandler {
   }
 
   private boolean isRefused(FrameConnection connection, Hello hello) throws FrameException {
-    var refusal = context.handshake().judge(hello, context.members().get());
+    var members = context.members().get();
+    var caller = new CallerCheck(context, connection.certificate());
+    var refusal = context.handshake().judge(hello, members).or(() -> caller.judge(hello, members));
     if (refusal.isEmpty()) {
       return false;
     }

@@ -3,6 +3,7 @@ package dev.keelson.server.transport;
 import dev.keelson.api.peer.Refusal;
 import dev.keelson.machine.time.Clock;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +15,7 @@ final class LinkLog {
 
   private final String self;
   private final String peer;
+  private final Supplier<String> name;
   private final Clock clock;
   private boolean everConnected;
   private long lostAtNanos;
@@ -21,7 +23,8 @@ final class LinkLog {
   /** The trouble that was last spoken of; empty while there is none. */
   private String trouble = "";
 
-  LinkLog(long self, long peer, Clock clock) {
+  LinkLog(long self, long peer, Supplier<String> name, Clock clock) {
+    this.name = name;
     this.self = Handshake.hex(self);
     this.peer = Handshake.hex(peer);
     this.clock = clock;
@@ -49,11 +52,12 @@ final class LinkLog {
     lostAtNanos = clock.nanoTime();
     trouble = "lost";
     LOG.warn(
-        "peer lost member={} peer={} reason={} detail=\"{}\"",
+        "peer lost member={} peer={} reason={} detail=\"{}\" name={}",
         self,
         peer,
         reason.cause(),
-        reason.detail());
+        reason.detail(),
+        name.get());
   }
 
   /** Also called while a lost peer stays away: then it was logged before. */
@@ -68,9 +72,24 @@ final class LinkLog {
     String reason = Handshake.nameOf(refusal.getReason());
     if (changes(reason)) {
       LOG.warn(
-          "peer refuses us member={} peer={} reason={} detail=\"{}\"",
+          "peer refuses us member={} peer={} name={} reason={} detail=\"{}\"",
           self,
           peer,
+          name.get(),
+          reason,
+          refusal.getDetail());
+    }
+  }
+
+  /** This member does not accept the process that answers at the peer's address. */
+  void rejected(Refusal refusal) {
+    String reason = Handshake.nameOf(refusal.getReason());
+    if (changes("rejected " + reason)) {
+      LOG.warn(
+          "this member refuses its peer member={} peer={} name={} reason={} detail=\"{}\"",
+          self,
+          peer,
+          name.get(),
           reason,
           refusal.getDetail());
     }

@@ -27,7 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -63,11 +63,7 @@ public final class NettyPeerTransport implements MemberTransport {
   private final SnapshotTransfers transfers;
   private final Map<Long, PeerCounters> counters = new ConcurrentHashMap<>();
 
-  /**
-   * By id: peers that the table will name, or name at this address, once we have caught up. Event
-   * loop only.
-   */
-  private final Map<Long, UnknownPeer> unknownPeers = new TreeMap<>();
+  private final PeerClaims claims;
 
   /** Event loop only: no peer is dialled any more. */
   private boolean closed;
@@ -125,7 +121,8 @@ public final class NettyPeerTransport implements MemberTransport {
             clock,
             random,
             new Presence());
-    this.acceptor = new Acceptor(context, this::countersOf, this::heardFrom, this::welcome);
+    this.claims = new PeerClaims(context.listener(), this::followMembers);
+    this.acceptor = new Acceptor(context, this::countersOf, this::heardFrom, claims);
     this.firstContacts = new FirstContacts(disks, diskThread, context);
     this.transfers = new SnapshotTransfers(context, readThread);
   }
@@ -350,17 +347,18 @@ public final class NettyPeerTransport implements MemberTransport {
       return; // a tick that was due, before the loop ends
     }
     var table = members.get();
-    unknownPeers
-        .values()
-        .removeIf(peer -> peer.version() <= table.version() || table.isRemoved(peer.id()));
+    var claimed = claims.credible(table);
     var next =
         Stream.concat(
                 table.members().stream()
                     .filter(member -> member.id() != self.memberId())
-                    .map(member -> linkTo(member.id(), urlsOf(member))),
-                unknownPeers.values().stream()
-                    .filter(peer -> table.find(peer.id()).isEmpty())
-                    .map(peer -> linkTo(peer.id(), peer.peerUrls())))
+                    .map(member -> linkTo(member, Optional.ofNullable(claimed.get(member.id())))),
+                claimed.entrySet().stream()
+                    .filter(one -> table.find(one.getKey()).isEmpty())
+                    .map(
+                        one ->
+                            linkTo(
+                                one.getKey(), one.getValue().peerUrls(), one.getValue().version())))
             .toArray(PeerLink[]::new);
     var before = links;
     links = next;
@@ -379,24 +377,28 @@ public final class NettyPeerTransport implements MemberTransport {
     }
   }
 
-  private List<String> urlsOf(Member member) {
-    var moved = unknownPeers.get(member.id());
-    return moved == null ? member.peerUrls() : moved.peerUrls();
+  /** A member that answers at its recorded address has not moved, whatever a caller claims. */
+  private PeerLink linkTo(Member member, Optional<PeerClaims.Claim> claim) {
+    long id = member.id();
+    boolean followsClaim =
+        Arrays.stream(links).anyMatch(link -> link.peer() == id && link.claimedVersion() != 0);
+    if (claim.isPresent() && (followsClaim || !isConnected(id, Duration.ZERO))) {
+      return linkTo(id, claim.get().peerUrls(), claim.get().version());
+    }
+    if (followsClaim && claims.isOpen(id)) {
+      acceptor.dismiss(id); // it may have been admitted only because of the claim
+    }
+    return linkTo(id, member.peerUrls(), 0);
   }
 
-  private PeerLink linkTo(long peer, List<String> urls) {
+  private PeerLink linkTo(long peer, List<String> urls, long claimedVersion) {
     for (PeerLink link : links) {
       if (link.peer() == peer) {
-        link.moveTo(urls);
+        link.moveTo(urls, claimedVersion);
         return link;
       }
     }
-    return new PeerLink(peer, urls, context, countersOf(peer));
-  }
-
-  private void welcome(UnknownPeer unknownPeer) {
-    unknownPeers.put(unknownPeer.id(), unknownPeer);
-    followMembers();
+    return new PeerLink(peer, urls, claimedVersion, context, countersOf(peer));
   }
 
   private void heardFrom(long peer) {
@@ -486,8 +488,13 @@ public final class NettyPeerTransport implements MemberTransport {
     }
 
     @Override
-    public void onExpelled(long peer, boolean replaced, String detail) {
-      listener.onExpelled(peer, replaced, detail);
+    public boolean mayKnowMore(long peer, long membersVersion) {
+      return listener.mayKnowMore(peer, membersVersion);
+    }
+
+    @Override
+    public void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {
+      listener.onExpelled(peer, peerUrls, replaced, detail);
     }
   }
 }

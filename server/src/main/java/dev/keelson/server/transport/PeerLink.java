@@ -40,6 +40,9 @@ final class PeerLink implements FrameHandler {
   /** The connection broke, and it is not known yet whether the peer is there. */
   private boolean lost;
 
+  /** The connection that is being opened leads to a former address. */
+  private boolean movedWhileDialling;
+
   /** Since when the connection stands, if it does. */
   private volatile long readySinceNanos;
 
@@ -51,6 +54,9 @@ final class PeerLink implements FrameHandler {
 
   /** Whether messages are taken: the state as other threads may see it. */
   private volatile boolean ready;
+
+  /** The version by which the peer claims to be at {@link #urls}; 0 if they are on record. */
+  private volatile long claimedVersion;
 
   private sealed interface State {
     record Resting(ScheduledFuture<?> retry, boolean refused) implements State {}
@@ -64,14 +70,25 @@ final class PeerLink implements FrameHandler {
     record Closed() implements State {}
   }
 
-  PeerLink(long peer, List<String> urls, TransportContext context, PeerCounters counters) {
+  PeerLink(
+      long peer,
+      List<String> urls,
+      long claimedVersion,
+      TransportContext context,
+      PeerCounters counters) {
     this.peer = peer;
     this.urls = urls;
+    this.claimedVersion = claimedVersion;
     this.context = context;
     this.counters = counters;
     this.sendQueue = new SendQueue(context.config().maxOutboxBytes());
     this.backoff = new DialBackoff(context.config().timing(), context.random());
-    this.log = new LinkLog(context.self().memberId(), peer, context.clock());
+    this.log =
+        new LinkLog(
+            context.self().memberId(),
+            peer,
+            () -> Handshake.nameOf(peer, context.members().get(), this.urls),
+            context.clock());
   }
 
   long peer() {
@@ -82,7 +99,7 @@ final class PeerLink implements FrameHandler {
 
   /** Takes the message for the next {@link #drain}, or drops it. */
   void offer(Message message) {
-    if (!ready) {
+    if (!ready || isWithheld(message)) {
       counters.dropped(1);
       giveBack(message, ProposalRejection.NO_LEADER);
     } else if (!sendQueue.offer(message)) {
@@ -90,6 +107,18 @@ final class PeerLink implements FrameHandler {
       overflowed.set(true);
       giveBack(message, ProposalRejection.OVERLOADED);
     }
+  }
+
+  /** A member that has just been elected may still be connected to an address that was claimed. */
+  private boolean isWithheld(Message message) {
+    long claimed = claimedVersion;
+    return claimed != 0
+        && message instanceof Message.AppendRequest
+        && !context.listener().mayKnowMore(peer, claimed);
+  }
+
+  long claimedVersion() {
+    return claimedVersion;
   }
 
   /**
@@ -140,16 +169,18 @@ final class PeerLink implements FrameHandler {
   }
 
   /** The member may have moved. */
-  void moveTo(List<String> newUrls) {
+  void moveTo(List<String> newUrls, long newClaimedVersion) {
     if (!urls.equals(newUrls)) {
       urls = newUrls;
       switch (state) {
         case State.Greeting(var connection) -> connection.close(Cause.MEMBER_CHANGED, "new URL");
         case State.Ready(var connection) -> connection.close(Cause.MEMBER_CHANGED, "new URL");
-        case State.Resting _, State.Dialling _, State.Closed _ -> {}
+        case State.Dialling _ -> movedWhileDialling = true;
+        case State.Resting _, State.Closed _ -> {}
       }
       hurry();
     }
+    claimedVersion = newClaimedVersion;
   }
 
   /** The peer is likely to be up: no use in waiting. */
@@ -219,6 +250,7 @@ final class PeerLink implements FrameHandler {
 
   private void dial() {
     become(new State.Dialling());
+    movedWhileDialling = false;
     context.dialler().dial(urls, attempts++, this, this::onDialFailed);
   }
 
@@ -244,6 +276,10 @@ final class PeerLink implements FrameHandler {
       return;
     }
     become(new State.Greeting(connection));
+    if (movedWhileDialling) {
+      connection.close(Cause.MEMBER_CHANGED, "new URL");
+      return;
+    }
     if (connection.meetsItself()) {
       connection.close(Cause.IO_ERROR, "nobody listens there");
       return;
@@ -273,7 +309,7 @@ final class PeerLink implements FrameHandler {
   private void onWelcome(FrameConnection connection, Welcome welcome) {
     var doubt = context.handshake().judge(welcome, peer);
     if (doubt.isPresent()) {
-      log.refused(doubt.get());
+      log.rejected(doubt.get());
       connection.close(Cause.REFUSED, doubt.get().getDetail());
       return;
     }
@@ -292,9 +328,12 @@ final class PeerLink implements FrameHandler {
   private void onRefusal(FrameConnection connection, Refusal refusal) {
     log.refused(refusal);
     connection.close(Cause.REFUSED, refusal.getDetail());
+    if (claimedVersion != 0 && !context.members().get().hasOnlyFounder(context.self().memberId())) {
+      return; // only a member on record can end this one, if there is any
+    }
     switch (refusal.getReason()) {
-      case REMOVED -> context.listener().onExpelled(peer, false, refusal.getDetail());
-      case REPLACED -> context.listener().onExpelled(peer, true, refusal.getDetail());
+      case REMOVED -> context.listener().onExpelled(peer, urls, false, refusal.getDetail());
+      case REPLACED -> context.listener().onExpelled(peer, urls, true, refusal.getDetail());
       case PROTOCOL_VERSION,
           CLUSTER_ID,
           WRONG_ADDRESSEE,

@@ -4,6 +4,7 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.raft.Message;
 import dev.keelson.server.cluster.Returning;
+import java.util.List;
 
 /** Takes what peers send. Called on the transport's threads; must not block. */
 public interface PeerListener {
@@ -42,9 +43,23 @@ public interface PeerListener {
   }
 
   /**
-   * The peer refuses us for good, and so will every other.
+   * Whether to believe a peer that claims a later version of the members than this member has
+   * applied, and with it an id or an address that is not on record.
+   */
+  default boolean mayKnowMore(long peer, long membersVersion) {
+    return true;
+  }
+
+  /**
+   * The peer refuses us permanently, and so will every other.
    *
+   * @param peerUrls where the peer is, in case the member table does not list it
    * @param replaced whether it knows us with another data directory; else we were removed
    */
-  default void onExpelled(long peer, boolean replaced, String detail) {}
+  default void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {}
+
+  /** The same for a peer that the member table lists. */
+  default void onExpelled(long peer, boolean replaced, String detail) {
+    onExpelled(peer, List.of(), replaced, detail);
+  }
 }

@@ -2,6 +2,7 @@ package dev.keelson.server.rejoin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import java.util.List;
@@ -53,6 +54,16 @@ class LossTest {
 
     assertThat(Loss.of(with(learner), "c", HERE)).contains(new Loss(List.of(3L), false));
     assertThat(Loss.of(with(comingBack), "c", HERE)).contains(new Loss(List.of(3L), true));
+  }
+
+  @Test
+  void voterThatLosesItsDataAgainBeforeItsPromotionStillVotes() {
+    for (boolean voted : new boolean[] {true, false}) {
+      long id = Lineage.next(3, voted, -1);
+      var table = with(new Member(id, "c", HERE, CLIENTS, true, 4)).without(3);
+
+      assertThat(Loss.of(table, "c", HERE)).contains(new Loss(List.of(id), voted));
+    }
   }
 
   @Test

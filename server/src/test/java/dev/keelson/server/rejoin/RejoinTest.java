@@ -194,22 +194,52 @@ class RejoinTest {
   }
 
   @Test
-  void tellsItsNewAddressIfThatLeadsToItAndNoLeaderFindsIt() {
+  void memberAtAnotherAddressNamesTheCommandThatMovesIt() {
     var here = new Member(3, "c", List.of("http://new:2380"), List.of(), false, 3);
-    started(new Returning(here, List.of()), false);
+    var rejoin = started(new Returning(here, List.of()), false);
 
-    answer = says(1, BEFORE, ""); // also at the new address: it is another member's
     for (int round = 0; round < 10; round++) {
       worker.run();
     }
-    assertThat(asked).containsOnly("http://new:2380");
-
-    answer = says(3, BEFORE, "");
-    worker.run();
-    assertThat(asked).endsWith(OTHER);
+    assertThat(asked).containsOnly(OWN);
+    assertThat(rejoin.waitsFor().orElseThrow())
+        .endsWith("keelson member update 3 --peer-urls=http://new:2380");
 
     leader = 1;
     assertThat(worker.run()).isEqualTo(Round.WHEN_WOKEN);
+    assertThat(rejoin.waitsFor()).isEmpty();
+  }
+
+  @Test
+  void asksMembersThatItsFlagsDoNotName() {
+    var rejoin = started(new Returning(SELF, List.of(3L)), true);
+    var added = new Member(4, "d", List.of("http://d:2380"), List.of(), false, 4);
+    answer = says(1, BEFORE.with(added), "");
+
+    worker.run();
+    worker.run();
+
+    assertThat(asked).contains("http://d:2380");
+    assertThat(rejoin.waitsFor()).contains("a leader");
+  }
+
+  @Test
+  void leaderThatIgnoresTheRequestIsNotReportedAsMissing() {
+    var rejoin = started(new Returning(SELF, List.of(3L)), true);
+    var onlyVoter =
+        new MemberTable(7, List.of(A, new Member(3, "c", List.of(OWN), List.of(), true, 3)));
+
+    answer = says(1, onlyVoter, "a leader");
+    for (int round = 0; round < 10; round++) {
+      worker.run();
+    }
+    assertThat(rejoin.waitsFor()).contains("a leader");
+
+    answer = says(1, onlyVoter, "");
+    for (int round = 0; round < 10; round++) {
+      worker.run();
+    }
+    assertThat(rejoin.waitsFor().orElseThrow()).contains("upgrade the leader");
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.apply.ApplyResult;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.MemberTableCodec;
@@ -18,10 +19,14 @@ import dev.keelson.server.replica.Completion;
 import dev.keelson.server.replica.MembershipLog;
 import dev.keelson.server.replica.Outcome;
 import dev.keelson.server.replica.Replica;
+import dev.keelson.server.transport.MemberQuery;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +39,11 @@ class ReturningMembersTest {
   private final ManualClock clock = new ManualClock();
   private final Set<Long> connected = new HashSet<>(Set.of(2L));
   private final List<MemberChange> made = new ArrayList<>();
+
+  /** The id of the process that listens at each URL. */
+  private final Map<String, Long> listening = new HashMap<>();
+
+  private long leader = 1;
   private Role role = Role.LEADER;
   private MemberTable table =
       new MemberTable(7, List.of(member(1, "a"), member(2, "b"), member(3, "c")));
@@ -43,6 +53,7 @@ class ReturningMembersTest {
           () -> table,
           new ReconfigurationRules(1, true, 1, (peer, atLeast) -> connected.contains(peer)),
           new Log(),
+          new AddressProof(this::answerAt, Runnable::run, clock),
           clock);
 
   private static Member member(long id, String name) {
@@ -54,8 +65,18 @@ class ReturningMembersTest {
     return new Returning(member(id, name), List.of(lost));
   }
 
-  /** Asks once a second, as the process does. */
+  private Optional<MemberQuery.Answer> answerAt(String url, Returning process) {
+    return Optional.ofNullable(listening.get(url))
+        .map(id -> new MemberQuery.Answer(id, table.atBirth(), ""));
+  }
+
+  private static Returning at(String url, long id) {
+    return new Returning(member(id, "c").withPeerUrls(List.of(url)), List.of(3L));
+  }
+
+  /** Listens at its URLs, and asks once a second. */
   private String ask(Returning process, int seconds) {
+    process.self().peerUrls().forEach(url -> listening.put(url, process.self().id()));
     String told = "";
     for (int second = 0; second < seconds; second++) {
       told = members.heard(process);
@@ -77,12 +98,14 @@ class ReturningMembersTest {
     assertThat(made.getFirst().getAdd().getIsLearner()).isTrue();
     assertThat(made.getFirst().getAdd().getIncarnation()).isEqualTo(9);
     assertThat(made.getLast().getRemove()).isEqualTo(3);
+    assertThat(members.replacements()).isEqualTo(1);
   }
 
   @Test
   void ofTwoWhoWantANameNoneIsTakenUntilOneHasGone() {
     for (int second = 0; second < 20; second++) {
       ask(without(9, "c", 3L), 1);
+      listening.put("http://c:2380", 10L);
       assertThat(members.heard(without(10, "c", 3L))).contains("another process that wants");
     }
     assertThat(made).isEmpty();
@@ -126,6 +149,8 @@ class ReturningMembersTest {
     role = Role.FOLLOWER;
 
     assertThat(ask(without(9, "c", 3L), 20)).isEmpty();
+    leader = 0;
+    assertThat(ask(without(9, "c", 3L), 1)).isEqualTo("a leader");
     assertThat(made).isEmpty();
   }
 
@@ -144,9 +169,10 @@ class ReturningMembersTest {
     table = table.with(new Member(4, "c", List.of("http://d:2380"), List.of(), true, 4));
     assertThat(ask(without(9, "c", 3L), 20)).contains("another member has its name");
     assertThat(ask(without(9, "x", 3L), 20)).contains("another member has its name");
+    assertThat(ask(without(9, "c", 3L, 4L), 20)).contains("another member has its name");
 
-    var atB = new Member(9, "c", List.of("http://b:2380"), List.of(), true, 9);
-    assertThat(ask(new Returning(atB, List.of(3L, 4L)), 20)).contains("has its address");
+    table = table.without(4);
+    assertThat(ask(at("http://b:2380", 9), 20)).contains("has its address");
     assertThat(made).isEmpty();
   }
 
@@ -161,23 +187,70 @@ class ReturningMembersTest {
   }
 
   @Test
-  void aMemberThatHasMovedKeepsItsId() {
-    String url = "http://10.0.0.9:2380";
-    var moved = new Member(3, "c", List.of(url), List.of(), false, 3);
+  void processAtAnotherAddressWaitsForMemberUpdate() {
+    var elsewhere = at("http://10.0.0.9:2380", 9);
 
-    assertThat(ask(new Returning(moved, List.of()), 8)).isEmpty();
+    assertThat(ask(elsewhere, 20))
+        .startsWith("an operator: the cluster has c at http://c:2380")
+        .endsWith("keelson member update 3 --peer-urls=http://10.0.0.9:2380");
+    assertThat(made).isEmpty();
 
-    assertThat(made).hasSize(1);
-    assertThat(made.getFirst().getUpdate().getPeerUrlsList()).containsExactly(url);
+    table = table.with(member(3, "c").withPeerUrls(elsewhere.self().peerUrls()));
+    assertThat(ask(elsewhere, 8)).isEmpty();
+    assertThat(table.members()).extracting(Member::id).containsExactly(1L, 2L, 9L);
   }
 
   @Test
-  @Tag("MB-id")
-  void anOldIdWithOtherDataDoesNotMove() {
-    var other = new Member(3, "c", List.of("http://10.0.0.9:2380"), List.of(), false, 33);
-
-    assertThat(ask(new Returning(other, List.of()), 20)).contains("its data is not");
+  void namingTheRecordedUrlIsNoProof() {
+    for (int second = 0; second < 20; second++) {
+      assertThat(members.heard(without(9, "c", 3L)))
+          .isEqualTo("the leader to reach it at http://c:2380");
+      clock.advance(Duration.ofSeconds(1).toNanos());
+    }
     assertThat(made).isEmpty();
+  }
+
+  @Test
+  void unprovenClaimDoesNotHoldUpTheRealMember() {
+    for (int second = 0; second < 7; second++) {
+      members.heard(at("http://10.0.0.9:2380", 10));
+      ask(without(9, "c", 3L), 1);
+    }
+
+    assertThat(table.members()).extracting(Member::id).containsExactly(1L, 2L, 9L);
+  }
+
+  @Test
+  void memberWithTlsIsProvenOverTlsAndKeepsItsUrls() {
+    var recorded = List.of("http://c:2381", "https://c:2380");
+    table = table.with(member(3, "c").withPeerUrls(recorded));
+
+    ask(at("http://c:2380", 9), 20);
+    ask(at("http://c:2381", 9), 20);
+    assertThat(made).isEmpty();
+
+    listening.put("https://c:2380", 9L);
+    ask(at("http://c:2380", 9), 8);
+    assertThat(made.getFirst().getAdd().getPeerUrlsList()).isEqualTo(recorded);
+  }
+
+  @Test
+  void memberWithDataIsNotMovedOnItsOwnWord() {
+    var moved = member(3, "c").withPeerUrls(List.of("http://10.0.0.9:2380"));
+
+    assertThat(ask(new Returning(moved, List.of()), 20)).contains("keelson member update 3");
+    assertThat(made).isEmpty();
+  }
+
+  /** Its directory was away while another one took the place of the id that it had lost. */
+  @Test
+  void laterIdOfTheSameMemberIsReplacedToo() {
+    table = table.without(3).with(member(Lineage.next(3, true, 1L << 40), "c"));
+    long id = Lineage.next(3, true, 1L << 41);
+
+    assertThat(ask(without(id, "c", 3L), 8)).isEmpty();
+
+    assertThat(table.members()).extracting(Member::id).containsExactly(1L, 2L, id);
   }
 
   /** Makes each change at once. */
@@ -190,9 +263,6 @@ class ReturningMembersTest {
           switch (change.getChangeCase()) {
             case ADD -> table.with(MemberTableCodec.decode(change.getAdd()));
             case REMOVE -> table.without(change.getRemove());
-            case UPDATE ->
-                table.with(
-                    table.find(3).orElseThrow().withPeerUrls(change.getUpdate().getPeerUrlsList()));
             default -> throw new AssertionError(change);
           };
       completion.complete(new Outcome.Success<>(new ApplyResult.MembersChanged(table)));
@@ -217,7 +287,7 @@ class ReturningMembersTest {
 
     @Override
     public RaftStatus status() {
-      return new RaftStatus(1, role, 5, 1, 9, 9, 9, Configuration.ofVoters(Set.of(1L)), false);
+      return new RaftStatus(1, role, 5, leader, 9, 9, 9, Configuration.ofVoters(Set.of(1L)), false);
     }
   }
 }

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,24 @@ class SecurePeersTest {
   /** Of a member whose certificate another authority may have signed. */
   private TlsContexts contexts(String name, CertificateAuthority signer, String host)
       throws TlsException, IOException {
+    return contexts(name, signer, host, Optional.empty(), List.of());
+  }
+
+  /** Of a member that connects to others with a client's certificate, which names no host. */
+  private TlsContexts connectingAs(String user, String name) throws TlsException, IOException {
+    var files =
+        new CertificateFiles(directory.resolve(user + ".crt"), directory.resolve(user + ".key"));
+    authority.issue(CertificateProfile.client(user, Instant.now(), YEAR)).write(files);
+    return contexts(name, authority, "127.0.0.1", Optional.of(files), List.of());
+  }
+
+  private TlsContexts contexts(
+      String name,
+      CertificateAuthority signer,
+      String host,
+      Optional<CertificateFiles> dialling,
+      List<String> allowedNames)
+      throws TlsException, IOException {
     var files =
         new CertificateFiles(directory.resolve(name + ".crt"), directory.resolve(name + ".key"));
     signer.issue(CertificateProfile.member(name, List.of(host), Instant.now(), YEAR)).write(files);
@@ -80,11 +99,11 @@ class SecurePeersTest {
     return TlsContexts.open(
         new TlsSettings(
             Optional.of(files),
-            Optional.empty(),
+            dialling,
             Optional.of(trusted),
             true,
             Optional.empty(),
-            new TlsSettings.Allowed(List.of(), List.of(), false),
+            new TlsSettings.Allowed(allowedNames, List.of(), false),
             TlsSettings.Protocols.DEFAULT),
         List.of());
   }
@@ -132,6 +151,43 @@ class SecurePeersTest {
     assertThat(log.containing("peer handshake failed member=1").getFirst())
         .contains("remote=/127.0.0.1:", "valid for 10.0.0.2, but comes from 127.0.0.1");
     assertThat(atOne.events).isEmpty();
+  }
+
+  @Test
+  @Tag("TL-member")
+  void clientCertificateOfTheSameCaCannotActAsAMember() throws Exception {
+    start(2, connectingAs("alice", "two"), atTwo);
+
+    await().until(() -> !log.containing("the caller cannot be member member-2").isEmpty());
+
+    assertThat(log.containing("the caller cannot be member member-2").getFirst())
+        .contains("its certificate is valid for no host, not for 127.0.0.1");
+    assertThat(atTwo.events).isEmpty();
+  }
+
+  @Test
+  @Tag("TL-member")
+  void membersMayAllConnectWithSeparateCertificates() throws Exception {
+    var atThree = new RecordingListener();
+    start(2, connectingAs("client-two", "two"), atTwo);
+    start(3, connectingAs("client-three", "three"), atThree);
+
+    await()
+        .until(
+            () -> atTwo.events.contains("connected 3") && atThree.events.contains("connected 2"));
+  }
+
+  @Test
+  @Tag("TL-member")
+  void allowedCommonNameNeedsNoHost() throws Exception {
+    var allowed = List.of("two", "client-two");
+    start(
+        3,
+        contexts("three", authority, "127.0.0.1", Optional.empty(), allowed),
+        new RecordingListener());
+    start(2, connectingAs("client-two", "two"), atTwo);
+
+    await().until(() -> atTwo.events.contains("connected 3"));
   }
 
   /** It would be welcome by its hello. */

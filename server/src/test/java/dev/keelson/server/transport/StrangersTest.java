@@ -147,10 +147,11 @@ class StrangersTest {
                         .setClusterId(TestCluster.CLUSTER)
                         .setMember(4)
                         .build()));
-        await().until(() -> !log.containing("peer refuses us").isEmpty());
+        await().until(() -> !log.containing("this member refuses its peer").isEmpty());
       }
     }
-    assertThat(log.containing("reason=wrong-addressee detail=\"the peer is 4\"")).isNotEmpty();
+    assertThat(log.containing("name=member-3 reason=wrong-addressee detail=\"the peer is 4\""))
+        .isNotEmpty();
     assertThat(atOne.events).doesNotContain("connected 3");
   }
 
@@ -281,8 +282,20 @@ class StrangersTest {
     try (var peer = new RawPeer(portOfOne)) {
       peer.send(FrameKind.HELLO, RawPeer.hello(3, 1).setIncarnation(restored).build());
       assertThat(Refusal.parseFrom(peer.read().body().toArray()).getDetail())
-          .startsWith(
-              "member 3 was restored from a backup, while its cluster goes on without that");
+          .startsWith("member member-3 (3) was restored from a backup, while its cluster goes on");
+    }
+  }
+
+  /** All ids that it knows may have been replaced since. */
+  @Test
+  @Tag("MB-stale")
+  void removedMemberIsToldSoWhomeverItExpects() throws IOException {
+    cluster.members.updateAndGet(table -> table.without(3));
+
+    try (var peer = new RawPeer(portOfOne)) {
+      peer.send(FrameKind.HELLO, RawPeer.hello(3, 8).build());
+      assertThat(Refusal.parseFrom(peer.read().body().toArray()).getReason())
+          .isEqualTo(Refusal.Reason.REMOVED);
     }
   }
 
