@@ -42,7 +42,11 @@ final class BackupHealth {
   }
 
   synchronized boolean isStalled() {
-    return working && clock.nanoTime() - progressNanos > STALL_NANOS;
+    return isBlockedFor(STALL_NANOS);
+  }
+
+  synchronized boolean isBlockedFor(long nanos) {
+    return working && clock.nanoTime() - progressNanos > nanos;
   }
 
   /** Counts a failure that lasts until {@link #recovered}. */

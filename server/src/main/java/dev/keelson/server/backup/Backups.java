@@ -36,6 +36,9 @@ public final class Backups implements Round, AutoCloseable {
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long LONGEST_RETRY_SECONDS = 60;
 
+  /** A call that has blocked this long is the reason why a compaction has stopped waiting. */
+  private static final long BLOCKED_NANOS = 20 * SECOND_NANOS;
+
   /** Shorter pauses would cost more than they spread. */
   private static final long LEAST_PAUSE_NANOS = 5_000_000;
 
@@ -222,7 +225,8 @@ public final class Backups implements Round, AutoCloseable {
       worker.wake();
     }
     boolean allowed = hold.allows(compactRevision);
-    if (allowed && health.isStalled()) {
+    boolean overdue = hold.isUnsaved() && health.isBlockedFor(BLOCKED_NANOS);
+    if (allowed && (overdue || health.isStalled())) {
       // Not on the caller's thread: closing the last view of a replaced store joins that thread.
       var _ = CompletableFuture.runAsync(store::revoke);
     }
@@ -407,7 +411,7 @@ public final class Backups implements Round, AutoCloseable {
       var written = store.read(this::save);
       backupRetryEpochSeconds = 0;
       log.info("backup written place={} file={}", place, written.name());
-      new Retention(place, rule, source.disks(), health::progress).apply(written);
+      new Retention(place, rule, source.disks(), this::keepUp).apply(written);
       var _ = backups(source.epochSeconds().getAsLong());
     } catch (CancelledException e) {
       throw e;

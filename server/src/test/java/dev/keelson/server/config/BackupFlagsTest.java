@@ -24,6 +24,23 @@ class BackupFlagsTest {
 
   @ParameterizedTest
   @CsvSource({
+    "--backup-keep=3, --backup-interval=1m, 3, 180",
+    "--backup-retention=48h, --backup-interval=1m, 1, 172800",
+    "--backup-retention=48h, --backup-keep=5, 5, 172800"
+  })
+  void retentionHasACountAndAnAge(String first, String second, int keep, long seconds)
+      throws ConfigException {
+    assertThat(
+            ServerConfig.of("--backup-dir=/backups", first, second)
+                .resources()
+                .backup()
+                .orElseThrow())
+        .returns(keep, ServerConfig.Backup::keep)
+        .returns(seconds, ServerConfig.Backup::retentionSeconds);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "s3://bucket, bucket, ''",
     "s3://my.bucket/, my.bucket, ''",
     "s3://bucket/a/b, bucket, a/b/",
@@ -42,6 +59,9 @@ class BackupFlagsTest {
         "--backup-interval=0",
         "--backup-interval=10s",
         "--backup-keep=0",
+        "--backup-retention=0",
+        "--backup-retention=-1h",
+        "--backup-retention=week",
         "--backup-dir=s3://",
         "--backup-dir=s3://No_Bucket/x"
       })
