@@ -19,6 +19,7 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] args) {
+    configureBucketAccess();
     String command = args.length == 0 ? "help" : args[0];
     var rest = Arrays.copyOfRange(args, Math.min(1, args.length), args.length);
     switch (command) {
@@ -38,6 +39,16 @@ public final class Main {
           Runtime.getRuntime().halt(client(Program.ETCDCTL, List.of(rest), System.getenv()));
       default -> Runtime.getRuntime().halt(client(Program.KEELSON, List.of(args), System.getenv()));
     }
+  }
+
+  /** These apply to the whole JVM, so a member that is embedded in another program leaves them. */
+  private static void configureBucketAccess() {
+    var properties = System.getProperties();
+    // By name, so that the AWS SDK is not loaded unless a bucket is used.
+    properties.putIfAbsent(
+        "software.amazon.awssdk.http.service.impl", "dev.keelson.server.backup.s3.AwsHttpService");
+    // Allows the password in https_proxy.
+    properties.putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
   }
 
   /** Runs a client command of this name, if there is one, and returns the exit code. */

@@ -5,20 +5,30 @@ import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.backup.ReadListener;
 import dev.keelson.server.config.BackupLocation;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
-import software.amazon.awssdk.core.exception.SdkException;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.MultipartUpload;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** A bucket for backups. Objects are never changed: each part of the changes is one of its own. */
 public final class S3Bucket implements BackupPlace {
+  private static final Logger log = LoggerFactory.getLogger(S3Bucket.class);
+  private static final String BACKUP_PREFIX = "keelson-";
+
   /** Each look and each object is a request that is paid for. */
   private static final Pace PACE = new Pace(60, 10);
 
@@ -27,6 +37,12 @@ public final class S3Bucket implements BackupPlace {
   private final BackupLocation.Bucket bucket;
   private final Supplier<S3Client> connect;
   private Optional<S3Client> connected = Optional.empty();
+
+  /** After a failure the settings are read again, since an operator may have repaired them. */
+  private boolean stale;
+
+  /** Changes are saved during an upload, so calls can be nested. */
+  private int depth;
 
   /** A call of the SDK, which reports failures by exceptions that need not be caught. */
   @FunctionalInterface
@@ -44,15 +60,34 @@ public final class S3Bucket implements BackupPlace {
     this.connect = connect;
   }
 
-  private <T> T call(Call<T> call) throws IOException {
+  /**
+   * Runs a call, and turns every failure into an {@link IOException}.
+   *
+   * @param name of the object, for messages; or empty
+   */
+  private <T> T call(String name, Call<T> call) throws IOException {
+    depth++;
     try {
       if (connected.isEmpty()) {
         connected = Optional.of(connect.get());
       }
       return call.on(connected.get());
-    } catch (SdkException e) {
-      throw new IOException(this + ": " + e.getMessage(), e);
+    } catch (NoSuchKeyException e) {
+      throw new NoSuchFileException(this + name, null, "the object does not exist");
+    } catch (EngineException e) {
+      throw e; // of the store that is being uploaded
+    } catch (RuntimeException e) {
+      stale = true;
+      throw new IOException(this + name + ": " + reason(e), e);
+    } finally {
+      if (--depth == 0 && stale) {
+        close();
+      }
     }
+  }
+
+  private static String reason(RuntimeException e) {
+    return e.getMessage() == null ? e.toString() : e.getMessage();
   }
 
   private String key(String name) {
@@ -67,6 +102,7 @@ public final class S3Bucket implements BackupPlace {
   @Override
   public List<Stored> list(String prefix) throws IOException {
     return call(
+        "",
         client ->
             client
                 .listObjectsV2Paginator(
@@ -86,8 +122,10 @@ public final class S3Bucket implements BackupPlace {
   @Override
   public void save(String name, EtcdImage image, ReadListener reading) throws IOException {
     long bytes = image.bytes() + SnapshotDigest.BYTES;
+    abortAbandonedUploads();
     byte[] sum =
         call(
+            name,
             client -> {
               var digest = SnapshotDigest.sha256();
               try (var upload = new Upload(client, bucket.name(), key(name), bytes)) {
@@ -100,8 +138,49 @@ public final class S3Bucket implements BackupPlace {
             });
     if (!Arrays.equals(sum, sumOf(name, image.bytes(), reading))) {
       delete(name);
-      throw new IOException(this + ": " + name + " comes back damaged");
+      throw new IOException(this + name + ": the object differs from what was uploaded");
     }
+  }
+
+  /**
+   * Deletes the parts that a killed member has left, which are billed but not listed. Only one
+   * member writes at a time, so no other upload of a backup is in progress.
+   */
+  private void abortAbandonedUploads() {
+    try {
+      var uploads = uploads(key(BACKUP_PREFIX));
+      // MinIO finds uploads only by their whole key, or without a prefix.
+      for (var upload : uploads.isEmpty() ? uploads("") : uploads) {
+        if (upload.key().matches(Pattern.quote(key(BACKUP_PREFIX)) + "[^/]+\\.db")) {
+          var _ =
+              call(
+                  "",
+                  client ->
+                      client.abortMultipartUpload(
+                          request ->
+                              request
+                                  .bucket(bucket.name())
+                                  .key(upload.key())
+                                  .uploadId(upload.uploadId())));
+          log.info("aborted an unfinished upload place={} key={}", this, upload.key());
+        }
+      }
+    } catch (IOException e) {
+      log.warn(
+          "failed to clean up unfinished uploads; allow s3:ListBucketMultipartUploads and"
+              + " s3:AbortMultipartUpload, or add a lifecycle rule reason={}",
+          e.getMessage());
+    }
+  }
+
+  /** The first page. Any others are found before the next backup. */
+  private List<MultipartUpload> uploads(String prefix) throws IOException {
+    return call(
+        "",
+        client ->
+            client
+                .listMultipartUploads(request -> request.bucket(bucket.name()).prefix(prefix))
+                .uploads());
   }
 
   private byte[] sumOf(String name, long bytes, ReadListener reading) throws IOException {
@@ -130,16 +209,27 @@ public final class S3Bucket implements BackupPlace {
   public void append(String name, byte[] part) throws IOException {
     var _ =
         call(
+            name,
             client ->
                 client.putObject(
-                    request -> request.bucket(bucket.name()).key(key(name)),
+                    request ->
+                        request
+                            .bucket(bucket.name())
+                            .key(key(name))
+                            .contentMD5(Md5Utils.md5AsBase64(part)),
                     RequestBody.fromBytes(part)));
   }
 
   @Override
   public InputStream read(String name) throws IOException {
-    return call(
-        client -> client.getObject(request -> request.bucket(bucket.name()).key(key(name))));
+    return new Download(
+        this + name,
+        options ->
+            call(
+                name,
+                client ->
+                    client.getObject(
+                        request -> options.accept(request.bucket(bucket.name()).key(key(name))))));
   }
 
   @Override
@@ -151,12 +241,15 @@ public final class S3Bucket implements BackupPlace {
   public void delete(String name) throws IOException {
     var _ =
         call(
+            name,
             client -> client.deleteObject(request -> request.bucket(bucket.name()).key(key(name))));
   }
 
   @Override
   public void close() {
     connected.ifPresent(S3Client::close);
+    connected = Optional.empty();
+    stale = false;
   }
 
   @Override

@@ -1,59 +1,69 @@
 package dev.keelson.server.backup.s3;
 
 import java.time.Duration;
-import java.util.Optional;
-import java.util.stream.Stream;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkClientException;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.AwsProfileRegionProvider;
-import software.amazon.awssdk.regions.providers.AwsRegionProviderChain;
-import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
+import software.amazon.awssdk.regions.providers.InstanceProfileRegionProvider;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 
-/**
- * Finds endpoint, region and credentials where all tools for S3 look for them: in environment
- * variables, the profile in {@code ~/.aws}, and the role of the machine or container.
- */
+/** Makes a client from the settings that the AWS CLI would use. */
 public final class S3Connection {
-  private static final Duration CONNECT = Duration.ofSeconds(10);
-  private static final Duration SILENCE = Duration.ofSeconds(60);
+  /** Sockets have no timeout for writing, and a server may send one byte a minute. */
+  private static final Duration LONGEST_REQUEST = Duration.ofMinutes(5);
 
   private S3Connection() {}
 
-  /** Connects by what the process was given. */
+  /** Connects by the environment of this process. */
   public static S3Client open() {
-    var builder = prepared();
-    region().ifPresent(builder::region);
+    return open(S3Settings.ofProcess());
+  }
+
+  static S3Client open(S3Settings settings) {
+    var endpoint = settings.endpoint();
+    var region =
+        settings
+            .region()
+            .map(Region::of)
+            .orElseGet(() -> endpoint.isPresent() ? Region.US_EAST_1 : regionOfMachine());
+    var builder =
+        prepared()
+            .httpClient(AwsHttpService.client(settings))
+            .region(region)
+            .crossRegionAccessEnabled(true)
+            .forcePathStyle(settings.isPathStyle())
+            .credentialsProvider(
+                DefaultCredentialsProvider.builder()
+                    .profileFile(settings.files())
+                    .profileName(settings.profileName())
+                    .build())
+            .overrideConfiguration(
+                client ->
+                    client
+                        .defaultProfileFileSupplier(settings.files())
+                        .defaultProfileName(settings.profileName())
+                        .apiCallAttemptTimeout(LONGEST_REQUEST));
+    endpoint.ifPresent(builder::endpointOverride);
     return builder.build();
   }
 
-  /** How we speak to any server. Many know neither buckets as hosts, nor chunks and their sums. */
+  /** Many servers support neither chunked uploads nor the newer checksums. */
   static S3ClientBuilder prepared() {
     return S3Client.builder()
-        .httpClientBuilder(
-            UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE))
-        .forcePathStyle(true)
         .serviceConfiguration(service -> service.chunkedEncodingEnabled(false))
         .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
         .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
   }
 
-  /** Empty to ask the machine, which only one of AWS can tell. */
-  private static Optional<Region> region() {
+  /** Outside EC2 any region will do, because S3 redirects to that of the bucket. */
+  private static Region regionOfMachine() {
     try {
-      return Optional.of(
-          new AwsRegionProviderChain(
-                  new SystemSettingsRegionProvider(), new AwsProfileRegionProvider())
-              .getRegion());
+      return new InstanceProfileRegionProvider().getRegion();
     } catch (SdkClientException e) {
-      boolean elsewhere =
-          Stream.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
-              .anyMatch(name -> System.getenv(name) != null);
-      return elsewhere ? Optional.of(Region.US_EAST_1) : Optional.empty();
+      return Region.US_EAST_1;
     }
   }
 }

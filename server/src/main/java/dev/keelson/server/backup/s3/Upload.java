@@ -2,11 +2,13 @@ package dev.keelson.server.backup.s3;
 
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** An object that is sent in parts, so that one part is in memory. It is there once finished. */
 final class Upload extends OutputStream {
@@ -68,10 +70,21 @@ final class Upload extends OutputStream {
     String upload = id.get();
     var sent =
         client.uploadPart(
-            request -> request.bucket(bucket).key(key).uploadId(upload).partNumber(number),
+            request ->
+                request
+                    .bucket(bucket)
+                    .key(key)
+                    .uploadId(upload)
+                    .partNumber(number)
+                    .contentMD5(md5()),
             content());
     parts.add(CompletedPart.builder().partNumber(number).eTag(sent.eTag()).build());
     filled = 0;
+  }
+
+  /** A bucket with Object Lock refuses uploads without a checksum. All servers know this one. */
+  private String md5() {
+    return Md5Utils.md5AsBase64(filled == buffer.length ? buffer : Arrays.copyOf(buffer, filled));
   }
 
   private RequestBody content() {
@@ -81,7 +94,8 @@ final class Upload extends OutputStream {
   /** Sends the rest. */
   void finish() {
     if (id.isEmpty()) {
-      var _ = client.putObject(request -> request.bucket(bucket).key(key), content());
+      var _ =
+          client.putObject(request -> request.bucket(bucket).key(key).contentMD5(md5()), content());
       return;
     }
     sendPart();

@@ -16,11 +16,14 @@ import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class S3BucketTest {
   @TempDir private Path folder;
@@ -111,6 +114,58 @@ class S3BucketTest {
 
     assertThat(server.openParts()).isZero();
     assertThat(server.objects()).isEmpty();
+  }
+
+  @Test
+  void theNextBackupAbortsUploadsThatAKilledMemberLeft() throws IOException {
+    var others = List.of("backups/a/b/keelson-c/keelson-1.db", "backups/a/keelson-1.db");
+    server.uploads().addAll(others);
+    server.uploads().add("backups/a/b/keelson-20260102T030405Z-1-0000beef.db");
+
+    save("next");
+
+    assertThat(server.uploads()).containsExactlyInAnyOrderElementsOf(others);
+  }
+
+  private byte[] store(String name, int seed) throws IOException {
+    var content = new byte[100_000];
+    new Random(seed).nextBytes(content);
+    bucket.append(name, content);
+    return content;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 9", "true, 1"})
+  void aBrokenDownloadIsResumed(boolean ignoresRanges, int breaks) throws IOException {
+    byte[] content = store("object", 1);
+    server.ignoreRanges(ignoresRanges);
+    server.breakDownloads(breaks, 10_000);
+
+    try (var in = bucket.read("object")) {
+      assertThat(in.readAllBytes()).isEqualTo(content);
+    }
+  }
+
+  @Test
+  void aDownloadThatKeepsBreakingNamesTheObject() throws IOException {
+    var _ = store("object", 1);
+    server.ignoreRanges(true);
+    server.breakDownloads(100, 10);
+
+    assertThatThrownBy(() -> bucket.read("object").readAllBytes())
+        .hasMessageStartingWith(
+            "s3://backups/a/b/object: the download failed 4 times after byte 10");
+  }
+
+  @Test
+  void aDownloadIsNotResumedFromAnotherVersion() throws IOException {
+    var _ = store("object", 1);
+    server.breakDownloads(1, 10);
+    try (var in = bucket.read("object")) {
+      var _ = store("object", 2);
+
+      assertThatThrownBy(in::readAllBytes).hasMessageContaining("replaced during the download");
+    }
   }
 
   @Test

@@ -1,7 +1,10 @@
 package dev.keelson.server.backup.s3;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -9,21 +12,31 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** The calls of S3 that backups need, on loopback and in memory. It believes every signature. */
 final class S3Double implements AutoCloseable {
   /** When all objects were written. */
   static final Instant WRITTEN = Instant.parse("2026-01-02T03:04:05Z");
 
+  private static final InetSocketAddress LOOPBACK =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+  private static final int PARTIAL = 206;
+  private static final int BAD_REQUEST = 400;
   private static final int OK = 200;
   private static final int NO_CONTENT = 204;
   private static final int NOT_FOUND = 404;
@@ -34,16 +47,61 @@ final class S3Double implements AutoCloseable {
   private final SortedMap<Integer, byte[]> parts = new ConcurrentSkipListMap<>();
   private volatile boolean refusing;
 
+  private final Set<String> uploads = new ConcurrentSkipListSet<>();
+  private final AtomicInteger breaks = new AtomicInteger();
+  private volatile int bytesBeforeBreak;
+  private volatile boolean ignoringRanges;
+  private volatile Headers lastHeaders = new Headers();
+
   S3Double() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    this(HttpServer.create(LOOPBACK, 0));
+  }
+
+  S3Double(SSLContext tls) throws IOException {
+    this(secure(tls));
+  }
+
+  private S3Double(HttpServer server) {
+    this.server = server;
     server.createContext("/", this::answer);
     server.start();
+  }
+
+  private static HttpServer secure(SSLContext tls) throws IOException {
+    var secure = HttpsServer.create(LOOPBACK, 0);
+    secure.setHttpsConfigurator(new HttpsConfigurator(tls));
+    return secure;
+  }
+
+  String url() {
+    String scheme = server instanceof HttpsServer ? "https" : "http";
+    return scheme + "://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  String lastHeader(String name) {
+    return String.valueOf(lastHeaders.getFirst(name));
+  }
+
+  /** The paths of multipart uploads that were neither completed nor aborted. */
+  Set<String> uploads() {
+    return uploads;
+  }
+
+  /** Closes the connection of the next downloads after so many bytes. */
+  void breakDownloads(int times, int afterBytes) {
+    bytesBeforeBreak = afterBytes;
+    breaks.set(times);
+  }
+
+  void ignoreRanges(boolean ignore) {
+    ignoringRanges = ignore;
   }
 
   /** Never looks for credentials anywhere. */
   S3Client client() {
     return S3Connection.prepared()
-        .endpointOverride(URI.create("http://127.0.0.1:" + server.getAddress().getPort()))
+        .endpointOverride(URI.create(url()))
+        .forcePathStyle(true)
         .region(Region.US_EAST_1)
         .credentialsProvider(
             StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret")))
@@ -69,6 +127,7 @@ final class S3Double implements AutoCloseable {
       byte[] body = call.getRequestBody().readAllBytes();
       String path = call.getRequestURI().getPath().substring(1);
       var query = query(call.getRequestURI());
+      lastHeaders = call.getRequestHeaders();
       if (refusing) {
         send(call, FORBIDDEN, "<Error><Code>AccessDenied</Code><Message>no</Message></Error>");
         return;
@@ -79,6 +138,7 @@ final class S3Double implements AutoCloseable {
         case "DELETE" -> {
           if (query.containsKey("uploadId")) {
             parts.clear();
+            uploads.remove(path);
           } else {
             objects.remove(path);
           }
@@ -104,6 +164,11 @@ final class S3Double implements AutoCloseable {
 
   private void put(HttpExchange call, String path, Map<String, String> query, byte[] body)
       throws IOException {
+    // As in a bucket with Object Lock.
+    if (!Md5Utils.md5AsBase64(body).equals(call.getRequestHeaders().getFirst("Content-MD5"))) {
+      send(call, BAD_REQUEST, "<Error><Code>InvalidRequest</Code><Message>MD5</Message></Error>");
+      return;
+    }
     String number = query.get("partNumber");
     if (number == null) {
       objects.put(path, body);
@@ -116,6 +181,7 @@ final class S3Double implements AutoCloseable {
 
   private void post(HttpExchange call, String path, Map<String, String> query) throws IOException {
     if (query.containsKey("uploads")) {
+      uploads.add(path);
       send(
           call,
           OK,
@@ -123,6 +189,7 @@ final class S3Double implements AutoCloseable {
               + "</InitiateMultipartUploadResult>");
       return;
     }
+    uploads.remove(path);
     var whole = new ByteArrayOutputStream();
     parts.values().forEach(whole::writeBytes);
     parts.clear();
@@ -134,6 +201,16 @@ final class S3Double implements AutoCloseable {
   }
 
   private void get(HttpExchange call, String path, Map<String, String> query) throws IOException {
+    if (query.containsKey("uploads")) {
+      String found =
+          uploads.stream()
+              .map(upload -> upload.substring(upload.indexOf('/') + 1))
+              .filter(key -> key.startsWith(query.getOrDefault("prefix", "")))
+              .map(key -> "<Upload><Key>" + key + "</Key><UploadId>one</UploadId></Upload>")
+              .collect(Collectors.joining());
+      send(call, OK, "<ListMultipartUploadsResult>" + found + "</ListMultipartUploadsResult>");
+      return;
+    }
     if (query.containsKey("list-type")) {
       String bucket = path.replaceAll("/$", "") + "/";
       String prefix = bucket + query.getOrDefault("prefix", "");
@@ -160,8 +237,18 @@ final class S3Double implements AutoCloseable {
       send(call, NOT_FOUND, "<Error><Code>NoSuchKey</Code><Message>none</Message></Error>");
       return;
     }
-    call.sendResponseHeaders(OK, object.length);
-    call.getResponseBody().write(object);
+    String range = ignoringRanges ? null : call.getRequestHeaders().getFirst("Range");
+    int from = range == null ? 0 : Integer.parseInt(range.replaceAll("\\D", ""));
+    if (range != null) {
+      call.getResponseHeaders()
+          .add("Content-Range", "bytes %d-%d/%d".formatted(from, object.length - 1, object.length));
+    }
+    call.getResponseHeaders().add("ETag", "\"" + Arrays.hashCode(object) + "\"");
+    int rest = object.length - from;
+    call.sendResponseHeaders(range == null ? OK : PARTIAL, rest);
+    boolean broken = breaks.getAndDecrement() > 0 && bytesBeforeBreak < rest;
+    call.getResponseBody().write(object, from, broken ? bytesBeforeBreak : rest);
+    call.getResponseBody().flush();
   }
 
   private static void send(HttpExchange call, int status, String text) throws IOException {
