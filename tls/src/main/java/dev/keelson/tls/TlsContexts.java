@@ -4,7 +4,6 @@ import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
@@ -327,7 +326,10 @@ public final class TlsContexts {
   private X509ExtendedTrustManager trusted() throws TlsException {
     try {
       var factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(authorities.isEmpty() ? null : storeOf(authorities.get().value()));
+      factory.init(
+          authorities.isEmpty()
+              ? TrustStores.ofSystem(System.getenv())
+              : TrustStores.of(authorities.get().value()));
       return (X509ExtendedTrustManager)
           Arrays.stream(factory.getTrustManagers())
               .filter(X509ExtendedTrustManager.class::isInstance)
@@ -336,15 +338,5 @@ public final class TlsContexts {
     } catch (GeneralSecurityException | IOException e) {
       throw new TlsException("authorities cannot be trusted: " + e.getMessage(), e);
     }
-  }
-
-  private static KeyStore storeOf(List<X509Certificate> certificates)
-      throws GeneralSecurityException, IOException {
-    var store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    for (int i = 0; i < certificates.size(); i++) {
-      store.setCertificateEntry("authority-" + i, certificates.get(i));
-    }
-    return store;
   }
 }

@@ -4,10 +4,8 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -104,17 +102,10 @@ public final class TlsSockets {
   private static TrustManager[] trusted(Optional<Path> authorities)
       throws TlsException, GeneralSecurityException, IOException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    if (authorities.isEmpty()) {
-      factory.init((KeyStore) null);
-      return factory.getTrustManagers();
-    }
-    var store = KeyStore.getInstance(KeyStore.getDefaultType());
-    store.load(null, null);
-    List<X509Certificate> certificates = Certificates.read(SourceFile.read(authorities.get()));
-    for (int i = 0; i < certificates.size(); i++) {
-      store.setCertificateEntry("authority-" + i, certificates.get(i));
-    }
-    factory.init(store);
+    factory.init(
+        authorities.isEmpty()
+            ? TrustStores.ofSystem(System.getenv())
+            : TrustStores.ofFile(authorities.get()));
     return factory.getTrustManagers();
   }
 

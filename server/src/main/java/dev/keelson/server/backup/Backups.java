@@ -472,12 +472,15 @@ public final class Backups implements Round, AutoCloseable {
   /** Saves the last changes: this may be the last time that the member runs. */
   @Override
   public void end() {
+    health.progress();
     try (place) {
       if (changes.isPresent() && (sharing == Sharing.EXCLUSIVE || presentRole().equals(role))) {
         var _ = changes.get().append();
       }
     } catch (IOException | RuntimeException e) {
       log.warn("failed to save the last changes place={} reason={}", place, e.toString());
+    } finally {
+      health.idle();
     }
   }
 
