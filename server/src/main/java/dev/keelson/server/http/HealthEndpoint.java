@@ -61,12 +61,16 @@ public final class HealthEndpoint implements HttpEndpoint {
     return "RANGE ERROR:" + error;
   }
 
+  /** The body for a member that does not serve. A reason may quote names that peers have chosen. */
+  public static String unhealthy(String reason) {
+    String escaped = reason.replaceAll("[\"\\\\]", "\\\\$0").replaceAll("\\p{Cntrl}", " ");
+    return "{\"health\":\"false\",\"reason\":\"%s\"}%n".formatted(escaped);
+  }
+
   private HttpReply reply(Optional<String> reason) {
     measures.answered(reason.isEmpty());
     return reason
-        .map(
-            text ->
-                HttpReply.plain(503, "{\"health\":\"false\",\"reason\":\"%s\"}%n".formatted(text)))
+        .map(text -> HttpReply.plain(503, unhealthy(text)))
         .orElseGet(
             () ->
                 HttpReply.text(
