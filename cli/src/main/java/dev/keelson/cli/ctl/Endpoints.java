@@ -46,8 +46,13 @@ final class Endpoints {
   /** Asks all at the same time. */
   static <T> List<Asked<T>> ask(Arguments arguments, Session session, Question<T> question)
       throws CtlException {
+    return askAll(of(arguments, session), session, question);
+  }
+
+  /** Asks these endpoints at the same time. */
+  static <T> List<Asked<T>> askAll(List<String> endpoints, Session session, Question<T> question) {
     var all = new ArrayList<CompletableFuture<Asked<T>>>();
-    for (String endpoint : of(arguments, session)) {
+    for (String endpoint : endpoints) {
       all.add(
           CompletableFuture.supplyAsync(
               () -> ask(endpoint, session, question),

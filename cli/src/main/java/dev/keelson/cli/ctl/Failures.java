@@ -5,6 +5,7 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonException;
 import io.grpc.Status;
+import java.util.List;
 import java.util.Locale;
 
 /** Describes a failed call in one line. */
@@ -37,6 +38,16 @@ final class Failures {
     return program == Program.ETCDCTL
         ? likeEtcdctl(StatusCode.valueOf(end.getCode().name()), said)
         : said;
+  }
+
+  /** Suggests {@code keelson up} only to a user who has not named a cluster. */
+  static String unreachable(List<String> endpoints, String reason) {
+    boolean isFirstUse =
+        endpoints.equals(List.of(GlobalFlags.COMMON.getFirst().initial()))
+            && reason.endsWith("Connection refused");
+    return "no member can be reached: "
+        + reason
+        + (isFirstUse ? " (set --endpoints, or start a local test cluster with `keelson up`)" : "");
   }
 
   private static String likeEtcdctl(StatusCode code, String said) {

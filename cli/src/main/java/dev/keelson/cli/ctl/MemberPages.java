@@ -1,34 +1,118 @@
 package dev.keelson.cli.ctl;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.keelson.tls.TlsSockets;
 import java.io.IOException;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ProtocolException;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.Optional;
-import javax.net.ssl.HttpsURLConnection;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLSocket;
 
-/** Pages that a member serves beside its API. */
+/**
+ * Reads the HTTP pages of a member. Uses HTTP/1.0 on a socket, because HttpURLConnection drops the
+ * Origin header, and java.net.http cannot use the socket factory that the TLS flags produce.
+ */
 record MemberPages(Settings settings) {
-  private static final int FIRST_FAILURE = 400;
+  private static final int MAX_BYTES = 16 << 20;
+  private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
 
-  /** The page, also if it tells of a failure. */
+  /** An origin that no member can have in its {@code --cors}; it is never contacted. */
+  private static final String FOREIGN_ORIGIN = "https://keelson-doctor.invalid";
+
+  /** The origin is forbidden, the JSON API is off, or the host name is not allowed. */
+  private static final Set<Integer> NOT_SERVED = Set.of(403, 404, 421);
+
+  record Page(int status, String body) {}
+
+  /** The body of a page, whatever its status. */
   String get(String endpoint, String path) throws IOException, CtlException {
-    Optional<TlsSockets> tls = settings.security().of(endpoint);
-    String scheme = tls.isPresent() ? "https://" : "http://";
-    String url = scheme + Security.bare(endpoint) + path;
-    var connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
-    int timeout = Math.toIntExact(settings.commandTimeout().toMillis());
-    connection.setConnectTimeout(timeout);
-    connection.setReadTimeout(timeout);
-    if (connection instanceof HttpsURLConnection https) {
-      https.setSSLSocketFactory(tls.orElseThrow().factory());
+    return page(endpoint, path).body();
+  }
+
+  Page page(String endpoint, String path) throws IOException, CtlException {
+    return request(endpoint, path, "");
+  }
+
+  /** The body of a page; empty if the member does not serve it. */
+  String getOrEmpty(String endpoint, String path) throws CtlException {
+    try {
+      return get(endpoint, path);
+    } catch (IOException e) {
+      return "";
     }
-    boolean failed = connection.getResponseCode() >= FIRST_FAILURE;
-    try (var in = failed ? connection.getErrorStream() : connection.getInputStream()) {
-      return in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    } finally {
-      connection.disconnect();
+  }
+
+  /**
+   * Whether the JSON API accepts requests from a web page of a foreign origin. CORS headers do not
+   * decide that: without them a browser hides the response, but still sends the request.
+   */
+  boolean allowsAnyOrigin(String endpoint) throws CtlException {
+    try {
+      var page = request(endpoint, "/v3/kv/range", "Origin: " + FOREIGN_ORIGIN + "\r\n");
+      return !NOT_SERVED.contains(page.status);
+    } catch (IOException e) {
+      return false;
     }
+  }
+
+  private Page request(String endpoint, String path, String headers)
+      throws IOException, CtlException {
+    String authority = Security.bare(endpoint).replaceFirst("/$", "");
+    try (var plain = connect(authority);
+        var socket = secured(plain, authority, settings.security().of(endpoint))) {
+      String request = "GET %s HTTP/1.0\r\nHost: %s\r\n%s\r\n".formatted(path, authority, headers);
+      socket.getOutputStream().write(request.getBytes(UTF_8));
+      String response = new String(socket.getInputStream().readNBytes(MAX_BYTES), UTF_8);
+      var status = STATUS_LINE.matcher(response);
+      int headEnd = response.indexOf("\r\n\r\n");
+      if (!status.lookingAt() || headEnd < 0) {
+        throw new ProtocolException("connection closed without an HTTP response");
+      }
+      return new Page(Integer.parseInt(status.group(1)), response.substring(headEnd + 4));
+    }
+  }
+
+  private Socket connect(String authority) throws IOException {
+    InetSocketAddress address;
+    try {
+      int port = Integer.parseInt(authority.substring(authority.lastIndexOf(':') + 1));
+      address = new InetSocketAddress(hostOf(authority), port);
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw new ConnectException("not host:port");
+    }
+    var socket = new Socket();
+    try {
+      socket.connect(address, Math.clamp(settings.dialTimeout().toMillis(), 1, Integer.MAX_VALUE));
+      socket.setSoTimeout(Math.clamp(settings.commandTimeout().toMillis(), 1, Integer.MAX_VALUE));
+      return socket;
+    } catch (IOException e) {
+      socket.close();
+      throw e instanceof SocketTimeoutException ? new ConnectException("Connection timed out") : e;
+    }
+  }
+
+  private static Socket secured(Socket plain, String authority, Optional<TlsSockets> tls)
+      throws IOException {
+    if (tls.isEmpty()) {
+      return plain;
+    }
+    var socket =
+        (SSLSocket)
+            tls.get().factory().createSocket(plain, hostOf(authority), plain.getPort(), true);
+    var parameters = socket.getSSLParameters();
+    // The trust manager checks the name, so --insecure-skip-tls-verify still skips it.
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    socket.setSSLParameters(parameters);
+    return socket;
+  }
+
+  private static String hostOf(String authority) {
+    return authority.substring(0, authority.lastIndexOf(':')).replaceAll("^\\[|]$", "");
   }
 }

@@ -142,9 +142,7 @@ final class Session implements AutoCloseable {
       terminal.say("Warning: no member can be reached: " + reason);
       throw new CtlException(CtlException.FAILED, Failures.TOO_LATE);
     }
-    throw new CtlException(
-        CtlException.FAILED,
-        "no member can be reached: " + reason + " (`keelson up` starts a cluster here)");
+    throw new CtlException(CtlException.FAILED, Failures.unreachable(settings.endpoints(), reason));
   }
 
   @Override

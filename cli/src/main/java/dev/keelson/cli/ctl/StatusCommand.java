@@ -1,14 +1,15 @@
 package dev.keelson.cli.ctl;
 
-import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
-import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.Overview;
 import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
+import dev.keelson.cli.doctor.Builds;
+import dev.keelson.cli.doctor.Waiting;
+import dev.keelson.client.KeelsonException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,9 +48,7 @@ final class StatusCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     var asked = new Asked();
-    var request = MemberListRequest.getDefaultInstance();
-    var list = session.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request);
-    List<Member> members = session.await(list).getMembersList();
+    List<Member> members = members(session);
     // The user's endpoints are known to work from here; those that the members advertise may not.
     asked.ask(session, session.settings().endpoints());
     List<String> others = new ArrayList<>();
@@ -63,7 +62,69 @@ final class StatusCommand implements CtlCommand {
         asked.ask(rest, others);
       }
     }
-    return print(members, asked, session, arguments.isGiven("write-out"));
+    boolean likeEtcdctl = arguments.isGiven("write-out");
+    if (!likeEtcdctl) {
+      waitingReasons(List.copyOf(asked.failures.keySet()), session).forEach(asked.failures::put);
+    }
+    int exitCode = print(members, asked, session, likeEtcdctl);
+    if (!likeEtcdctl && asked.answers.size() > 1) {
+      warnOfMixedBuilds(members, asked, session);
+    }
+    return exitCode;
+  }
+
+  /** A process that has not joined holds calls until they time out, so the others are asked too. */
+  private static List<Member> members(Session session) throws CtlException {
+    try {
+      return EndpointProbe.members(session);
+    } catch (CtlException | KeelsonException e) {
+      var endpoints = session.settings().endpoints();
+      var waiting = waitingReasons(endpoints, session);
+      if (waiting.isEmpty()) {
+        throw e;
+      }
+      var others = endpoints.stream().filter(one -> !waiting.containsKey(one)).toList();
+      var lists = Endpoints.askAll(others, session, (_, own) -> EndpointProbe.members(own));
+      var first = waiting.entrySet().iterator().next();
+      return Endpoints.answers(lists).stream()
+          .findFirst()
+          .orElseThrow(
+              () ->
+                  new CtlException(
+                      CtlException.FAILED,
+                      first.getKey() + " runs but does not serve: " + first.getValue()));
+    }
+  }
+
+  /** What the processes at these endpoints wait for, by endpoint. */
+  private static Map<String, String> waitingReasons(List<String> endpoints, Session session) {
+    var reasons = new LinkedHashMap<String, String>();
+    for (var one : Endpoints.askAll(endpoints, session, EndpointProbe::unhealthy)) {
+      one.answer().filter(Waiting::isReason).ifPresent(why -> reasons.put(one.endpoint(), why));
+    }
+    return reasons;
+  }
+
+  /** On standard error, so that the table keeps its form. */
+  private static void warnOfMixedBuilds(List<Member> members, Asked asked, Session session) {
+    var names = new HashMap<String, String>();
+    for (Member member : members) {
+      EndpointStatus answer = asked.answers.get(member.getID());
+      if (answer != null) {
+        names.put(answer.endpoint(), member.getName());
+      }
+    }
+    var builds = new HashMap<String, String>();
+    var http = new MemberPages(session.settings());
+    for (var one :
+        Endpoints.askAll(
+            List.copyOf(names.keySet()),
+            session,
+            (endpoint, _) -> Builds.of(http.getOrEmpty(endpoint, "/version")))) {
+      builds.put(names.getOrDefault(one.endpoint(), ""), one.answer().orElse(""));
+    }
+    Builds.differences(builds)
+        .ifPresent(all -> session.terminal().say("Warning: unfinished upgrade: " + all));
   }
 
   private static String bare(String url) {

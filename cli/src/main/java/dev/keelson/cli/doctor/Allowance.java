@@ -29,7 +29,7 @@ public record Allowance(double neededBytes, double memoryBytes, double processor
    * @param about what the findings are about
    * @param whose put before each problem; empty for a member itself
    */
-  public List<Finding> judge(String about, String whose) {
+  public List<Finding> check(String about, String whose) {
     var found = new ArrayList<Finding>();
     if (memoryBytes < neededBytes) {
       found.add(
@@ -37,19 +37,20 @@ public record Allowance(double neededBytes, double memoryBytes, double processor
               memoryBytes < neededBytes * FAR_TOO_LITTLE ? Level.ACT_NOW : Level.WARNING,
               about,
               whose
-                  + "has too little memory: it may take %.0f MiB, and there are %.0f"
+                  + "has too little memory: it may use %.0f MiB, and the limit is %.0f MiB"
                       .formatted(Math.ceil(neededBytes / MIB), Math.floor(memoryBytes / MIB)),
-              "raise the limit of its container or service, or lower its heap"
-                  + " (KEELSON_JAVA_OPTS=-Xmx...): the kernel ends it when it takes more"));
+              "Raise the limit of its container or service, or lower its heap with"
+                  + " KEELSON_JAVA_OPTS=-XmxSIZE. The kernel kills a member that exceeds the"
+                  + " limit."));
     }
     if (processors < 1) {
       found.add(
           new Finding(
               Level.WARNING,
               about,
-              whose + String.format(Locale.ROOT, "may use only %.2f of a processor", processors),
-              "raise the limit to one or more: it stands still when that is used up, and loses"
-                  + " its leadership"));
+              whose + String.format(Locale.ROOT, "is limited to %.2f CPUs", processors),
+              "Raise the limit to one CPU or more. A throttled member pauses and loses"
+                  + " leadership."));
     }
     return found;
   }

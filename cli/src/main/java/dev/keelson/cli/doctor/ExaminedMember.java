@@ -1,40 +1,34 @@
 package dev.keelson.cli.doctor;
 
 import dev.keelson.api.etcdserverpb.Member;
-import dev.keelson.api.etcdserverpb.StatusResponse;
 import java.util.Optional;
 
 /**
- * A member as its cluster lists it, and what it says of itself.
+ * A member as its cluster lists it, and the probe of the process that stands for it.
  *
- * @param status empty if it does not answer
- * @param failure why it does not answer
- * @param waitsFor why it does not serve although it answers; empty if it does
- * @param clockSkewSeconds by which its clock is ahead of the one here
+ * @param probe empty if no address of it is known, or if its address leads to another member
  */
-public record ExaminedMember(
-    Member member,
-    Optional<StatusResponse> status,
-    String failure,
-    String waitsFor,
-    MetricsPage metrics,
-    double clockSkewSeconds) {
-
-  /** One that does not answer. */
-  public static ExaminedMember silent(Member member, String why) {
-    return new ExaminedMember(member, Optional.empty(), why, "", MetricsPage.EMPTY, 0);
+record ExaminedMember(Member member, Optional<Probe> probe) {
+  /** An endpoint whose cluster is unknown, named by its address. */
+  static ExaminedMember of(Probe probe) {
+    var member = Member.newBuilder().setName(probe.endpoint()).addClientURLs(probe.endpoint());
+    return new ExaminedMember(member.setID(probe.memberId().orElse(0)).build(), Optional.of(probe));
   }
 
   String name() {
-    return member.getName().isEmpty() ? Long.toHexString(member.getID()) : member.getName();
+    return member.getName().isEmpty() ? id() : member.getName();
+  }
+
+  /** As the {@code member} commands take it. */
+  String id() {
+    return Long.toHexString(member.getID());
   }
 
   boolean votes() {
     return !member.getIsLearner();
   }
 
-  /** Whether it takes part: it answers, and knows a leader. */
-  boolean isWell() {
-    return status.filter(answer -> answer.getLeader() != 0).isPresent();
+  boolean serves() {
+    return probe.filter(Probe::serves).isPresent();
   }
 }

@@ -2,6 +2,8 @@ package dev.keelson.cli.doctor;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
 
 /** The metrics of a member, as {@code GET /metrics} prints them. */
@@ -14,7 +16,22 @@ public record MetricsPage(List<Sample> samples) {
    *
    * @param labels as they are printed, without the braces
    */
-  public record Sample(String name, String labels, double value) {}
+  public record Sample(String name, String labels, double value) {
+    /** The value of a label; empty if the sample does not have it. */
+    String label(String label) {
+      var found = Pattern.compile("(?:^|,)" + label + "=\"([^\"]*)\"").matcher(labels);
+      return found.find() ? found.group(1) : "";
+    }
+
+    /** The value of a label that holds a member id. */
+    OptionalLong id(String label) {
+      try {
+        return OptionalLong.of(Long.parseUnsignedLong(label(label), 16));
+      } catch (NumberFormatException e) {
+        return OptionalLong.empty();
+      }
+    }
+  }
 
   public MetricsPage {
     samples = List.copyOf(samples);
@@ -30,6 +47,9 @@ public record MetricsPage(List<Sample> samples) {
       }
       String series = line.substring(0, space);
       int brace = series.indexOf('{');
+      if (brace >= 0 && !series.endsWith("}")) {
+        continue;
+      }
       String name = brace < 0 ? series : series.substring(0, brace);
       String labels = brace < 0 ? "" : series.substring(brace + 1, series.length() - 1);
       try {

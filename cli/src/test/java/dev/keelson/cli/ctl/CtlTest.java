@@ -64,9 +64,17 @@ class CtlTest {
                     CtlException.FAILED,
                     "Error: no member can be reached: "
                         + port.endpoint()
-                        + ": Connection refused (`keelson up` starts a cluster here)\n"));
+                        + ": Connection refused\n"));
       }
     }
+  }
+
+  @Test
+  void keelsonUpIsSuggestedOnlyIfNothingListensAtTheDefaultEndpoint() {
+    var defaults = List.of("127.0.0.1:2379");
+
+    assertThat(Failures.unreachable(defaults, "Connection refused")).contains("`keelson up`");
+    assertThat(Failures.unreachable(defaults, "it does not speak TLS")).doesNotContain("keelson");
   }
 
   @Test

@@ -28,7 +28,7 @@ class DoctorCommandTest {
       assertThat(found.exitCode()).as(found.said()).isLessThan(2);
       assertThat(found.said())
           .startsWith("{\"findings\":[")
-          .doesNotContain("does not show its metrics");
+          .doesNotContain("does not serve its metrics");
     }
   }
 
@@ -48,11 +48,12 @@ class DoctorCommandTest {
       await()
           .atMost(Duration.ofMinutes(1))
           .until(() -> Run.of("endpoint status", environment).said().contains(", 3.7.1, 3.6.0, "));
-      assertThat(Run.of("doctor", environment).said())
-          .contains("cluster is told to go back to version 3.6.0\n");
-      assertThat(Run.of("downgrade cancel", environment).said())
+      var advice =
+          DoctorReport.of("", environment)
+              .about("cluster", "downgrade to version 3.6.0 in progress");
+      assertThat(Run.of(advice.command("downgrade cancel"), environment).said())
           .isEqualTo("Downgrade cancel success, cluster version 3.6\n");
-      assertThat(Run.of("doctor", environment).said()).doesNotContain("go back");
+      assertThat(Run.of("doctor", environment).said()).doesNotContain("downgrade");
     }
   }
 
@@ -63,7 +64,6 @@ class DoctorCommandTest {
     Run found = Run.of("doctor " + none, Map.of());
 
     assertThat(found.exitCode()).isEqualTo(2);
-    assertThat(found.said())
-        .startsWith("ACT NOW  " + none + " holds no member, or not all of one: the file MEMBER");
+    assertThat(found.said()).startsWith("ACT NOW  " + none + " holds no member: the file MEMBER");
   }
 }

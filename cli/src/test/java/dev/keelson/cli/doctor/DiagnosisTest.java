@@ -6,126 +6,278 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.cli.doctor.Failure.Kind;
 import dev.keelson.cli.doctor.Finding.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+/** States that real members cannot be put into cheaply; the rest are in the scenario tests. */
 class DiagnosisTest {
   private static final String METRICS = "keelson_stalled_workers 0.0\n";
-  private static final StatusResponse WELL =
-      StatusResponse.newBuilder()
-          .setVersion("3.7.0")
-          .setLeader(1)
-          .setRaftIndex(20_000)
-          .setRaftAppliedIndex(20_000)
-          .setDbSizeQuota(1_000)
-          .setDbSizeInUse(10)
-          .build();
 
-  private static Member member(int id) {
-    return Member.newBuilder()
-        .setID(id)
-        .setName("m" + id)
-        .addPeerURLs("http://10.0.0." + id + ":2380")
-        .addClientURLs("http://10.0.0." + id + ":2379")
-        .build();
+  private List<Member> members = members(3);
+
+  private static List<Member> members(int count) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(
+            id ->
+                Member.newBuilder()
+                    .setID(id)
+                    .setName("m" + id)
+                    .addPeerURLs("http://10.0.0." + id + ":2380")
+                    .addClientURLs(url(id))
+                    .build())
+        .toList();
   }
 
-  private static ExaminedMember with(int id, StatusResponse status, String metrics) {
-    return new ExaminedMember(
-        member(id), Optional.of(status), "", "", MetricsPage.parse(metrics), 0);
+  private static String url(int id) {
+    return "http://10.0.0." + id + ":2379";
   }
 
-  private static ExaminedMember well(int id) {
-    return with(id, WELL, METRICS);
+  private static Probe.Pages pages(String unhealthy, String metrics) {
+    return new Probe.Pages(unhealthy, MetricsPage.parse(metrics), "", false, 0);
+  }
+
+  private Probe probe(int id, Probe.Pages pages, UnaryOperator<StatusResponse.Builder> change) {
+    var status =
+        StatusResponse.newBuilder()
+            .setVersion("3.7.1")
+            .setLeader(1)
+            .setRaftIndex(20_000)
+            .setRaftAppliedIndex(20_000)
+            .setDbSizeQuota(1_000)
+            .setDbSizeInUse(10);
+    status.getHeaderBuilder().setMemberId(id).setClusterId(0xc1).setRevision(7);
+    return new Probe(
+        url(id), Optional.of(change.apply(status).build()), members, pages, Optional.empty());
+  }
+
+  private Probe with(int id, String metrics) {
+    return probe(id, pages("", metrics), status -> status);
+  }
+
+  private Probe with(int id, UnaryOperator<StatusResponse.Builder> change) {
+    return probe(id, pages("", METRICS), change);
+  }
+
+  private Probe well(int id) {
+    return with(id, METRICS);
+  }
+
+  private static Probe down(int id) {
+    return Probe.failed(url(id), new Failure(Kind.UNREACHABLE, "Connection refused"));
+  }
+
+  private static Probe waiting(int id, String reason, String metrics) {
+    return new Probe(
+        url(id), Optional.empty(), List.of(), pages(reason, metrics), Optional.empty());
+  }
+
+  private static List<Finding> diagnose(Probe... probes) {
+    return Diagnosis.of(List.of(probes));
   }
 
   @Test
-  void aSoundClusterHasNoFinding() {
-    assertThat(Diagnosis.of(List.of(well(1), well(2), well(3)))).isEmpty();
+  void aHealthyClusterHasNoFinding() {
+    assertThat(diagnose(well(1), well(2), well(3))).isEmpty();
   }
 
   @Test
-  void aMissingMemberIsUrgentWhenTheNextOneStopsWrites() {
-    var missing = ExaminedMember.silent(member(5), "connection refused");
-
-    assertThat(Diagnosis.of(List.of(well(1), well(2), missing)))
+  void aMissingMemberIsUrgentOnlyIfOneMoreFailureStopsWrites() {
+    assertThat(diagnose(well(1), well(2), down(3)))
         .singleElement()
         .satisfies(
             one -> {
               assertThat(one.level()).isEqualTo(Level.ACT_NOW);
-              assertThat(one.about()).isEqualTo("m5");
-              assertThat(one.problem()).contains("connection refused");
-              assertThat(one.advice()).contains("one more, and writes stop");
+              assertThat(one.about()).isEqualTo("m3");
+              assertThat(one.problem()).isEqualTo("does not respond: Connection refused");
+              assertThat(one.advice()).endsWith("One more failure will stop writes.");
             });
-    assertThat(Diagnosis.of(List.of(well(1), well(2), well(3), well(4), missing)))
+    members = members(5);
+    assertThat(diagnose(well(1), well(2), well(3), well(4), down(5)))
         .extracting(Finding::level)
         .containsExactly(Level.WARNING);
-    assertThat(Diagnosis.of(List.of(well(1), missing, ExaminedMember.silent(member(6), "?"))))
-        .allSatisfy(one -> assertThat(one.advice()).contains("no majority is left"));
   }
 
   @Test
-  void aMemberThatStandsAsideNeedsRoom() {
-    var aside = WELL.toBuilder().setLeader(0).build();
-    var full =
-        new ExaminedMember(
-            member(3), Optional.of(aside), "", "WAITS FOR room on its disk", well(3).metrics(), 0);
+  void aMemberThatOnlyThisMachineCannotReachIsNotDown() {
+    var leader = with(1, "etcd_network_active_peers{Local=\"1\",Remote=\"3\"} 1.0");
 
-    assertThat(Diagnosis.of(List.of(well(1), well(2), full)))
+    assertThat(diagnose(leader, well(2), down(3)))
         .singleElement()
-        .satisfies(one -> assertThat(one.advice()).startsWith("delete other files there"));
+        .satisfies(
+            one -> {
+              assertThat(one.level()).isEqualTo(Level.WARNING);
+              assertThat(one.problem()).startsWith("is connected to its peers");
+            });
   }
 
   @Test
-  void whatAMemberSaysIsJudged() {
-    var sick =
-        WELL.toBuilder()
-            .setVersion("3.6.0")
-            .setRaftAppliedIndex(5)
-            .setDbSizeInUse(900)
-            .addErrors("memberID:2 alarm:NOSPACE ")
-            .build();
+  void runningMembersWithoutALeaderAreNotAdvisedToRecover() {
+    UnaryOperator<StatusResponse.Builder> noLeader = status -> status.setLeader(0);
+
+    assertThat(diagnose(with(1, noLeader), with(2, noLeader), with(3, noLeader)))
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.problem()).startsWith("has no leader although m1, m2, m3 are running");
+              assertThat(one.advice()).doesNotContain("recover");
+            });
+  }
+
+  @Test
+  void aMemberWithAFullDiskNeedsDiskSpace() {
+    var full = probe(3, pages("WAITS FOR room on its disk", METRICS), one -> one.setLeader(0));
+
+    assertThat(diagnose(well(1), well(2), full))
+        .singleElement()
+        .satisfies(one -> assertThat(one.advice()).startsWith("Delete other files"));
+  }
+
+  /** Released members keep running in this state. */
+  @Test
+  void aWaitingMemberWithANewerRevisionThanTheClusterMustKeepItsData() {
+    String metrics =
+        """
+        etcd_server_id{server_id="3"} 1.0
+        etcd_debugging_mvcc_current_revision 20.0
+        """;
+
+    assertThat(diagnose(well(1), well(2), waiting(3, "NOT JOINED", metrics)))
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.problem()).endsWith("is at revision 20, the serving members at 7");
+              assertThat(one.advice()).startsWith("Keep its data.");
+            });
+  }
+
+  @Test
+  void aCommandInAReasonIsQuotedForTheShell() {
+    String reason = "WAITS FOR an operator: run keelson member update 3 --peer-urls=http://a;$(b)";
+
+    assertThat(diagnose(well(1), well(2), well(3), waiting(4, reason, METRICS)))
+        .singleElement()
+        .satisfies(one -> assertThat(one.advice()).contains("--peer-urls='http://a;$(b)' "));
+  }
+
+  @Test
+  void endpointsOfTwoClustersAreReported() {
+    var cluster = new ArrayList<>(List.of(well(1), well(2), well(3)));
+    members = members(4).subList(3, 4);
+    cluster.add(
+        with(4, one -> one.setHeader(one.getHeader().toBuilder().setClusterId(0xc2).build())));
+
+    assertThat(Diagnosis.of(cluster))
+        .singleElement()
+        .satisfies(one -> assertThat(one.problem()).contains("c1 at revision 7", "c2 at revision"));
+  }
+
+  @Test
+  void aRunningProcessThatIsNoLongerAMemberIsReported() {
+    var stale = with(4, status -> status.setLeader(0).setRaftAppliedIndex(5));
+
+    assertThat(diagnose(stale, well(1), well(2), well(3)))
+        .extracting(Finding::about, Finding::problem)
+        .containsExactly(tuple(url(4), "is running, but is not a member of the cluster"));
+  }
+
+  @Test
+  void statusAndMetricsAreChecked() {
     String metrics =
         """
         # HELP etcd_disk_wal_fsync_duration_seconds Time of a sync
         etcd_disk_wal_fsync_duration_seconds_sum 3.0
         etcd_disk_wal_fsync_duration_seconds_count 100.0
         keelson_certificate_days_left{for="clients",file="/etc/k/a b.pem"} 7.5
+        keelson_backup_last_saved_change_age_seconds 300.0
         process_max_fds 1024.0
         keelson_state_differences_total 1.0
         """;
+    var sick =
+        probe(
+            2,
+            pages("", metrics),
+            status ->
+                status
+                    .setVersion("3.6.0")
+                    .setRaftAppliedIndex(5)
+                    .setDbSizeInUse(900)
+                    .addErrors("memberID:2  alarm:NOSPACE "));
 
-    var found = Diagnosis.of(List.of(well(1), with(2, sick, metrics), well(3)));
-
-    assertThat(found.getFirst().problem()).isEqualTo("refuses writes for want of room");
-    assertThat(found)
+    assertThat(diagnose(well(1), sick, well(3)))
         .extracting(Finding::problem)
-        .containsExactlyInAnyOrder(
-            "refuses writes for want of room",
-            "runs several versions: 3.6.0 on m2; 3.7.0 on m1, m3",
-            "has used 90 % of its quota",
-            "waits 30 ms for a sync of its disk, on average",
-            "has a certificate that ends in 7.5 days",
-            "is 19995 log entries behind",
-            "has found that another member's state differed, since it started",
-            "may open hardly any files and connections");
+        .containsExactly(
+            "refuses writes: m2 has raised the NOSPACE alarm",
+            "has an unfinished upgrade: 3.6.0 on m2; 3.7.1 on m1, m3",
+            "is 19995 Raft log entries behind",
+            "has used 90% of its quota",
+            "has a slow disk: a WAL sync takes 30 ms on average",
+            "has not saved its changes to the backup location for 300 s",
+            "has a certificate that expires in 7.5 days",
+            "has detected, since it started, that another member's data differed",
+            "has a low limit on open files and connections");
   }
 
   @Test
-  void aDowngradeThatIsUnderWayIsTold() {
-    var target = DowngradeInfo.newBuilder().setEnabled(true).setTargetVersion("3.6.0");
-    var told = WELL.toBuilder().setDowngradeInfo(target).setStorageVersion("3.7.0").build();
-    var lowered = told.toBuilder().setStorageVersion("3.6.0").build();
+  void aCorruptAlarmIsReportedOnceAndNamesItsMember() {
+    UnaryOperator<StatusResponse.Builder> alarms =
+        status -> status.addErrors("memberID:3 alarm:CORRUPT").addErrors("alarm:CORRUPT");
 
-    assertThat(Diagnosis.of(List.of(with(1, lowered, METRICS), with(2, told, METRICS))))
+    assertThat(diagnose(with(1, alarms), with(2, alarms), with(3, alarms)))
+        .extracting(Finding::problem)
+        .satisfiesExactly(
+            one -> assertThat(one).contains("the data of m3 differs"),
+            one -> assertThat(one).contains("no majority agrees"));
+  }
+
+  @Test
+  void buildsAreComparedAlthoughTheirApiVersionIsTheSame() {
+    var versionPages =
+        List.of(
+            "{\"etcdserver\":\"3.7.1\",\"etcdcluster\":\"3.7.0\"}",
+            "{\"etcdserver\":\"3.7.1\",\"keelson\":\"0.1.0\",\"commit\":\"34c18d46\"}",
+            "404 page not found");
+    var probes = new ArrayList<Probe>();
+    for (String page : versionPages) {
+      var pages = new Probe.Pages("", MetricsPage.parse(METRICS), Builds.of(page), false, 0);
+      probes.add(probe(probes.size() + 1, pages, status -> status));
+    }
+
+    assertThat(Diagnosis.of(probes))
         .extracting(Finding::problem)
         .containsExactly(
-            "is told to go back to version 3.6.0, and waits until every member is there");
-    assertThat(Diagnosis.of(List.of(with(1, lowered, METRICS), with(2, lowered, METRICS))))
+            "has an unfinished upgrade: 0.1.0 (34c18d46) on m2; 3.7.1 (no build id) on m1");
+  }
+
+  @Test
+  void pastBackupFailuresCountOnlyOnBuildsThatCannotReportTheirEnd() {
+    String failed = "keelson_backup_failures_total 2.0\n";
+    String since = failed + "keelson_backup_failing_since_timestamp_seconds ";
+
+    assertThat(diagnose(with(1, failed), with(2, since + "0.0"), with(3, since + "86400.0")))
+        .extracting(Finding::about, one -> one.problem().replaceFirst(";.*", ""))
+        .containsExactly(
+            tuple("m1", "has failed to write backups since it started (failures: 2)"),
+            tuple("m3", "has been failing to write backups since 1970-01-02T00:00:00Z"));
+  }
+
+  @Test
+  void aDowngradeInProgressIsReported() {
+    members = members(2);
+    var target = DowngradeInfo.newBuilder().setEnabled(true).setTargetVersion("3.6.0");
+    var lowered = with(1, status -> status.setDowngradeInfo(target).setStorageVersion("3.6.0"));
+    var behind = with(2, status -> status.setDowngradeInfo(target).setStorageVersion("3.7.0"));
+
+    assertThat(diagnose(lowered, behind))
         .extracting(Finding::problem)
-        .containsExactly("is told to go back to version 3.6.0");
+        .containsExactly(
+            "has a downgrade to version 3.6.0 in progress, which waits until all members are"
+                + " running");
   }
 
   @Test
@@ -133,55 +285,44 @@ class DiagnosisTest {
     String needed = "keelson_memory_needed_bytes 9.39524096E8\n";
     String small = needed + "keelson_memory_limit_bytes 8.388608E8\n";
     String tiny = needed + "keelson_memory_limit_bytes 5.36870912E8\nkeelson_processor_limit 0.5\n";
+    String problem = "has too little memory: it may use 896 MiB, and the limit is ";
 
-    assertThat(Diagnosis.of(List.of(with(1, WELL, small), with(2, WELL, tiny), well(3))))
+    assertThat(diagnose(with(1, small), with(2, tiny), well(3)))
         .extracting(Finding::level, Finding::about, Finding::problem)
         .containsExactly(
-            tuple(
-                Level.ACT_NOW,
-                "m2",
-                "has too little memory: it may take 896 MiB, and there are 512"),
-            tuple(
-                Level.WARNING,
-                "m1",
-                "has too little memory: it may take 896 MiB, and there are 800"),
-            tuple(Level.WARNING, "m2", "may use only 0.50 of a processor"));
+            tuple(Level.ACT_NOW, "m2", problem + "512 MiB"),
+            tuple(Level.WARNING, "m1", problem + "800 MiB"),
+            tuple(Level.WARNING, "m2", "is limited to 0.50 CPUs"));
   }
 
   @Test
-  void anAddressOfLoopbackIsNoneForOtherMachines() {
-    var wrong =
-        new ExaminedMember(
-            member(2).toBuilder().setPeerURLs(0, "http://localhost:2380").build(),
-            Optional.of(WELL),
-            "",
-            "",
-            well(2).metrics(),
-            0);
+  void aLoopbackPeerUrlIsUnreachableForOtherMachines() {
+    members = new ArrayList<>(members);
+    members.set(1, members.get(1).toBuilder().setPeerURLs(0, "http://localhost:2380").build());
 
-    assertThat(Diagnosis.of(List.of(well(1), wrong, well(3))))
+    assertThat(diagnose(well(1), well(2), well(3)))
         .extracting(Finding::problem)
         .containsExactly(
-            "tells the other members to reach it at http://localhost:2380, which is their own"
-                + " machine");
+            "advertises the peer URL http://localhost:2380, which other machines cannot reach");
   }
 
   @Test
-  void whatCannotBeJudgedIsSaid() {
-    assertThat(Diagnosis.of(List.of(well(1), with(2, WELL, ""), well(3))))
+  void missingMetricsAreReported() {
+    assertThat(diagnose(well(1), with(2, ""), well(3)))
         .singleElement()
-        .satisfies(one -> assertThat(one.problem()).startsWith("does not show its metrics"));
+        .satisfies(one -> assertThat(one.problem()).startsWith("does not serve its metrics"));
   }
 
   @Test
   void clocksAreComparedWithEachOther() {
-    var metrics = MetricsPage.parse("keelson_clock_seconds 1.0");
-    var ahead = new ExaminedMember(member(2), Optional.of(WELL), "", "", metrics, 5);
-    var alsoAhead = new ExaminedMember(member(3), Optional.of(WELL), "", "", metrics, 5);
-
-    assertThat(Diagnosis.of(List.of(ahead, alsoAhead))).isEmpty();
-    assertThat(Diagnosis.of(List.of(well(1), ahead, alsoAhead)))
+    assertThat(diagnose(ahead(1, 5), ahead(2, 5), well(3))).isEmpty();
+    assertThat(diagnose(ahead(1, 0), ahead(2, 5), ahead(3, 5)))
         .extracting(Finding::problem)
         .containsExactly("has clocks that differ by 5.0 s");
+  }
+
+  private Probe ahead(int id, double seconds) {
+    var metrics = MetricsPage.parse("keelson_clock_seconds 1.0");
+    return probe(id, new Probe.Pages("", metrics, "", false, seconds), status -> status);
   }
 }

@@ -10,36 +10,49 @@ public final class FindingsPrinter {
 
   /** For people. */
   public static void text(Output out, List<Finding> found) {
-    if (found.isEmpty()) {
+    if (found.stream().allMatch(FindingsPrinter::isNote)) {
       out.line("Nothing is wrong.");
     }
     for (var one : found) {
-      out.line("%s  %s %s".formatted(nameOf(one), one.about(), one.problem()));
-      out.line("         " + one.advice());
+      out.line(printable("%s  %s %s".formatted(nameOf(one), one.about(), one.problem())));
+      out.line(printable("         " + one.advice()));
     }
+  }
+
+  /** Names and reasons come from the members, and must not control the terminal. */
+  static String printable(String text) {
+    return text.replaceAll("\\p{Cc}", "?");
+  }
+
+  private static boolean isNote(Finding finding) {
+    return finding.level() == Finding.Level.NOTE;
   }
 
   private static String nameOf(Finding finding) {
     return switch (finding.level()) {
+      case NOTE -> "note   ";
       case WARNING -> "warning";
       case ACT_NOW -> "ACT NOW";
     };
   }
 
-  /** For programs. */
+  /** For programs. Notes have their own list, so a healthy cluster has no findings. */
   public static void json(Output out, List<Finding> found) {
+    var problems = found.stream().filter(one -> !isNote(one)).toList();
+    var notes = found.stream().filter(FindingsPrinter::isNote).toList();
     var text = new StringBuilder();
     JsonObject.write(
         text,
         all ->
-            all.allObjects(
-                "findings",
-                found,
-                (one, finding) ->
-                    one.text("level", finding.level().name().toLowerCase(Locale.ROOT))
-                        .text("about", finding.about())
-                        .text("problem", finding.problem())
-                        .text("advice", finding.advice())));
+            all.allObjects("findings", problems, FindingsPrinter::fields)
+                .objects("notes", notes, FindingsPrinter::fields));
     out.line(text.toString());
+  }
+
+  private static void fields(JsonObject json, Finding finding) {
+    json.text("level", finding.level().name().toLowerCase(Locale.ROOT))
+        .text("about", finding.about())
+        .text("problem", finding.problem())
+        .text("advice", finding.advice());
   }
 }

@@ -1,0 +1,167 @@
+package dev.keelson.cli.ctl;
+
+import dev.keelson.api.etcdserverpb.ClusterGrpc;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.etcdserverpb.MemberListRequest;
+import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.cli.doctor.Builds;
+import dev.keelson.cli.doctor.Failure;
+import dev.keelson.cli.doctor.Failure.Kind;
+import dev.keelson.cli.doctor.MetricsPage;
+import dev.keelson.cli.doctor.Probe;
+import dev.keelson.cli.doctor.Waiting;
+import dev.keelson.client.KeelsonException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Pattern;
+
+/**
+ * Collects what one endpoint reports. HTTP comes first: it needs no user, and a process that has
+ * not joined its cluster serves nothing else.
+ */
+final class EndpointProbe {
+  /** Alarms would hide every other reason, and are reported by the status and the metrics. */
+  private static final String HEALTH = "/health?serializable=true&exclude=NOSPACE&exclude=CORRUPT";
+
+  private static final Pattern REASON =
+      Pattern.compile("\"health\":\"false\",\"reason\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+
+  private final String endpoint;
+  private final Session session;
+  private final MemberPages http;
+
+  private EndpointProbe(String endpoint, Session session) {
+    this.endpoint = endpoint;
+    this.session = session;
+    this.http = new MemberPages(session.settings());
+  }
+
+  /** Probes the endpoints in parallel, and then the members that they list and do not include. */
+  static List<Probe> ofCluster(List<String> endpoints, Session session) {
+    var probes = new ArrayList<>(ofAll(endpoints, session));
+    // The user's endpoints are known to work from here; those that members advertise may not.
+    var others =
+        probes.stream()
+            .flatMap(probe -> probe.members().stream())
+            .filter(member -> probes.stream().noneMatch(probe -> isStatusOf(probe, member)))
+            .flatMap(member -> member.getClientURLsList().stream())
+            .filter(url -> probes.stream().noneMatch(probe -> probe.isAt(url)))
+            .toList();
+    probes.addAll(ofAll(others, session));
+    return probes;
+  }
+
+  private static boolean isStatusOf(Probe probe, Member member) {
+    return probe.status().isPresent() && probe.memberId().equals(OptionalLong.of(member.getID()));
+  }
+
+  /** Probes the endpoints in parallel. */
+  static List<Probe> ofAll(List<String> endpoints, Session session) {
+    return Endpoints.askAll(
+            endpoints.stream().distinct().toList(),
+            session,
+            (endpoint, own) -> new EndpointProbe(endpoint, own).run())
+        .stream()
+        .map(
+            asked ->
+                asked
+                    .answer()
+                    .orElseGet(
+                        () ->
+                            Probe.failed(
+                                asked.endpoint(), new Failure(Kind.ERROR, asked.failure()))))
+        .toList();
+  }
+
+  /** Why a process does not serve, by its {@code /health}; empty if it serves or does not say. */
+  static String unhealthy(String endpoint, Session session) throws CtlException {
+    return reasonIn(new MemberPages(session.settings()).getOrEmpty(endpoint, HEALTH));
+  }
+
+  private static String reasonIn(String health) {
+    var reason = REASON.matcher(health);
+    return reason.find() ? reason.group(1).replaceAll("\\\\([\"\\\\])", "$1") : "";
+  }
+
+  private Probe run() throws CtlException {
+    MemberPages.Page health;
+    try {
+      health = http.page(endpoint, HEALTH);
+    } catch (IOException e) {
+      return withoutHttp(ConnectionFailures.of(e, endpoint, http));
+    }
+    if (!health.body().contains("\"health\"")) {
+      return withoutHttp(ConnectionFailures.of(health, endpoint, http));
+    }
+    var pages = pages(reasonIn(health.body()));
+    boolean holdsCalls =
+        Waiting.isReason(pages.unhealthy())
+            && Waiting.isReason(reasonIn(http.getOrEmpty(endpoint, HEALTH + "&exclude=STALLED")));
+    return holdsCalls
+        ? new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.empty())
+        : call(pages);
+  }
+
+  /** A port may serve only gRPC, as with {@code --listen-client-http-urls}. */
+  private Probe withoutHttp(Failure failure) {
+    var failed = Probe.failed(endpoint, failure);
+    boolean mayServeCalls =
+        switch (failure.kind()) {
+          case ERROR, NO_RESPONSE, TLS_CLIENT_REFUSED -> true;
+          default -> false;
+        };
+    if (!mayServeCalls) {
+      return failed;
+    }
+    var called = call(Probe.Pages.NONE);
+    return called.responds() ? called : failed;
+  }
+
+  private Probe.Pages pages(String unhealthy) throws CtlException {
+    long before = System.currentTimeMillis();
+    var metrics = MetricsPage.parse(http.getOrEmpty(endpoint, "/metrics"));
+    long after = System.currentTimeMillis();
+    // The member read its clock at some time during the request, which may have been slow.
+    double there = metrics.values("keelson_clock_seconds").findFirst().orElse(after / 1e3);
+    double here = Math.clamp(there, Math.min(before, after) / 1e3, after / 1e3);
+    return new Probe.Pages(
+        unhealthy,
+        metrics,
+        Builds.of(http.getOrEmpty(endpoint, "/version")),
+        // The JSON API holds requests until the member has joined.
+        !Waiting.isReason(unhealthy) && http.allowsAnyOrigin(endpoint),
+        there - here);
+  }
+
+  private Probe call(Probe.Pages pages) {
+    Failure failure;
+    try {
+      var request = StatusRequest.getDefaultInstance();
+      var status =
+          session.await(
+              session.client().raw().readLocally(MaintenanceGrpc.getStatusMethod(), request));
+      return new Probe(
+          endpoint,
+          Optional.of(status),
+          status.getIsLearner() ? List.of() : members(session),
+          pages,
+          Optional.empty());
+    } catch (KeelsonException e) {
+      failure = ConnectionFailures.of(e);
+    } catch (CtlException e) {
+      failure = new Failure(Kind.ERROR, e.line());
+    }
+    return new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.of(failure));
+  }
+
+  /** The member list as any endpoint of the session knows it; needs no leader. */
+  static List<Member> members(Session session) throws CtlException {
+    var request = MemberListRequest.getDefaultInstance();
+    var list = session.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request);
+    return session.await(list).getMembersList();
+  }
+}

@@ -1,0 +1,87 @@
+package dev.keelson.cli.doctor;
+
+import dev.keelson.cli.doctor.Finding.Level;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Explains the alarms of a cluster. Every member reports all of them. */
+final class Alarms {
+  /** The member for which {@code keelson migrate} raises CORRUPT: "migrate" in ASCII. */
+  private static final long MIGRATION = 0x6d696772617465L;
+
+  /** The text form of a message, whose spaces vary, and in which etcd omits a member id of 0. */
+  private static final Pattern IN_STATUS =
+      Pattern.compile("(?:memberID:\\s*(\\d{1,20})\\s+)?alarm:\\s*(NOSPACE|CORRUPT)");
+
+  private record Alarm(long member, boolean isCorrupt) {}
+
+  private Alarms() {}
+
+  static List<Finding> of(ClusterView cluster) {
+    return cluster
+        .probes()
+        .filter(probe -> !probe.isWaiting())
+        .flatMap(Alarms::reportedBy)
+        .distinct()
+        .map(alarm -> explain(alarm, cluster))
+        .toList();
+  }
+
+  private static Stream<Alarm> reportedBy(Probe probe) {
+    if (probe.status().isEmpty()) {
+      return probe.metrics().named("etcd_debugging_server_alarms").stream()
+          .filter(sample -> sample.value() > 0)
+          .map(
+              sample ->
+                  new Alarm(
+                      sample.id("server_id").orElse(0),
+                      sample.label("alarm_type").equals("CORRUPT")));
+    }
+    return probe.status().get().getErrorsList().stream()
+        .flatMap(error -> IN_STATUS.matcher(error).results())
+        .map(
+            found ->
+                new Alarm(
+                    found.group(1) == null ? 0 : Long.parseUnsignedLong(found.group(1)),
+                    found.group(2).equals("CORRUPT")));
+  }
+
+  private static Finding explain(Alarm alarm, ClusterView cluster) {
+    String name =
+        cluster.members().stream()
+            .filter(member -> member.member().getID() == alarm.member)
+            .map(ExaminedMember::name)
+            .findFirst()
+            .orElse("member " + Long.toHexString(alarm.member));
+    String disarm = cluster.command("alarm disarm");
+    if (!alarm.isCorrupt) {
+      return refusal(
+          name + " has raised the NOSPACE alarm",
+          "Delete keys and compact, or enlarge the disk or the quota. Keelson then clears the"
+              + " alarm automatically; with etcd, defragment and run %s.".formatted(disarm));
+    }
+    if (alarm.member == MIGRATION) {
+      return refusal(
+          "a migration has halted it; no data is corrupt",
+          ("If this is the new cluster, the migration is paused: resume it with `keelson migrate %s"
+                  + " --endpoints=OLD_ENDPOINTS`. If this is the old cluster, it has been cut"
+                  + " over: point clients to the new cluster and stop this one. Do not disarm the"
+                  + " alarm, unless you abandon the migration and no client has written to the new"
+                  + " cluster.")
+              .formatted(cluster.endpoints()));
+    }
+    return alarm.member == 0
+        ? refusal(
+            "its members hold different data, and no majority agrees (CORRUPT alarm)",
+            "Compare the members with %s, remove the member that is wrong, then run %s."
+                .formatted(cluster.command("endpoint hashkv --cluster"), disarm))
+        : refusal(
+            "the data of %s differs from that of the others (CORRUPT alarm)".formatted(name),
+            "Replace %s, then run %s.".formatted(name, disarm));
+  }
+
+  private static Finding refusal(String cause, String advice) {
+    return new Finding(Level.ACT_NOW, Finding.CLUSTER, "refuses writes: " + cause, advice);
+  }
+}

@@ -1,0 +1,178 @@
+package dev.keelson.cli.doctor;
+
+import dev.keelson.cli.doctor.Finding.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Finds the members that do not serve, and whether the others still are a quorum. */
+final class Availability {
+  private final ClusterView cluster;
+  private final long voters;
+  private final long serving;
+  private final long quorum;
+
+  Availability(ClusterView cluster) {
+    this.cluster = cluster;
+    this.voters = voters().count();
+    this.quorum = voters / 2 + 1;
+    this.serving = voters().filter(member -> member.serves() || isSeenByPeers(member)).count();
+  }
+
+  private Stream<ExaminedMember> voters() {
+    return cluster.members().stream().filter(ExaminedMember::votes);
+  }
+
+  boolean hasQuorum() {
+    return serving >= quorum;
+  }
+
+  List<Finding> findings() {
+    var found = new ArrayList<Finding>();
+    if (!hasQuorum() && cluster.probes().allMatch(Waiting::waitsForQuorum)) {
+      found.add(noQuorum());
+    }
+    for (var member : cluster.members()) {
+      if (isSeenByPeers(member)) {
+        found.add(unreachableFromHere(member));
+      } else if (!member.serves() && (hasQuorum() || !onlyLacksLeader(member))) {
+        found.add(absent(member));
+      }
+    }
+    return found;
+  }
+
+  private static boolean onlyLacksLeader(ExaminedMember member) {
+    return member.probe().filter(probe -> probe.responds() && !probe.isWaiting()).isPresent();
+  }
+
+  private Finding noQuorum() {
+    var running = voters().filter(Availability::onlyLacksLeader).toList();
+    if (running.size() >= quorum) {
+      return new Finding(
+          Level.ACT_NOW,
+          Finding.CLUSTER,
+          "has no leader although %s are running, and writes fail"
+              .formatted(Words.names(running.stream())),
+          "If an election is in progress, run doctor again. Otherwise restore connectivity between"
+              + " the peer URLs, and check the server logs for refused peers.");
+    }
+    return new Finding(
+        Level.ACT_NOW,
+        Finding.CLUSTER,
+        "has no quorum, and writes fail: it needs %d of %d voters and has %s"
+            .formatted(
+                quorum,
+                voters,
+                running.isEmpty() ? "none" : "only " + Words.names(running.stream())),
+        "Start the missing members on their data directories. " + Waiting.RECOVER);
+  }
+
+  /** A member that this machine cannot reach is not down if a serving member is connected to it. */
+  private boolean isSeenByPeers(ExaminedMember member) {
+    boolean mayBeLocal =
+        member
+            .probe()
+            .map(
+                probe ->
+                    !probe.responds()
+                        && probe.failure().map(Failure::kind).stream()
+                            .noneMatch(
+                                kind ->
+                                    kind == Failure.Kind.NO_RESPONSE
+                                        || kind == Failure.Kind.TLS_EXPIRED))
+            .orElse(member.member().getClientURLsCount() > 0);
+    return mayBeLocal
+        && cluster
+            .probes()
+            .anyMatch(peer -> peer.serves() && peer.isConnectedTo(member.member().getID()));
+  }
+
+  private static Finding unreachableFromHere(ExaminedMember member) {
+    var failure = member.probe().flatMap(Probe::failure);
+    return new Finding(
+        Level.WARNING,
+        member.name(),
+        "is connected to its peers, but was not checked: %s %s"
+            .formatted(
+                String.join(", ", member.member().getClientURLsList()),
+                failure.map(Failure::problem).orElse("leads to another member")),
+        failure
+            .filter(Failure::isAboutTls)
+            .map(Failure::advice)
+            .orElse(
+                "Add an address that reaches it to --endpoints, or correct its"
+                    + " --advertise-client-urls."));
+  }
+
+  private Finding absent(ExaminedMember member) {
+    boolean isUrgent = member.votes() && serving <= quorum;
+    String risk = isUrgent && hasQuorum() ? " One more failure will stop writes." : "";
+    var finding = explain(member, isUrgent ? Level.ACT_NOW : Level.WARNING);
+    return new Finding(finding.level(), member.name(), finding.problem(), finding.advice() + risk);
+  }
+
+  private Finding explain(ExaminedMember member, Level level) {
+    String name = member.name();
+    if (member.probe().isPresent()) {
+      var probe = member.probe().get();
+      return withNewerData(member, probe)
+          .orElseGet(() -> of(level, name, probe, hasQuorum(), cluster));
+    }
+    if (member.member().getClientURLsCount() > 0) {
+      return new Finding(
+          level,
+          name,
+          "is not running at %s: another member responds there"
+              .formatted(String.join(", ", member.member().getClientURLsList())),
+          "Start it on its own data directory, and check its --advertise-client-urls.");
+    }
+    return new Finding(
+        level,
+        name,
+        "has never joined the cluster; its peer URL is "
+            + String.join(", ", member.member().getPeerURLsList()),
+        ("Start it. If it is running, add its client URL to --endpoints. %s If it was added by"
+                + " mistake, run %s.")
+            .formatted(ifItExits(cluster), cluster.command("member remove " + member.id())));
+  }
+
+  /** The others were restored from an older backup, or started empty, and have elected a leader. */
+  private Optional<Finding> withNewerData(ExaminedMember member, Probe probe) {
+    var served = cluster.probes().filter(Probe::serves).mapToLong(Probe::revision).max();
+    if (!probe.isWaiting() || served.isEmpty() || probe.revision() <= served.getAsLong()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Finding(
+            Level.ACT_NOW,
+            member.name(),
+            "has data that the cluster lacks: %s is at revision %d, the serving members at %d"
+                .formatted(probe.endpoint(), probe.revision(), served.getAsLong()),
+            "Keep its data. " + Waiting.RESTORE_ALL));
+  }
+
+  /** Explains a process that does not serve. */
+  static Finding of(
+      Level level, String about, Probe probe, boolean hasQuorum, ClusterView cluster) {
+    if (probe.isWaiting()) {
+      return new Finding(
+          level, about, Waiting.problem(probe), Waiting.advice(probe, hasQuorum, cluster));
+    }
+    if (probe.responds()) {
+      return new Finding(level, about, "has no leader", Waiting.advice(probe, hasQuorum, cluster));
+    }
+    var failure = probe.failure().orElseThrow();
+    String more = failure.kind() == Failure.Kind.UNREACHABLE ? " " + ifItExits(cluster) : "";
+    return new Finding(level, about, failure.problem(), failure.advice() + more);
+  }
+
+  private static String ifItExits(ClusterView cluster) {
+    return "If it exits at start, run %s on its machine."
+        .formatted(
+            cluster.probes().anyMatch(Probe::serves)
+                ? cluster.command("doctor DATA_DIR")
+                : "`keelson doctor DATA_DIR`");
+  }
+}

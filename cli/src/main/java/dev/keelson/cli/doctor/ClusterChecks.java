@@ -1,0 +1,178 @@
+package dev.keelson.cli.doctor;
+
+import dev.keelson.api.etcdserverpb.DowngradeInfo;
+import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.cli.doctor.Finding.Level;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
+
+/** Compares the members of a cluster with each other. */
+final class ClusterChecks {
+  private static final double SKEW_SECONDS = 2;
+  private static final long FAR_BEHIND = 10_000;
+
+  private final ClusterView cluster;
+  private final List<Finding> found = new ArrayList<>();
+
+  private ClusterChecks(ClusterView cluster) {
+    this.cluster = cluster;
+  }
+
+  static List<Finding> of(ClusterView cluster) {
+    var checks = new ClusterChecks(cluster);
+    checks.checkAddresses();
+    checks.checkVersions();
+    checks.checkClocks();
+    checks.checkLag();
+    checks.checkOrigins();
+    return checks.found;
+  }
+
+  private void find(Level level, String about, String problem, String advice) {
+    found.add(new Finding(level, about, problem, advice));
+  }
+
+  private void checkAddresses() {
+    if (cluster.members().stream()
+        .flatMap(member -> member.member().getPeerURLsList().stream())
+        .allMatch(ClusterChecks::isLoopback)) {
+      return;
+    }
+    for (var member : cluster.members()) {
+      for (String url : member.member().getPeerURLsList()) {
+        if (isLoopback(url)) {
+          find(
+              Level.ACT_NOW,
+              member.name(),
+              "advertises the peer URL " + url + ", which other machines cannot reach",
+              "Run %s with an address of its machine."
+                  .formatted(cluster.command("member update " + member.id() + " --peer-urls=URL")));
+        }
+      }
+      for (String url : member.member().getClientURLsList()) {
+        if (isLoopback(url)) {
+          find(
+              Level.WARNING,
+              member.name(),
+              "advertises the client URL " + url + ", which other machines cannot reach",
+              "Restart it with an address of its machine in --advertise-client-urls.");
+        }
+      }
+    }
+  }
+
+  private static boolean isLoopback(String url) {
+    try {
+      String host = String.valueOf(URI.create(url).getHost());
+      return host.equals("localhost") || host.startsWith("127.") || host.equals("[::1]");
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  private void checkVersions() {
+    Optional<String> target =
+        cluster
+            .statuses()
+            .map(StatusResponse::getDowngradeInfo)
+            .filter(DowngradeInfo::getEnabled)
+            .map(DowngradeInfo::getTargetVersion)
+            .findFirst();
+    if (target.isPresent()) {
+      reportDowngrade(target.get());
+      return;
+    }
+    var builds = new HashMap<String, String>();
+    var versions = new HashMap<String, String>();
+    for (var member : cluster.members()) {
+      member.probe().ifPresent(probe -> builds.put(member.name(), probe.pages().build()));
+      member
+          .probe()
+          .flatMap(Probe::status)
+          .ifPresent(status -> versions.put(member.name(), status.getVersion()));
+    }
+    Builds.differences(builds)
+        .or(() -> Builds.differences(versions))
+        .ifPresent(
+            all ->
+                find(
+                    Level.WARNING,
+                    Finding.CLUSTER,
+                    "has an unfinished upgrade: " + all,
+                    "Restart the remaining members with the new build, one at a time."));
+  }
+
+  /** A downgrade that was forgotten keeps the cluster at the old version. */
+  private void reportDowngrade(String target) {
+    boolean waits =
+        cluster
+            .statuses()
+            .filter(status -> status.getDowngradeInfo().getEnabled())
+            .anyMatch(status -> !status.getStorageVersion().equals(target));
+    find(
+        Level.WARNING,
+        Finding.CLUSTER,
+        "has a downgrade to version %s in progress%s"
+            .formatted(target, waits ? ", which waits until all members are running" : ""),
+        "%s, or cancel it with %s."
+            .formatted(
+                waits ? "Start the missing members" : "Restart each member with the older build",
+                cluster.command("downgrade cancel")));
+  }
+
+  private void checkClocks() {
+    var skews =
+        cluster
+            .probes()
+            .filter(probe -> !probe.metrics().named("keelson_clock_seconds").isEmpty())
+            .mapToDouble(probe -> probe.pages().clockSkewSeconds())
+            .summaryStatistics();
+    if (skews.getCount() > 1 && skews.getMax() - skews.getMin() > SKEW_SECONDS) {
+      find(
+          Level.WARNING,
+          Finding.CLUSTER,
+          "has clocks that differ by %s s".formatted(Words.number(skews.getMax() - skews.getMin())),
+          "Run NTP on each machine. Tokens and certificates expire by the clock.");
+    }
+  }
+
+  private void checkLag() {
+    long newest = cluster.statuses().mapToLong(StatusResponse::getRaftIndex).max().orElse(0);
+    for (var member : cluster.members()) {
+      member
+          .probe()
+          .flatMap(Probe::status)
+          .map(status -> newest - status.getRaftAppliedIndex())
+          .filter(lag -> lag > FAR_BEHIND)
+          .ifPresent(
+              lag ->
+                  find(
+                      Level.WARNING,
+                      member.name(),
+                      "is %d Raft log entries behind".formatted(lag),
+                      "If it has just started, wait. Otherwise check its disk and network."));
+    }
+  }
+
+  /** Only a note, because it is the default. */
+  private void checkOrigins() {
+    String open =
+        Words.names(
+            cluster.members().stream()
+                .filter(
+                    member ->
+                        member.probe().filter(one -> one.pages().allowsAnyOrigin()).isPresent()));
+    if (!open.isEmpty()) {
+      find(
+          Level.NOTE,
+          Finding.CLUSTER,
+          "accepts requests from any web origin (CORS) on " + open,
+          "Without authentication, any web page can write keys through a browser that can reach a"
+              + " member. Restart the members with --cors=loopback, or with"
+              + " --enable-grpc-gateway=false on older builds and etcd.");
+    }
+  }
+}

@@ -1,0 +1,165 @@
+package dev.keelson.cli.doctor;
+
+import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.cli.doctor.Finding.Level;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks the resources of one running member. Metrics that it does not have are skipped. */
+final class MemberChecks {
+  private static final double SLOW_SYNC_SECONDS = 0.01;
+  private static final double NEARLY_FULL = 0.8;
+  private static final double FULL = 0.95;
+  private static final double DAYS_TO_RENEW = 14;
+  private static final double DAYS_LEFT_NOW = 2;
+  private static final long FEW_FILES = 4_096;
+
+  /** As in the alert KeelsonBackupLags. */
+  private static final double BACKUP_LAG_SECONDS = 120;
+
+  private final String name;
+  private final MetricsPage metrics;
+  private final List<Finding> found = new ArrayList<>();
+
+  private MemberChecks(String name, MetricsPage metrics) {
+    this.name = name;
+    this.metrics = metrics;
+  }
+
+  static List<Finding> of(String name, Probe probe) {
+    var checks = new MemberChecks(name, probe.metrics());
+    probe.status().ifPresent(checks::checkQuota);
+    checks.checkResponses(probe);
+    checks.checkDisk();
+    checks.checkBackups();
+    checks.checkCertificates();
+    checks.checkProcess();
+    return checks.found;
+  }
+
+  private void find(Level level, String problem, String advice) {
+    found.add(new Finding(level, name, problem, advice));
+  }
+
+  private void checkResponses(Probe probe) {
+    if (probe.status().isPresent() && metrics.samples().isEmpty()) {
+      find(
+          Level.WARNING,
+          "does not serve its metrics, so its disk, clock, backups and certificates were not"
+              + " checked",
+          "Check that /metrics is reachable at %s.".formatted(probe.endpoint()));
+    }
+    String unhealthy = probe.pages().unhealthy();
+    if (metrics.values("keelson_stalled_workers").sum() > 0) {
+      find(
+          Level.ACT_NOW,
+          "has a stalled thread",
+          "Check its disk and its server log. If the disk works, restart the member.");
+    } else if (probe.serves() && !unhealthy.isEmpty()) {
+      find(Level.ACT_NOW, "fails its health check: " + unhealthy, "Check its server log.");
+    }
+    if (probe.serves()) {
+      probe
+          .failure()
+          .filter(failure -> !failure.isAboutCredentials())
+          .ifPresent(
+              failure ->
+                  find(
+                      Level.ACT_NOW,
+                      "serves HTTP, but its gRPC API " + failure.problem(),
+                      failure.advice()));
+    }
+  }
+
+  private void checkQuota(StatusResponse status) {
+    double share = (double) status.getDbSizeInUse() / status.getDbSizeQuota();
+    if (status.getDbSizeQuota() > 0 && share > NEARLY_FULL) {
+      find(
+          share > FULL ? Level.ACT_NOW : Level.WARNING,
+          "has used %d%% of its quota".formatted(Math.round(share * 100)),
+          "Delete keys and compact, or raise --quota-backend-bytes.");
+    }
+  }
+
+  private void checkDisk() {
+    double syncs = metrics.values("etcd_disk_wal_fsync_duration_seconds_count").sum();
+    double mean = metrics.values("etcd_disk_wal_fsync_duration_seconds_sum").sum() / syncs;
+    if (syncs > 0 && mean > SLOW_SYNC_SECONDS) {
+      find(
+          Level.WARNING,
+          "has a slow disk: a WAL sync takes %s ms on average"
+              .formatted(Words.number(mean * 1_000)),
+          "Move the WAL to a faster disk with --wal-dir, or move other programs off this disk.");
+    }
+  }
+
+  private void checkBackups() {
+    String advice =
+        "Check the disk space and the permissions of its --backup-dir. Its server log has the"
+            + " cause. Backups resume automatically.";
+    var since = metrics.values("keelson_backup_failing_since_timestamp_seconds").findFirst();
+    long failures = (long) metrics.values("keelson_backup_failures_total").sum();
+    double last = metrics.values("keelson_backup_last_timestamp_seconds").sum();
+    double lag = metrics.values("keelson_backup_last_saved_change_age_seconds").sum();
+    String newest =
+        last > 0 ? "the newest full backup is from " + Words.time(last) : "it knows of no backup";
+    if (since.orElse(0) > 0) {
+      find(
+          Level.WARNING,
+          "has been failing to write backups since %s; %s"
+              .formatted(Words.time(since.getAsDouble()), newest),
+          advice);
+    } else if (lag > BACKUP_LAG_SECONDS) {
+      find(
+          Level.WARNING,
+          "has not saved its changes to the backup location for %d s".formatted((long) lag),
+          "Check the speed of its --backup-dir. A restore would lack these changes.");
+    } else if (since.isEmpty() && failures > 0) {
+      // Older builds only count failures, and do not report whether they have ended.
+      find(
+          Level.WARNING,
+          "has failed to write backups since it started (failures: %d); %s"
+              .formatted(failures, newest),
+          advice + " This build reports the failures until it restarts.");
+    }
+    if (metrics.values("keelson_backup_trial_failures_total").sum() > 0) {
+      find(
+          Level.NOTE,
+          "has found a backup that cannot be restored since it started",
+          "Run `keelson snapshot verify LOCATION` on its --backup-dir.");
+    }
+  }
+
+  private void checkCertificates() {
+    if (metrics.values("keelson_certificate_problem").sum() > 0) {
+      find(
+          Level.ACT_NOW,
+          "has an expired certificate, or a certificate file that it cannot use",
+          "Replace the file that its server log names. The member reloads it automatically.");
+      return;
+    }
+    var days = metrics.values("keelson_certificate_days_left").min();
+    if (days.isPresent() && days.getAsDouble() < DAYS_TO_RENEW) {
+      find(
+          days.getAsDouble() < DAYS_LEFT_NOW ? Level.ACT_NOW : Level.WARNING,
+          "has a certificate that expires in %s days".formatted(Words.number(days.getAsDouble())),
+          "Renew the certificate. The member reloads it automatically.");
+    }
+  }
+
+  private void checkProcess() {
+    found.addAll(Allowance.of(metrics).check(name, ""));
+    if (metrics.values("keelson_state_differences_total").sum() > 0) {
+      find(
+          Level.WARNING,
+          "has detected, since it started, that another member's data differed",
+          "A member whose data differs exits with code 73. Replace that member.");
+    }
+    if (metrics.values("process_max_fds").anyMatch(most -> most < FEW_FILES)) {
+      find(
+          Level.WARNING,
+          "has a low limit on open files and connections",
+          "Raise the limit (ulimit -n) to 65536.");
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.keelson.cli.doctor;
+
+import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.etcdserverpb.StatusResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What one endpoint reports about itself. A process that has not joined its cluster, or that
+ * refuses the user, has pages but no status.
+ *
+ * @param members the member list; empty if the endpoint did not return one
+ * @param failure why there is no status; empty if there is one, or if the pages give the reason
+ */
+public record Probe(
+    String endpoint,
+    Optional<StatusResponse> status,
+    List<Member> members,
+    Pages pages,
+    Optional<Failure> failure) {
+
+  /**
+   * What the endpoint serves over HTTP, which needs no user.
+   *
+   * @param unhealthy the reason that {@code /health} gives, apart from alarms; empty if none
+   * @param build of the program, as {@link Builds#of} names it; empty if unknown
+   * @param clockSkewSeconds by which its clock is ahead of the local one
+   */
+  public record Pages(
+      String unhealthy,
+      MetricsPage metrics,
+      String build,
+      boolean allowsAnyOrigin,
+      double clockSkewSeconds) {
+    public static final Pages NONE = new Pages("", MetricsPage.EMPTY, "", false, 0);
+  }
+
+  public Probe {
+    members = List.copyOf(members);
+  }
+
+  /** An endpoint that has reported nothing. */
+  public static Probe failed(String endpoint, Failure failure) {
+    return new Probe(endpoint, Optional.empty(), List.of(), Pages.NONE, Optional.of(failure));
+  }
+
+  /** Empty for a process that is no member yet, or that did not respond. */
+  public OptionalLong memberId() {
+    if (status.isPresent()) {
+      return OptionalLong.of(status.get().getHeader().getMemberId());
+    }
+    return metrics().named("etcd_server_id").stream()
+        .flatMapToLong(sample -> sample.id("server_id").stream())
+        .findFirst();
+  }
+
+  /** Whether this is the endpoint of a URL, whatever the scheme. */
+  public boolean isAt(String url) {
+    return address(endpoint).equals(address(url));
+  }
+
+  private static String address(String url) {
+    return url.replaceFirst("^https?://", "").replaceFirst("/$", "");
+  }
+
+  /** Whether it responds to anything. */
+  public boolean responds() {
+    return status.isPresent()
+        || !pages.equals(Pages.NONE)
+        || failure.filter(Failure::isAboutCredentials).isPresent();
+  }
+
+  /** Whether it takes part in its cluster, as far as it reports. */
+  boolean serves() {
+    return responds() && !isWaiting() && hasLeader();
+  }
+
+  boolean isWaiting() {
+    return Waiting.isReason(pages.unhealthy);
+  }
+
+  private boolean hasLeader() {
+    return status
+        .map(known -> known.getLeader() != 0)
+        .orElseGet(() -> metrics().values("etcd_server_has_leader").allMatch(value -> value > 0));
+  }
+
+  /** Of its store; 0 if unknown. */
+  long revision() {
+    return status
+        .map(known -> known.getHeader().getRevision())
+        .orElseGet(() -> (long) metrics().values("etcd_debugging_mvcc_current_revision").sum());
+  }
+
+  boolean isConnectedTo(long peer) {
+    return metrics().named("etcd_network_active_peers").stream()
+        .anyMatch(
+            sample -> sample.value() > 0 && sample.id("Remote").equals(OptionalLong.of(peer)));
+  }
+
+  MetricsPage metrics() {
+    return pages.metrics;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.keelson.cli.doctor;
+
+import java.time.Instant;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Formats the values in findings. */
+final class Words {
+  private static final Pattern PLAIN = Pattern.compile("[\\w.,:/=@+-]+");
+
+  private Words() {}
+
+  /** Quotes a name or an address, so that it stays one word in a command that is pasted. */
+  static String forShell(String text) {
+    return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  static String names(Stream<ExaminedMember> members) {
+    return members.map(ExaminedMember::name).collect(Collectors.joining(", "));
+  }
+
+  static String number(double value) {
+    return String.format(Locale.ROOT, value < 10 ? "%.1f" : "%.0f", value);
+  }
+
+  static String time(double epochSeconds) {
+    return Instant.ofEpochSecond((long) epochSeconds).toString();
+  }
+}

@@ -1,0 +1,314 @@
+package dev.keelson.cli.ctl;
+
+import static dev.keelson.cli.ctl.DrillCluster.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.keelson.member.testing.External;
+import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.member.testing.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each test breaks a cluster, checks the diagnosis, and repairs the cluster by the advice. */
+@Tag("full")
+@Timeout(600)
+class DoctorScenarioTest {
+  @TempDir private Path folder;
+
+  @Test
+  void twoLostDisksLeadToRecoverAlthoughTheFirstEndpointsWait() throws IOException {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      cluster.moveAside(1);
+      cluster.moveAside(2);
+      cluster.start(1);
+      cluster.start(2);
+
+      var finding = cluster.awaitFinding("", "cluster", "has no quorum");
+
+      assertThat(finding.text()).endsWith("needs 2 of 3 voters and has only m3");
+      cluster.awaitFinding("", "m1", "runs but does not serve: WAITS FOR");
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(Run.of("status --command-timeout=1s", cluster.environment()).said())
+                      .containsPattern("m1 .* WAITS FOR")
+                      .containsPattern("m3 .*no leader"));
+
+      cluster.stop(1, 2, 3);
+      String recover = finding.command("recover").replace("DATA_DIR", "" + cluster.dataDir(3));
+      cluster.run(commandIn(cluster.run(recover), "recover"));
+      cluster.start(3);
+      cluster.awaitRepaired();
+    }
+  }
+
+  /** A command that another one has printed on a line of its own. */
+  private static String commandIn(String output, String name) {
+    var lines = output.lines().filter(line -> line.startsWith("  keelson " + name)).toList();
+    assertThat(lines).as(output).hasSize(1);
+    return lines.getFirst().substring("  keelson ".length());
+  }
+
+  @Test
+  void theAlarmOfAMigrationIsNotReportedAsCorruption() throws InterruptedException {
+    Path snapshot = folder.resolve("migrate.db");
+    try (var old = new DrillCluster(folder.resolve("old"), 1).startWithData();
+        var fresh = new DrillCluster(folder.resolve("new"), 1)) {
+      old.run("snapshot save " + snapshot);
+      fresh.restore(1, "snapshot restore", snapshot);
+      fresh.start(1);
+      soon().untilAsserted(() -> fresh.run("get k"));
+      var first = RunningCommand.start(old.environment(), "migrate", fresh.endpoint(1));
+      first.awaitText("behind");
+      var _ = first.stop();
+      old.run("put later 1");
+
+      var paused = fresh.doctor("").about("cluster", "a migration has halted it");
+
+      String resume = paused.command("migrate").replace("OLD_ENDPOINTS", old.endpoint(1));
+      old.run(resume + " --cut-over");
+      fresh.awaitRepaired();
+      assertThat(fresh.run("get later")).isEqualTo("later\n1\n");
+
+      var cutOver = old.doctor("").about("cluster", "a migration has halted it");
+      assertThat(cutOver.advice()).contains("Do not disarm").doesNotContain("alarm disarm");
+    }
+  }
+
+  @Test
+  void aSeparateWalDirectoryIsChecked() {
+    Path wal = folder.resolve("wal");
+    try (var cluster = new DrillCluster(folder, 1).startWithData("--wal-dir=" + wal)) {
+      cluster.stop(1);
+      String dataDir = cluster.dataDir(1).toString();
+
+      var finding = DoctorReport.of(dataDir, Map.of()).about(dataDir, "WAL is in a separate");
+
+      assertThat(finding.level()).isEqualTo("warning");
+      String again = finding.command("doctor").substring("doctor ".length());
+      DoctorReport.of(again.replace("WAL_DIR", wal.toString()), Map.of()).assertHealthy();
+      assertThat(DoctorReport.of(again.replace("WAL_DIR", wal + "-unmounted"), Map.of()).problems())
+          .singleElement()
+          .satisfies(one -> assertThat(one.text()).endsWith("has no WAL in " + wal + "-unmounted"));
+    }
+  }
+
+  @Test
+  void failingBackupsAreReportedWithTheirStartUntilTheyResume() throws IOException {
+    Path volume = folder.resolve("volume");
+    try (var cluster =
+        new DrillCluster(folder, 1).startWithData("--backup-dir=" + volume.resolve("backups"))) {
+      soon().untilAsserted(() -> cluster.run("snapshot status " + volume.resolve("backups")));
+      blockDirectory(volume);
+      cluster.run("put unsaved 1");
+
+      var finding = cluster.awaitFinding("", "m1", "has been failing to write backups since 2");
+
+      assertThat(finding.advice()).contains("--backup-dir", "resume automatically");
+      Files.delete(volume);
+      cluster.awaitRepaired();
+    }
+  }
+
+  /** Puts a file in its place, so that the member can neither write there nor create it again. */
+  private void blockDirectory(Path directory) {
+    soon()
+        .ignoreExceptions()
+        .until(
+            () -> {
+              Files.move(directory, Files.createTempDirectory(folder, "away").resolve("volume"));
+              return Files.isRegularFile(Files.createFile(directory));
+            });
+  }
+
+  @Test
+  void anEmptyMemberThatFindsBackupsIsToBeRestored() throws IOException {
+    Path backups = folder.resolve("backups");
+    String flag = "--backup-dir=" + backups;
+    try (var cluster = new DrillCluster(folder, 1).startWithData(flag)) {
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.run("snapshot status -w json " + backups))
+                      .containsPattern("(?i)last_?revision\":[2-9]"));
+      cluster.moveAside(1);
+      assertThatThrownBy(() -> cluster.start(1, flag)).hasMessageContaining("holds backups");
+
+      var down = cluster.doctor("").about(cluster.endpoint(1), "does not respond");
+      String dataDir = cluster.dataDir(1).toString();
+      var finding = follow(down, dataDir).about(dataDir, "holds no member");
+
+      cluster.moveAside(1);
+      cluster.restore(1, finding.command("snapshot restore"), backups);
+      cluster.start(1, flag);
+      cluster.awaitRepaired();
+    }
+  }
+
+  /** Runs the {@code doctor DATA_DIR} that the advice names. */
+  private static DoctorReport follow(DoctorReport.Entry finding, String dataDir) {
+    String arguments = finding.command("doctor").substring("doctor ".length());
+    return DoctorReport.of(arguments.replace("DATA_DIR", dataDir), Map.of());
+  }
+
+  /** Saves a snapshot with the key k, and a later one with many more writes. */
+  private List<Path> olderAndNewerSnapshot() {
+    var files = List.of(folder.resolve("older.db"), folder.resolve("newer.db"));
+    try (var source = new DrillCluster(folder.resolve("source"), 1).startWithData()) {
+      source.run("snapshot save " + files.getFirst());
+      for (int i = 0; i < 20; i++) {
+        source.run("put newer " + i);
+      }
+      source.run("snapshot save " + files.getLast());
+    }
+    return files;
+  }
+
+  @Test
+  void anEmptyMajorityNextToARestoredMemberIsToBeRestored() throws Exception {
+    Path backup = olderAndNewerSnapshot().getLast();
+    try (var cluster = new DrillCluster(folder, 3)) {
+      cluster.restore(1, "snapshot restore", backup);
+      cluster.start(2);
+      cluster.start(3);
+      soon().untilAsserted(() -> cluster.run("get k --endpoints=" + cluster.endpoint(2)));
+      cluster.start(1);
+      assertThat(List.of(cluster.awaitExit(2), cluster.awaitExit(3))).containsOnly(72);
+
+      var restored = cluster.doctor("").about(cluster.endpoint(1), "NOT JOINED");
+      String dataDir = cluster.dataDir(2).toString();
+      var empty = DoctorReport.of(dataDir, Map.of()).about(dataDir, "holds an empty cluster");
+
+      assertThat(empty.text()).contains(cluster.peerUrl(1));
+      for (int member : List.of(2, 3)) {
+        cluster.moveAside(member);
+        cluster.restore(member, restored.command("snapshot restore"), backup);
+        cluster.start(member);
+      }
+      cluster.awaitRepaired();
+    }
+  }
+
+  @Test
+  void anEmptyMajorityThatHasAcceptedWritesIsNotHealthy() throws IOException {
+    Path backup = olderAndNewerSnapshot().getLast();
+    try (var cluster = new DrillCluster(folder, 3)) {
+      cluster.restore(1, "snapshot restore", backup);
+      cluster.start(2);
+      cluster.start(3);
+      soon().untilAsserted(() -> cluster.run("put k wrong --endpoints=" + cluster.endpoint(2)));
+      soon().until(() -> cluster.run("get k --endpoints=" + cluster.endpoint(3)).contains("wrong"));
+      cluster.start(1);
+
+      var finding = cluster.awaitFinding("", "m2", "this cluster started empty");
+
+      assertThat(finding.level()).isEqualTo("ACT NOW");
+      Path newWrites = folder.resolve("new-writes.db");
+      cluster.run(
+          "%s %s --endpoints=%s"
+              .formatted(finding.command("snapshot save"), newWrites, cluster.endpoint(2)));
+      restoreAll(cluster, finding, backup);
+    }
+  }
+
+  private static void restoreAll(DrillCluster cluster, DoctorReport.Entry finding, Path backup)
+      throws IOException {
+    for (int member = 1; member <= 3; member++) {
+      cluster.moveAside(member);
+      cluster.restore(member, finding.command("snapshot restore"), backup);
+    }
+    cluster.startAll();
+    cluster.awaitRepaired();
+    assertThat(cluster.run("get newer")).isEqualTo("newer\n19\n");
+  }
+
+  @Test
+  void membersRestoredFromDifferentRevisionsAreToBeRestoredFromOne() throws Exception {
+    var backups = olderAndNewerSnapshot();
+    try (var cluster = new DrillCluster(folder, 3)) {
+      cluster.restore(1, "snapshot restore", backups.getFirst());
+      cluster.restore(2, "snapshot restore", backups.getFirst());
+      cluster.restore(3, "snapshot restore", backups.getLast());
+      String older = cluster.dataDir(1).toString();
+      String newer = cluster.dataDir(3).toString();
+      assertThat(DoctorReport.of(older + " " + newer, Map.of()).problems())
+          .singleElement()
+          .satisfies(one -> assertThat(one.text()).contains("but " + newer + " from revision"));
+      cluster.start(1);
+      cluster.start(2);
+      soon().untilAsserted(() -> cluster.run("get k --endpoints=" + cluster.endpoint(1)));
+      assertThat(cluster.startUntilExit(3)).isEqualTo(72);
+
+      // Whether the others have learned its name depends on how far it came.
+      soon().until(() -> cluster.doctor("").problems().size() == 1);
+      var absent = cluster.doctor("").problems().getFirst();
+      var finding = follow(absent, newer).about(newer, "has data that the cluster lacks");
+
+      restoreAll(cluster, finding, backups.getLast());
+    }
+  }
+
+  @Test
+  void aRemovedMemberIsToBeAddedAgain() throws IOException {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      String id = idOf(cluster, "m3");
+      cluster.stop(3);
+      soon().untilAsserted(() -> cluster.run("member remove " + id));
+      String dataDir = cluster.dataDir(3).toString();
+
+      // The member was stopped before, so only the running members know.
+      var finding = DoctorReport.of(dataDir, Map.of()).about(dataDir, "m3, which was removed");
+
+      cluster.moveAside(3);
+      String add = finding.command("member add").replace("URL", cluster.peerUrl(3));
+      soon().untilAsserted(() -> cluster.run(add));
+      cluster.start(3, "--initial-cluster-state=existing", "--auto-promote");
+      cluster.awaitRepaired();
+    }
+  }
+
+  private static String idOf(DrillCluster cluster, String name) {
+    return cluster
+        .run("member list")
+        .lines()
+        .filter(line -> line.contains(", " + name + ", "))
+        .map(line -> line.substring(0, line.indexOf(',')))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  @Test
+  void aTakeoverNamesTheMembersWhoseEtcdDataItWaitsFor() {
+    External.needsEtcd();
+    try (var cluster = ProcessCluster.start(Program.Etcd.debian(), 2, List.of())) {
+      var environment = Map.of("ETCDCTL_ENDPOINTS", String.join(",", cluster.endpoints()));
+      soon().until(() -> Run.of("put k v", environment).exitCode() == 0);
+      cluster.members().forEach(MemberProcess::stop);
+      cluster.members().forEach(member -> member.become(Program.Keelson.ofThisClassPath()));
+      var last = cluster.members().getLast();
+      cluster.members().getFirst().start();
+      String waiting = cluster.endpoints().getFirst();
+
+      soon()
+          .untilAsserted(
+              () -> {
+                var finding = DoctorReport.of("", environment).about(waiting, "WAITS FOR");
+                assertThat(finding.text()).contains("the etcd data of " + last.spec().name());
+                assertThat(finding.advice()).contains("start Keelson there");
+              });
+
+      last.start();
+      soon().untilAsserted(() -> DoctorReport.of("", environment).assertHealthy());
+      assertThat(Run.of("get k", environment).said()).isEqualTo("k\nv\n");
+    }
+  }
+}
