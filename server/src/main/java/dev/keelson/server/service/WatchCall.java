@@ -226,8 +226,12 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
       }
       var answer = fragments.remove();
       bytesSinceProgress += answer.size();
+      if (answer.size() >= PROGRESS_BYTES) {
+        reportMemory(); // or a large response would be counted twice
+      }
       sink.send(form.apply(answer));
     }
+    reportMemory();
     if (over || !sink.isWritable()) {
       return;
     }
@@ -241,5 +245,14 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
       sink.requestMore(requestsDone);
       requestsDone = 0;
     }
+  }
+
+  /** Charges the connection's budget with all but what was sent, which the transport counts. */
+  private void reportMemory() {
+    long bytes = stream.heldBytes() - sentBytes;
+    for (var fragment : fragments) {
+      bytes += fragment.size();
+    }
+    sink.hold(Math.max(0, bytes));
   }
 }

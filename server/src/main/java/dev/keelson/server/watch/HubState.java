@@ -119,6 +119,7 @@ final class HubState {
     stream.watchers.put(id, watcher);
     watchers++;
     watcherBytes += watcher.bytes();
+    stream.addWatcherBytes(watcher.bytes());
     stream.highestStart = Math.max(stream.highestStart, spec.startRevision());
     send(stream, new Delivery.Created(id, createdHeader(spec.startRevision(), revision)));
     watcher.next = spec.startRevision() == 0 ? revision + 1 : spec.startRevision();
@@ -197,6 +198,7 @@ final class HubState {
     watcher.state = State.GONE;
     watchers--;
     watcherBytes -= watcher.bytes();
+    watcher.stream.addWatcherBytes(-watcher.bytes());
     if (watcher.options.progress()) {
       watcher.stream.progressWatchers--;
     }

@@ -22,6 +22,7 @@ public final class WatchStream {
   private final AtomicBoolean ended = new AtomicBoolean();
   private volatile boolean hasBlocked;
   private volatile boolean progressed;
+  private final AtomicLong watcherBytes = new AtomicLong();
 
   // What follows is confined to the hub's thread.
   final WatchOutlet outlet;
@@ -93,6 +94,11 @@ public final class WatchStream {
     }
   }
 
+  /** The memory of this stream's watchers, and of its deliveries that are not {@link #taken}. */
+  public long heldBytes() {
+    return watcherBytes.get() + waitingBytes();
+  }
+
   /** The client is still reading, although no delivery is complete yet. */
   public void progressed() {
     progressed = true;
@@ -124,6 +130,10 @@ public final class WatchStream {
     if (left != GONE) {
       hub.waiting(-left);
     }
+  }
+
+  void addWatcherBytes(long bytes) {
+    watcherBytes.addAndGet(bytes);
   }
 
   long waitingBytes() {
