@@ -18,7 +18,7 @@ public interface WatchListener {
    *       watch;
    *   <li>{@link ClientClosedException}: the client was closed before the watcher;
    *   <li>any exception that {@link #changed} has thrown, or the executor when it refused the
-   *       listener.
+   *       listener. An {@link Error} is the cause of an {@link IllegalStateException}.
    * </ul>
    */
   default void failed(RuntimeException failure) {}

@@ -73,6 +73,10 @@ public final class Watches {
       } catch (RuntimeException e) {
         close();
         reportFailure(e);
+      } catch (Error e) {
+        close();
+        reportFailure(new IllegalStateException("the watch listener threw " + e, e));
+        throw e;
       }
     }
 

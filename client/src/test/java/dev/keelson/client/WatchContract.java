@@ -245,13 +245,36 @@ abstract class WatchContract extends Contract {
 
   @Test
   void aListenerThatFailsIsToldSoAndNothingElse() {
+    var planted = new IllegalStateException("planted");
+
+    assertThat(
+            failureOfListener(
+                () -> {
+                  throw planted;
+                }))
+        .isSameAs(planted);
+  }
+
+  @Test
+  void aListenerThatThrowsAnErrorLearnsThatItsWatchHasEnded() {
+    var planted = new AssertionError("planted");
+
+    assertThat(
+            failureOfListener(
+                () -> {
+                  throw planted;
+                }))
+        .hasCause(planted);
+  }
+
+  private RuntimeException failureOfListener(Runnable onChange) {
     long before = client.kv().put("a", "0");
     var failure = new AtomicReference<RuntimeException>();
     var listener =
         new WatchListener() {
           @Override
           public void changed(Changes changes) {
-            throw new IllegalStateException("planted");
+            onChange.run();
           }
 
           @Override
@@ -263,8 +286,7 @@ abstract class WatchContract extends Contract {
         client.watches().listen(WatchSpec.key("a").fromRevision(before + 1), listener)) {
       client.kv().put("a", "1");
 
-      await().atMost(ofSeconds(60)).until(() -> failure.get() != null);
-      assertThat(failure.get()).hasMessage("planted");
+      return await().atMost(ofSeconds(60)).until(failure::get, cause -> cause != null);
     }
   }
 
