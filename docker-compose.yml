@@ -38,6 +38,8 @@ x-environment: &environment
   KEELSON_LISTEN_PEER_URLS: http://0.0.0.0:2380
   KEELSON_INITIAL_CLUSTER: m1=http://m1:2380,m2=http://m2:2380,m3=http://m3:2380
   KEELSON_INITIAL_CLUSTER_TOKEN: keelson-compose
+  # A browser on this machine reaches the published ports. To allow a page, append its origin.
+  KEELSON_CORS: loopback
   # Of what the container may use: a smaller store in memory leaves the heap its share.
   KEELSON_BLOCK_CACHE_BYTES: 64MiB
   KEELSON_MEMTABLE_BYTES: 32MiB

@@ -9,6 +9,10 @@ import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -106,6 +110,31 @@ class UpProcessTest {
       assertPrints("OK\n", "put", "greeting", "again");
       stop(up);
     }
+  }
+
+  @Test
+  void onlyLoopbackAndListedWebPagesCanWrite() throws IOException, InterruptedException {
+    try (var up =
+            KeelsonProcess.start(
+                scratch, "up", "--members=1", "--cors=https://app.example", "--port-base=" + base);
+        var http = HttpClient.newHttpClient()) {
+      up.awaitLine("Ctrl-C stops all members.");
+
+      assertThat(putFromPage(http, "https://other.example")).isEqualTo(403);
+      assertThat(putFromPage(http, "https://app.example")).isEqualTo(200);
+      assertThat(putFromPage(http, "http://localhost:5173")).isEqualTo(200);
+      up.terminate();
+      assertThat(up.awaitExit()).isEqualTo(128 + 15);
+    }
+  }
+
+  private int putFromPage(HttpClient http, String origin) throws IOException, InterruptedException {
+    var request =
+        HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + base + "/v3/kv/put"))
+            .header("Origin", origin)
+            .header("Content-Type", "text/plain")
+            .POST(HttpRequest.BodyPublishers.ofString("{\"key\":\"YQ==\"}"));
+    return http.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
   }
 
   @Test

@@ -46,6 +46,8 @@ public final class EmbeddedClusterBuilder {
     flag("block-cache-bytes", Integer.toString(16 << 20));
     flag("memtable-bytes", Integer.toString(16 << 20));
     flag("wal-segment-bytes", Integer.toString(16 << 20));
+    // A browser on the same machine reaches the members' ports.
+    flag("cors", "loopback");
   }
 
   /** Sets the number of members, which should be odd. */

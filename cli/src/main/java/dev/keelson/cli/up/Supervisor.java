@@ -51,6 +51,7 @@ final class Supervisor {
   private final ClusterDirectory directory;
   private final List<String> javaCommand;
   private final boolean restart;
+  private final String cors;
   private final Console console;
   private final ClusterView view;
   private final StatusProbe probe;
@@ -61,11 +62,13 @@ final class Supervisor {
   private volatile boolean stopping;
 
   /** For a directory that is prepared. */
-  Supervisor(ClusterDirectory directory, List<String> javaCommand, boolean restart, Console console)
+  Supervisor(
+      ClusterDirectory directory, List<String> javaCommand, UpOptions options, Console console)
       throws UpException {
     this.directory = directory;
     this.javaCommand = javaCommand;
-    this.restart = restart;
+    this.restart = options.restart();
+    this.cors = options.cors();
     this.console = console;
     var certificates = directory.certificates();
     this.probe =
@@ -94,8 +97,9 @@ final class Supervisor {
       if (stopping) {
         return;
       }
-      var run =
-          MemberProcess.start(javaCommand, directory.flags(member), directory.memberLog(member));
+      var flags = new ArrayList<>(directory.flags(member));
+      flags.add("--cors=" + cors);
+      var run = MemberProcess.start(javaCommand, flags, directory.memberLog(member));
       var watched = members.get(member.name());
       if (watched == null) {
         members.put(member.name(), new Watched(member, run));

@@ -72,7 +72,7 @@ public final class UpCommand {
       throws UpException, InterruptedException {
     var console = new Console(System.out);
     var supervisor =
-        new Supervisor(directory, MemberJvm.command(System.getenv()), options.restart(), console);
+        new Supervisor(directory, MemberJvm.command(System.getenv()), options, console);
     var besides = new CopyOnWriteArrayList<Process>();
     Runtime.getRuntime()
         .addShutdownHook(new Thread(() -> end(supervisor, besides, console), "stop-members"));

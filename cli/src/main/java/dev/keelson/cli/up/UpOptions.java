@@ -2,6 +2,7 @@ package dev.keelson.cli.up;
 
 import dev.keelson.server.config.FlagSuggestion;
 import dev.keelson.server.config.PathRefusal;
+import dev.keelson.server.http.HttpPolicy;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Iterator;
@@ -14,9 +15,16 @@ import java.util.Set;
  * @param members 0 if not given: the number of the existing cluster, or three
  * @param portBase 0 if not given: that of the existing cluster, or 2379
  * @param tls false if not given: an existing cluster keeps what it was made with
+ * @param cors the members' {@code --cors}, which always includes loopback
  */
 record UpOptions(
-    int members, int portBase, Path dataDir, boolean tls, boolean restart, boolean help) {
+    int members,
+    int portBase,
+    Path dataDir,
+    boolean tls,
+    boolean restart,
+    String cors,
+    boolean help) {
   static final String USAGE =
       """
       keelson up: start a cluster on this machine and watch it
@@ -28,6 +36,8 @@ record UpOptions(
         --port-base=N        the first member's client port (2379); the second's is N+20000, the
                              third's N+30000 and so on; peers use the port after
         --tls                encrypt all connections, with certificates that are made in DIR/tls
+        --cors=ORIGIN,...    web pages that may use the cluster, as scheme://host[:port] or '*';
+                             pages on localhost always may, and all others are refused
         --no-restart         leave a member down that died
         --help               print this
 
@@ -35,12 +45,13 @@ record UpOptions(
       """;
 
   private static final List<String> NAMES =
-      List.of("members", "data-dir", "port-base", "tls", "no-restart", "help");
+      List.of("members", "data-dir", "port-base", "tls", "cors", "no-restart", "help");
   private static final Set<String> SWITCHES = Set.of("tls", "no-restart", "help", "h");
   private static final int LAST_PORT = 65_535;
 
   static UpOptions parse(List<String> args) throws UpException {
-    var options = new UpOptions(0, 0, Path.of("keelson-data"), false, true, false);
+    var options =
+        new UpOptions(0, 0, Path.of("keelson-data"), false, true, HttpPolicy.LOOPBACK, false);
     Iterator<String> words = args.iterator();
     while (words.hasNext()) {
       options = options.with(words.next(), words);
@@ -68,13 +79,27 @@ record UpOptions(
     }
     String value = isSwitch ? "" : equals < 0 ? rest.next() : bare.substring(equals + 1);
     return switch (name) {
-      case "members" -> new UpOptions(memberCount(value), portBase, dataDir, tls, restart, help);
-      case "port-base" -> new UpOptions(members, port(value), dataDir, tls, restart, help);
-      case "data-dir" -> new UpOptions(members, portBase, directory(value), tls, restart, help);
-      case "tls" -> new UpOptions(members, portBase, dataDir, true, restart, help);
-      case "no-restart" -> new UpOptions(members, portBase, dataDir, tls, false, help);
-      default -> new UpOptions(members, portBase, dataDir, tls, restart, true);
+      case "members" ->
+          new UpOptions(memberCount(value), portBase, dataDir, tls, restart, cors, help);
+      case "port-base" -> new UpOptions(members, port(value), dataDir, tls, restart, cors, help);
+      case "data-dir" ->
+          new UpOptions(members, portBase, directory(value), tls, restart, cors, help);
+      case "tls" -> new UpOptions(members, portBase, dataDir, true, restart, cors, help);
+      case "cors" -> new UpOptions(members, portBase, dataDir, tls, restart, corsWith(value), help);
+      case "no-restart" -> new UpOptions(members, portBase, dataDir, tls, false, cors, help);
+      default -> new UpOptions(members, portBase, dataDir, tls, restart, cors, true);
     };
+  }
+
+  private String corsWith(String origins) throws UpException {
+    for (String origin : origins.split(",", -1)) {
+      if (!HttpPolicy.isValidOrigin(origin.strip())) {
+        throw new UpException(
+            "--cors=%s: '%s' is not an origin; use scheme://host[:port] or '*'"
+                .formatted(origins, origin));
+      }
+    }
+    return cors + "," + origins;
   }
 
   private static int memberCount(String value) throws UpException {

@@ -183,11 +183,11 @@ class ClusterDirectoryTest {
   }
 
   private static UpOptions options(Path root, int members, int portBase) {
-    return new UpOptions(members, portBase, root, false, true, false);
+    return new UpOptions(members, portBase, root, false, true, "loopback", false);
   }
 
   private static UpOptions withTls(Path root) {
-    return new UpOptions(1, 3000, root, true, true, false);
+    return new UpOptions(1, 3000, root, true, true, "loopback", false);
   }
 
   private static void assertRefused(UpOptions options, String line) {

@@ -13,7 +13,7 @@ class UpOptionsTest {
   @Test
   void nothingToldLeavesTheChoiceToWhatTheDirectoryHolds() throws UpException {
     assertThat(UpOptions.parse(List.of()))
-        .isEqualTo(new UpOptions(0, 0, Path.of("keelson-data"), false, true, false));
+        .isEqualTo(new UpOptions(0, 0, Path.of("keelson-data"), false, true, "loopback", false));
   }
 
   @Test
@@ -26,8 +26,16 @@ class UpOptionsTest {
         UpOptions.parse(
             List.of("--members=5", "--port-base=100", "-data-dir=d", "-tls", "-no-restart"));
 
-    assertThat(spaced).isEqualTo(new UpOptions(5, 100, Path.of("d"), true, false, false));
+    assertThat(spaced)
+        .isEqualTo(new UpOptions(5, 100, Path.of("d"), true, false, "loopback", false));
     assertThat(joined).isEqualTo(spaced);
+  }
+
+  @Test
+  void originsAreAddedToLoopback() throws UpException {
+    var options = UpOptions.parse(List.of("--cors=https://a,http://b:81", "--cors", "https://c"));
+
+    assertThat(options.cors()).isEqualTo("loopback,https://a,http://b:81,https://c");
   }
 
   @ParameterizedTest(name = "{0}")
@@ -44,6 +52,8 @@ class UpOptionsTest {
           --port-base=x | must be a number from 1 to 65535
           --data-dir= | --data-dir=: must be a directory
           --no-restart=false | --no-restart takes no value
+          --cors=app.example | 'app.example' is not an origin; use scheme://host[:port]
+          --cors= | is not an origin
           --tls=false | --tls takes no value
           --membres=3 | unknown option --membres; did you mean --members?
           --port=1 | did you mean --port-base?

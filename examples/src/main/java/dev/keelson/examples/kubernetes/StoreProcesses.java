@@ -74,6 +74,7 @@ final class StoreProcesses implements AutoCloseable {
             "--initial-advertise-peer-urls=" + peerUrl(number),
             "--initial-cluster=" + cluster,
             "--watch-progress-notify-interval=5s",
+            "--cors=loopback",
             "--log-level=warn");
     members.put(number, scratch.start(name, new ProcessBuilder(line)));
   }

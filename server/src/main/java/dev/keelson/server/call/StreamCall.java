@@ -1,6 +1,5 @@
 package dev.keelson.server.call;
 
-
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.auth.AuthSession;
@@ -52,6 +51,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
   private StreamReceiver<Q> receiver = new NoReceiver<>();
   private long startedNanos;
+  private int requestedWhileOpening;
   private boolean admitted;
   private boolean headersSent;
   private boolean closed;
@@ -113,8 +113,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   }
 
   private void open() {
+    requestedWhileOpening = 1;
     enter(() -> receiver = method.handler().open(this));
-    call.request(1);
+    call.request(requestedWhileOpening);
   }
 
   @Override
@@ -257,7 +258,12 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     for (int done = 0; done < count && !requestSizes.isEmpty(); done++) {
       requests.add(-requestSizes.remove());
     }
-    call.request(count);
+    if (receiver instanceof NoReceiver) {
+      // Messages that arrived while the call waited would be read now, and lost.
+      requestedWhileOpening += count;
+    } else {
+      call.request(count);
+    }
   }
 
   @Override

@@ -34,6 +34,7 @@ class ComposeVariablesTest {
     assertThat(read).isInstanceOf(ServerCommand.Run.class);
     var run = (ServerCommand.Run) read;
     assertThat(run.warnings()).isEmpty();
+    assertThat(run.config().http().origins()).containsExactly("loopback");
     var own =
         new CertificateFiles(
             CERTIFICATES.resolve(member + ".crt"), CERTIFICATES.resolve(member + ".key"));
