@@ -15,6 +15,7 @@ import dev.keelson.storage.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -186,7 +187,8 @@ final class SimulatedTransport implements MemberTransport {
       expel(there, false, "was removed");
       return false;
     }
-    if (theirs.find(life.id()).isEmpty() && ours <= theirs.version()) {
+    if (theirs.find(life.id()).isEmpty()
+        && (ours <= theirs.version() || !there.router().mayKnowMore(life.id(), ours))) {
       world.count("strangers turned away");
       return false;
     }
@@ -210,7 +212,11 @@ final class SimulatedTransport implements MemberTransport {
             by.id(),
             life.id(),
             life.actor(),
-            () -> life.enter(() -> life.router().onExpelled(by.id(), replaced, detail)));
+            () ->
+                life.enter(
+                    () ->
+                        life.router()
+                            .onExpelled(by.id(), List.of(by.member().url()), replaced, detail)));
   }
 
   private boolean isKnownDisk(MemberLife there) {

@@ -9,6 +9,8 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.recovery.StoppedMember;
 import dev.keelson.server.recovery.Survivors;
 import dev.keelson.server.version.ClusterVersion;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -108,6 +110,25 @@ class PlantedRecoveryTest {
     public int spoken(int sound) {
       return ClusterVersion.NEWEST;
     }
+  }
+
+  /** A member that has rejoined deletes the data that it moved aside. */
+  private record DeletesItsOldData() implements Planted {
+    @Override
+    public void begins(World world, MemberLife life) {
+      var member = life.member();
+      try {
+        member.disk().deleteTree(member.config().identity().dataDir().resolve("member.lost"));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  @Test
+  @Tag("I32")
+  void deletedOldDataIsFound() {
+    Hunt.in(Template.UNMOUNTED_VOLUME, 0).mustFind(new DeletesItsOldData(), List.of("I32"));
   }
 
   @Test
