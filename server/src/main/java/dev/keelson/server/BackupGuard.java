@@ -5,6 +5,7 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.ServerConfig.InitialCluster;
+import dev.keelson.server.rejoin.Loss;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,12 +17,17 @@ import org.slf4j.LoggerFactory;
  * (MB-bootstrap). It exits instead of waiting, so that the next start finds a volume that was
  * mounted late.
  */
-record BackupGuard(ServerConfig config, MemberCore.Surroundings around) {
+record BackupGuard(ServerConfig config, Machine machine, MemberLookup lookup) {
   private static final Logger log = LoggerFactory.getLogger(BackupGuard.class);
   private static final Duration SEARCH = Duration.ofSeconds(10);
   private static final Duration ASK = Duration.ofSeconds(1);
   private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
   private static final long WAIT_SECONDS = 15;
+
+  /** Longer than a peer waits between two connection attempts. */
+  private static final Duration LISTEN = Duration.ofSeconds(6);
+
+  private static final int MAX_URLS = 4;
 
   /** Returns the entry if it is safe, or a later one that joins the running cluster. */
   ClusterEntry check(ClusterEntry entry) throws StartException {
@@ -31,11 +37,38 @@ record BackupGuard(ServerConfig config, MemberCore.Surroundings around) {
         || entry.loss().isPresent()) {
       return entry;
     }
-    var location = BackupSearch.find(backup.get().location(), around.machine().disk(), SEARCH);
+    var location = BackupSearch.find(backup.get().location(), machine.disk(), SEARCH);
     if (location.isEmpty()) {
       return entry;
     }
-    return awaitRunningCluster(entry, location.get()).orElseThrow(() -> refusal(location.get()));
+    var joining =
+        entry.birth().members().size() == 1
+            ? awaitCaller(entry)
+            : awaitRunningCluster(entry, location.get());
+    return joining.orElseThrow(() -> refusal(location.get()));
+  }
+
+  /**
+   * The flags of a founder name no peers, but the members that were added later keep calling it.
+   */
+  private Optional<ClusterEntry> awaitCaller(ClusterEntry entry) throws StartException {
+    long clusterId = entry.identity().clusterId();
+    var self = entry.birth().members().getFirst();
+    boolean needsTls = self.peerUrls().stream().allMatch(url -> url.startsWith("https:"));
+    for (String url :
+        lookup.awaitCaller(config, clusterId, LISTEN).stream().limit(MAX_URLS).toList()) {
+      var known =
+          Optional.of(url)
+              .filter(claimed -> !needsTls || claimed.startsWith("https:"))
+              .flatMap(claimed -> lookup.ask(claimed, ASK))
+              .filter(table -> table.clusterId() == clusterId && config.membership().rejoin());
+      var loss = known.flatMap(table -> Loss.of(table, config.identity().name(), self.peerUrls()));
+      if (loss.isPresent()) {
+        return Optional.of(
+            ClusterEntry.comingBack(known.orElseThrow(), loss.get(), machine.random()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Members that have data may be starting at the same time. */
@@ -46,12 +79,12 @@ record BackupGuard(ServerConfig config, MemberCore.Surroundings around) {
             .filter(member -> member.id() != entry.identity().memberId())
             .flatMap(member -> member.peerUrls().stream())
             .toList();
-    var clock = around.machine().clock();
+    var clock = machine.clock();
     long begun = clock.nanoTime();
-    for (int round = 0; !peers.isEmpty() && round < WAIT_SECONDS; round++) {
+    for (int round = 0; round < WAIT_SECONDS; round++) {
       var running = runningClusters(peers);
       if (!running.isEmpty()) {
-        var next = ClusterEntry.of(config, around.machine().random(), around.lookup());
+        var next = ClusterEntry.of(config, machine.random(), lookup);
         if (next.loss().isPresent() || running.contains(next.identity().clusterId())) {
           return Optional.of(next);
         }
@@ -65,7 +98,7 @@ record BackupGuard(ServerConfig config, MemberCore.Surroundings around) {
             location,
             WAIT_SECONDS);
       }
-      around.lookup().rest(BETWEEN_ROUNDS);
+      lookup.rest(BETWEEN_ROUNDS);
     }
     return Optional.empty();
   }
@@ -73,7 +106,7 @@ record BackupGuard(ServerConfig config, MemberCore.Surroundings around) {
   /** The ids of the peers' clusters. A published name shows that a cluster has had a quorum. */
   private List<Long> runningClusters(List<String> peers) {
     return peers.parallelStream()
-        .flatMap(url -> around.lookup().ask(url, ASK).stream())
+        .flatMap(url -> lookup.ask(url, ASK).stream())
         .filter(table -> table.members().stream().anyMatch(Member::isStarted))
         .map(MemberTable::clusterId)
         .toList();

@@ -3,18 +3,26 @@ package dev.keelson.server;
 import dev.keelson.raft.Message;
 import dev.keelson.server.bootstrap.PeerDataWatch;
 import dev.keelson.server.bootstrap.RestoredRevision;
+import dev.keelson.server.rejoin.Exclusion;
 import dev.keelson.server.replica.Replica;
+import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks that a running member started from the same data as its peers (MB-bootstrap). */
 final class BootstrapChecks implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(BootstrapChecks.class);
   private static final Duration ASK = Duration.ofSeconds(1);
   private static final long EMPTY_REVISION = 1;
 
   private final MemberCore.Surroundings around;
   private final MemberStorage storage;
   private final Optional<RestoredRevision> restored;
+  private final AtomicBoolean stopped = new AtomicBoolean();
   private volatile Optional<PeerDataWatch> watch = Optional.empty();
 
   /** Must be created before the log is handed to its thread. */
@@ -57,7 +65,17 @@ final class BootstrapChecks implements AutoCloseable {
     return conflict.isEmpty();
   }
 
+  /** The marker is for {@code keelson doctor}; the next start runs these checks again. */
   private void stop(String reason) {
+    if (stopped.getAndSet(true)) {
+      return;
+    }
+    try {
+      new Exclusion(Exclusion.State.CONFLICT, reason, List.of())
+          .write(around.machine().disk(), storage.files().home());
+    } catch (IOException e) {
+      log.warn("failed to record in the data directory why this member stops: {}", e.toString());
+    }
     around.events().memberExpelled(new MemberStop.OtherData(reason));
   }
 

@@ -6,6 +6,7 @@ import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.restore.EtcdCompanions;
 import dev.keelson.server.transport.MemberQuery;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -36,6 +37,12 @@ public interface MemberLookup {
   /** The way to the other members of a stopped etcd cluster; empty if there is none. */
   default Optional<EtcdCompanions> companions(ServerConfig config) {
     return EtcdCompanions.none();
+  }
+
+  /** Listens for a member of this cluster, and returns the peer URLs that it claims to have. */
+  default List<String> awaitCaller(ServerConfig config, long clusterId, Duration timeout)
+      throws StartException {
+    return List.of();
   }
 
   /** Waits before the peers are asked again. */

@@ -212,7 +212,7 @@ final class MemberStorage implements AutoCloseable {
         decided.isPresent()
             ? decided.get()
             : ClusterEntry.of(config, around.machine().random(), around.lookup());
-    var entry = new BackupGuard(config, around).check(planned);
+    var entry = new BackupGuard(config, around.machine(), around.lookup()).check(planned);
     var note = new RejoinNote(around.machine().disk(), directory);
     if (entry.loss().isPresent()) {
       note.write(entry.loss().get());

@@ -5,12 +5,15 @@ import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.discovery.SrvRecords;
 import dev.keelson.server.restore.EtcdCompanions;
+import dev.keelson.server.transport.FirstCaller;
 import dev.keelson.server.transport.MemberQuery;
 import dev.keelson.tls.TlsContexts;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
@@ -55,6 +58,17 @@ record NetworkMemberLookup(Optional<TlsContexts> tls, SrvRecords records) implem
           .collect(Collectors.toUnmodifiableSet());
     } catch (UnknownHostException e) {
       return Set.of();
+    }
+  }
+
+  @Override
+  public List<String> awaitCaller(ServerConfig config, long clusterId, Duration timeout)
+      throws StartException {
+    try {
+      return FirstCaller.await(
+          KeelsonServer.transportConfig(config).withTls(tls), clusterId, timeout);
+    } catch (IOException e) {
+      throw ListenFailure.of("listen-peer-urls", config.listeners().listenPeerUrls(), e);
     }
   }
 

@@ -3,7 +3,9 @@ package dev.keelson.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.MemberAddRequest;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.etcd.Samples;
 import dev.keelson.machine.disk.PosixDisk;
@@ -104,11 +106,10 @@ class BootstrapScenarioTest {
       cluster.stop(0);
       Path volume = Files.move(cluster.dataDir(0), directory.resolve("unmounted"));
 
-      for (int start = 0; start < 2; start++) {
-        assertThatThrownBy(() -> cluster.start(0))
-            .isInstanceOf(StartException.class)
-            .hasMessageContaining(backups + " holds backups");
-      }
+      assertThatThrownBy(() -> cluster.start(0))
+          .isInstanceOf(StartException.class)
+          .hasMessageContaining(backups + " holds backups");
+      assertThat(cluster.home(0).resolve("MEMBER")).doesNotExist();
 
       TestCluster.delete(cluster.dataDir(0));
       Files.move(volume, cluster.dataDir(0));
@@ -149,6 +150,34 @@ class BootstrapScenarioTest {
         soon().until(() -> health(cluster, 2).contains(HEALTHY));
       }
     }
+  }
+
+  @Test
+  void backupsDoNotKeepTheFounderOfAGrownClusterFromRejoining() throws Exception {
+    Path backups = directory.resolve("backups");
+    try (var cluster =
+        new TestCluster(directory, 1, "--backup-dir=" + backups, "--election-timeout=1000")
+            .startAll()) {
+      cluster.client(0).put("k", "v");
+      awaitBackup(backups);
+      add(cluster, cluster.addPorts(0));
+      add(cluster, cluster.addPorts(0, 1));
+      cluster.stop(0);
+      cluster.wipe(0);
+
+      cluster.start(0);
+
+      soon().until(() -> health(cluster, 0).contains(HEALTHY));
+      assertThat(cluster.client(0).get("k")).isEqualTo("v");
+    }
+  }
+
+  private static void add(TestCluster cluster, int member) throws StartException {
+    var request = MemberAddRequest.newBuilder().addPeerURLs(cluster.peerUrl(member)).build();
+    var stub = ClusterGrpc.newBlockingStub(cluster.client(0).channel());
+    soon().until(() -> stub.memberAdd(request).hasMember());
+    cluster.start(member);
+    soon().until(() -> cluster.server(member).knowsAll() && cluster.server(0).knowsAll());
   }
 
   @ParameterizedTest(name = "after {0} more writes")
@@ -220,6 +249,7 @@ class BootstrapScenarioTest {
     assertThat(stop.exitCode()).isEqualTo(WRONG_DATA);
     assertThat(stop.toString()).contains(reason);
     cluster.stop(member);
+    assertThat(cluster.home(member).resolve("EXCLUDED")).content().contains(reason);
   }
 
   private static KeelsonServer start(ServerConfig config) {
