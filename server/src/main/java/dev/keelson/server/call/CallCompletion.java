@@ -1,7 +1,11 @@
 package dev.keelson.server.call;
 
+import dev.keelson.server.apply.ApplyResult;
 import dev.keelson.server.replica.Completion;
 import dev.keelson.server.replica.Outcome;
+import dev.keelson.storage.mvcc.KeyValue;
+import dev.keelson.storage.mvcc.ReadMemory;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -11,8 +15,29 @@ import java.util.function.Consumer;
 record CallCompletion<T>(CallContext call, Consumer<Outcome<T>> next) implements Completion<T> {
   @Override
   public void complete(Outcome<T> outcome) {
-    call.resume(() -> next.accept(outcome));
+    long bytes = outcome instanceof Outcome.Success<T>(var value) ? valueBytes(value) : 0;
+    if (bytes <= ClientAccount.SMALL_BYTES || call.holdResult(bytes)) {
+      call.resume(() -> next.accept(outcome));
+    }
     call.releaseRequest();
+  }
+
+  /** The stored values that a write returns; a small request can ask for many megabytes. */
+  private static long valueBytes(Object result) {
+    return switch (result) {
+      case ApplyResult.PutDone done -> footprint(done.previous());
+      case ApplyResult.DeleteDone done -> footprint(done.previous());
+      case ApplyResult.TxnDone done -> done.response().getSerializedSize();
+      case null, default -> 0;
+    };
+  }
+
+  private static long footprint(List<KeyValue> values) {
+    long bytes = 0;
+    for (var value : values) {
+      bytes += ReadMemory.footprint(value);
+    }
+    return bytes;
   }
 
   @Override

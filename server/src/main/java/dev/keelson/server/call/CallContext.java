@@ -54,6 +54,14 @@ public interface CallContext {
   /** A queue refers to the request: its memory stays charged even if the call ends. */
   default void retainRequest() {}
 
+  /**
+   * Charges the result of a write, which waits for the connection's thread. False if there is no
+   * memory for it: the call has then ended with an error.
+   */
+  default boolean holdResult(long bytes) {
+    return true;
+  }
+
   /** Ends one {@link #retainRequest}. */
   default void releaseRequest() {}
 

@@ -20,7 +20,7 @@ public final class ClientAccount {
   public static final int SMALL_BYTES = 64 << 10;
 
   /** The budget is charged in steps of this size, so that small calls rarely touch its counters. */
-  private static final long STEP_BYTES = 16 << 10;
+  private static final long STEP_BYTES = 8 << 10;
 
   /** A connection that holds no more than this may use the reserve of the shares. */
   private static final long LIGHT_BYTES = 256 << 10;
@@ -53,6 +53,8 @@ public final class ClientAccount {
     STATE,
     /** Requests that the client has not finished, or that wait for their turn. */
     INPUT,
+    /** Responses that the member is still building; the client is not to blame for the wait. */
+    BUILDING,
     /** Responses that the client has not read. */
     OUTPUT
   }
@@ -77,6 +79,8 @@ public final class ClientAccount {
   void add(Use use, long bytes) {
     if (use == Use.INPUT) {
       input.add(bytes);
+    } else if (use == Use.BUILDING) {
+      admission.chargeOutbound(bytes);
     } else if (use == Use.OUTPUT) {
       long after = output.add(bytes);
       long steps = after / STEP_BYTES - (after - bytes) / STEP_BYTES;
@@ -225,7 +229,9 @@ public final class ClientAccount {
 
     long add(long added) {
       long after = bytes.addAndGet(added);
-      if (after >= STEP_BYTES && after - added < STEP_BYTES) {
+      long before = after - added;
+      // Most of it is new, and the client has had no time for that yet.
+      if (after >= STEP_BYTES && (before < STEP_BYTES || added > before)) {
         progressTick = eviction.now();
       }
       return after;

@@ -25,9 +25,9 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
       AttributeKey.valueOf(ConnectionMeter.class, "account");
 
   /** The channel, its handlers and HTTP/2's header tables. */
-  private static final int CONNECTION_BYTES = 12 << 10;
+  private static final int CONNECTION_BYTES = 7 << 10;
 
-  private static final int TLS_BYTES = 16 << 10;
+  private static final int TLS_BYTES = 8 << 10;
 
   /** The buffer and promise of a queued write, in addition to what Netty counts for it. */
   private static final int WRITE_BYTES = 192;

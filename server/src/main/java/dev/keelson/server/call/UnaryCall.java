@@ -47,6 +47,9 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   private final RequestMemory requestMemory;
 
+  /** A large response, until it is encoded. */
+  private final Holding building;
+
   /** The response, until the client has read it. */
   private final Holding unread;
 
@@ -86,6 +89,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     this.account = ServiceBinder.accountOf(call);
     this.unstarted = account.holding(Use.INPUT);
     this.requestMemory = new RequestMemory(account);
+    this.building = account.holding(Use.BUILDING);
     this.unread = account.holding(Use.OUTPUT);
     this.startedNanos = all.measures().callStarted();
     this.begunNanos = environment.slowCalls().begin();
@@ -196,6 +200,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     over = true;
     atEnd.run();
     forgetMessage();
+    building.close();
     unread.close();
     requestMemory.release();
   }
@@ -217,7 +222,9 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public void resume(Runnable work) {
-    lane.execute(() -> runUnlessCancelled(work));
+    if (!isCancelled()) {
+      lane.execute(() -> runUnlessCancelled(work));
+    }
   }
 
   @Override
@@ -326,17 +333,25 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     if (read != null) {
       read.close();
     }
-    if (!unread.set(size) && large) {
-      unread.close();
-      close(environment.admission().exhausted()); // not "too many requests": a write is applied
-      return;
-    }
-    if (!settle(Status.Code.OK)) {
+    if ((large && !holdResult(size)) || !settle(Status.Code.OK)) {
       return;
     }
     all.measures().messageSent(response);
     call.sendHeaders(new Metadata());
-    call.close(send(response), new Metadata());
+    var status = send(response);
+    building.close();
+    unread.set(size);
+    call.close(status, new Metadata());
+  }
+
+  @Override
+  public boolean holdResult(long bytes) {
+    if (building.set(bytes) && !account.isClosed()) {
+      return true;
+    }
+    building.close();
+    close(environment.admission().exhausted()); // not "too many requests": a write is applied
+    return false;
   }
 
   /** A list reads its values while it is encoded, and may meet a damaged file only then. */

@@ -310,7 +310,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   @Override
   public void sendMessage(Object message) {
-    var printing = account.holding(Use.OUTPUT);
+    var printing = account.holding(Use.BUILDING);
     try {
       var json = new JsonResponse(method, environment, printing).print(message);
       onLoop(() -> send(json, printing));

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import java.util.Map;
 
 /** The memory of request heads, whose objects take far more than their bytes on the wire. */
-final class HttpHeads {
+public final class HttpHeads {
   /** Limits what the HTTP/1.1 decoder holds of an unfinished head, which nothing else sees. */
   private static final int MAX_FIELDS = 128;
 
@@ -24,7 +24,8 @@ final class HttpHeads {
 
   private HttpHeads() {}
 
-  static HttpServerCodec codec() {
+  /** The HTTP/1.1 codec of a new connection. */
+  public static HttpServerCodec codec() {
     var headers = new LimitedHeadersFactory();
     return new HttpServerCodec(
         new HttpDecoderConfig().setHeadersFactory(headers).setTrailersFactory(headers));

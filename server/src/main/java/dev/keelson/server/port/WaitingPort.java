@@ -2,6 +2,10 @@ package dev.keelson.server.port;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.keelson.server.call.Admission;
+import dev.keelson.server.call.CallBudget;
+import dev.keelson.server.call.ConnectionMeter;
+import dev.keelson.server.http.HttpHeads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -14,7 +18,6 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
@@ -33,9 +36,12 @@ public final class WaitingPort implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 10;
 
   private final EventLoops loops;
+  private final Admission admission =
+      new Admission(CallBudget.fitting(Runtime.getRuntime().maxMemory(), 0));
 
   private WaitingPort(EventLoops loops) {
     this.loops = loops;
+    loops.repeat(Admission.TICK_MILLIS, admission::tick);
   }
 
   /**
@@ -77,6 +83,7 @@ public final class WaitingPort implements AutoCloseable {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel channel) {
+                ConnectionMeter.install(channel, admission, tls.isPresent());
                 tls.ifPresent(
                     security ->
                         channel
@@ -86,7 +93,7 @@ public final class WaitingPort implements AutoCloseable {
                     .pipeline()
                     .addLast(
                         new ReadTimeoutHandler(PATIENCE_SECONDS),
-                        new HttpServerCodec(),
+                        HttpHeads.codec(),
                         new Answer(reason));
               }
             });

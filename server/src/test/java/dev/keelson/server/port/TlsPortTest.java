@@ -3,6 +3,7 @@ package dev.keelson.server.port;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
@@ -27,6 +28,7 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +73,18 @@ class TlsPortTest {
   @AfterEach
   void close() {
     port.close();
+  }
+
+  @Test
+  @Tag("MEM-bound")
+  void unfinishedHandshakeIsChargedUntilItsConnectionCloses() throws Exception {
+    var budget = port.measures.budget().orElseThrow();
+    try (var socket = new Socket(port.address().getAddress(), port.address().getPort())) {
+      socket.getOutputStream().write(new byte[] {22, 3, 1, 0x3f, 0}); // a record of 16,128 bytes
+      socket.getOutputStream().write(new byte[16_000]);
+      await().atMost(Duration.ofMinutes(1)).until(() -> budget.usedBytes() > 32_000);
+    }
+    await().atMost(Duration.ofMinutes(1)).until(() -> budget.usedBytes() == 0);
   }
 
   @ParameterizedTest
