@@ -8,19 +8,28 @@ public final class LostEntries extends InvariantViolation {
   private static final long serialVersionUID = 1;
 
   private final long leader;
-  private final boolean lostHere;
+  private final Where where;
 
-  private LostEntries(long leader, boolean lostHere, String message) {
+  /** Which side has lost entries. */
+  public enum Where {
+    HERE,
+    /** The leader's majority has written over entries that are committed here. */
+    AT_LEADER,
+    /** This log has written over the leader's entries, and both sides may have committed theirs. */
+    UNCLEAR
+  }
+
+  private LostEntries(long leader, Where where, String message) {
     super(message);
     this.leader = leader;
-    this.lostHere = lostHere;
+    this.where = where;
   }
 
   /** This member lacks an entry that it has acknowledged to the leader. */
   public static LostEntries here(long leader, long acknowledged, long lastIndex) {
     return new LostEntries(
         leader,
-        true,
+        Where.HERE,
         "entry "
             + acknowledged
             + " was acknowledged, but is not in the log, which ends at "
@@ -28,10 +37,11 @@ public final class LostEntries extends InvariantViolation {
   }
 
   /** The leader has another entry where this member has a committed one. */
-  public static LostEntries atLeader(long leader, LogPosition theirs, long commit) {
+  public static LostEntries contradicted(
+      long leader, LogPosition theirs, long ownTerm, long commit) {
     return new LostEntries(
         leader,
-        false,
+        theirs.term() > ownTerm ? Where.AT_LEADER : Where.UNCLEAR,
         "the leader's entry "
             + theirs.index()
             + " of term "
@@ -44,8 +54,7 @@ public final class LostEntries extends InvariantViolation {
     return leader;
   }
 
-  /** Whether this member has lost the entries; otherwise the leader and its majority have. */
-  public boolean isLostHere() {
-    return lostHere;
+  public Where where() {
+    return where;
   }
 }

@@ -150,10 +150,15 @@ final class Departure implements MemberFailure {
     }
     var leader = table().find(lost.leader());
     String leaderName = leader.map(Member::nameOrId).orElse(Long.toHexString(lost.leader()));
-    if (table().hasOnlyFounder(self())) {
-      // It elected itself on a copy from before the cluster grew, so neither log is the longer one.
-      stop(State.CONFLICT, Readmission.twoHistories(config, storage), List.of());
-    } else if (lost.isLostHere()) {
+    // A founder elects itself on a copy from before the cluster grew, and so commits entries too.
+    if (table().hasOnlyFounder(self()) || lost.where() == LostEntries.Where.UNCLEAR) {
+      stop(
+          State.FORKED,
+          ("member %s and the leader %s have committed different entries, probably because a member"
+                  + " started from an old copy of its disk (%s)")
+              .formatted(name(), leaderName, lost.getMessage()),
+          List.of());
+    } else if (lost.where() == LostEntries.Where.HERE) {
       stop(
           State.OLD_COPY,
           ("the data of member %s is older than what it has acknowledged to %s, so it is an old"

@@ -70,8 +70,10 @@ final class AppendHandler {
   }
 
   private void requireCommittedAtLeader(long leader, LogPosition theirs) {
-    if (member.log.contradictsCommitted(theirs)) {
-      throw LostEntries.atLeader(leader, theirs, member.log.commit());
+    var log = member.log;
+    if (log.contradictsCommitted(theirs)) {
+      long ownTerm = log.termAt(Math.max(theirs.index(), log.firstIndex() - 1));
+      throw LostEntries.contradicted(leader, theirs, ownTerm, log.commit());
     }
   }
 

@@ -10,6 +10,7 @@ import dev.keelson.raft.HardState;
 import dev.keelson.raft.InvariantViolation;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.LostEntries;
+import dev.keelson.raft.LostEntries.Where;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
@@ -198,7 +199,20 @@ class FollowerRulesTest {
     member.receive(append(1, new LogPosition(1, 2), List.of(), 2));
 
     assertThatThrownBy(() -> member.receive(append(2, new LogPosition(2, 1), List.of(), 1)))
-        .isInstanceOfSatisfying(LostEntries.class, lost -> assertThat(lost.isLostHere()).isFalse());
+        .isInstanceOfSatisfying(
+            LostEntries.class, lost -> assertThat(lost.where()).isEqualTo(Where.AT_LEADER));
+  }
+
+  /** This member followed an old copy, and the member with the lost writes has been elected. */
+  @Test
+  @Tag("MB-stale")
+  void memberThatOverwroteTheLeadersEntriesDoesNotClaimToBeRight() {
+    var member = holding(1, 2);
+    member.receive(append(2, new LogPosition(2, 2), List.of(), 2));
+
+    assertThatThrownBy(() -> member.receive(append(4, new LogPosition(1, 2), List.of(), 2)))
+        .isInstanceOfSatisfying(
+            LostEntries.class, lost -> assertThat(lost.where()).isEqualTo(Where.UNCLEAR));
   }
 
   @Test
@@ -207,7 +221,8 @@ class FollowerRulesTest {
     var member = holding(1, 1);
 
     assertThatThrownBy(() -> member.receive(new Message.Heartbeat(2, 1, 2, 5, 0)))
-        .isInstanceOfSatisfying(LostEntries.class, lost -> assertThat(lost.isLostHere()).isTrue());
+        .isInstanceOfSatisfying(
+            LostEntries.class, lost -> assertThat(lost.where()).isEqualTo(Where.HERE));
   }
 
   /** It had replaced these entries by the leader's before its disk was put back. */
@@ -220,7 +235,8 @@ class FollowerRulesTest {
     assertThat(member.status().commitIndex()).isZero();
 
     assertThatThrownBy(() -> member.receive(append(2, new LogPosition(2, 3), List.of(), 3)))
-        .isInstanceOfSatisfying(LostEntries.class, lost -> assertThat(lost.isLostHere()).isTrue());
+        .isInstanceOfSatisfying(
+            LostEntries.class, lost -> assertThat(lost.where()).isEqualTo(Where.HERE));
   }
 
   @Test

@@ -48,6 +48,10 @@ public record Exclusion(State state, String reason, List<String> peerUrls) {
         "compare the data directories with keelson recover; if this one is not needed, move it"
             + " away and start the member with --initial-cluster naming all members and"
             + " --initial-cluster-state=existing"),
+    /** Both it and the leader hold committed writes that the other lacks. */
+    FORKED(
+        "stop all members, compare their data directories with keelson recover, and recover from"
+            + " the one to keep"),
     /** It holds committed writes that the other members have lost. */
     ONLY_COPY(
         "this member's data is the one to keep: stop all members, save a snapshot of the others if"
