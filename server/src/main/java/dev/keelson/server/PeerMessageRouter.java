@@ -3,6 +3,7 @@ package dev.keelson.server;
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.raft.Message;
+import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.rejoin.ReturningMembers;
@@ -60,13 +61,16 @@ record PeerMessageRouter(
     return returning.heard(process);
   }
 
+  @Override
+  public boolean mayKnowMore(long peer, long membersVersion) {
+    return mayKnowMore(replica.status(), peer, membersVersion);
+  }
+
   /**
    * A member with a leader learns every change from it, and needs no claim, unless its own log
    * already holds such a change. A member without peers may be one that has lost its data.
    */
-  @Override
-  public boolean mayKnowMore(long peer, long membersVersion) {
-    var status = replica.status();
+  static boolean mayKnowMore(RaftStatus status, long peer, long membersVersion) {
     return !status.hasLeader()
         || status.leaderId() == peer
         || Long.compareUnsigned(membersVersion, status.configuration().version()) <= 0
