@@ -123,7 +123,7 @@ public enum Flag {
       Section.CLUSTER,
       "rejoin",
       "true",
-      "come back as a new member if the data is lost, and tell the others of a new address"),
+      "rejoin under a new id if the data is lost, was replaced or is an old copy"),
   HEARTBEAT_INTERVAL(
       Section.CLUSTER, "heartbeat-interval", "100", "milliseconds between a leader's heartbeats"),
   ELECTION_TIMEOUT(

@@ -141,7 +141,7 @@ public record ServerConfig(
    *
    * @param strictReconfigCheck whether changes that endanger the majority are refused
    * @param forceNewCluster whether the member becomes the only one, as a majority is lost for good
-   * @param rejoin whether the member comes back by itself without its data, or at another address
+   * @param rejoin whether the member rejoins automatically if its data is lost or stale
    * @param autoPromote whether a learner asks to vote once it has caught up
    */
   public record Membership(
