@@ -4,6 +4,8 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.migrate.CallFailedException;
 import dev.keelson.cli.migrate.Checks;
 import dev.keelson.cli.migrate.Cluster;
+import dev.keelson.cli.migrate.CutOverNote;
+import dev.keelson.cli.migrate.EarlierCutOver;
 import dev.keelson.cli.migrate.Migration;
 import dev.keelson.cli.migrate.MigrationException;
 import dev.keelson.cli.migrate.Timing;
@@ -15,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * {@code migrate}: moves a cluster to other members while clients go on, from etcd to Keelson or
@@ -113,10 +116,19 @@ final class MigrateCommand implements CtlCommand {
         report.print("paused", "stopped before the new members were restored");
         return 0;
       }
-      try (var migration = Migration.begin(source, target, report, Timing.REAL)) {
+      var note = new CutOverNote(Path.of(arguments.text("snapshot")));
+      boolean halts = arguments.isOn("cut-over") && !arguments.isOn("writers-stopped");
+      var earlier = new EarlierCutOver(source, target);
+      if (earlier.isComplete(halts ? OptionalLong.empty() : note.revision())) {
+        earlier.confirm(report, Timing.REAL);
+        report.print("end", "the old cluster can be stopped");
+        return 0;
+      }
+      var news = halts ? report : note.recording(report);
+      try (var migration = Migration.begin(source, target, news, Timing.REAL)) {
         if (!arguments.isOn("cut-over")) {
           migration.follow();
-        } else if (migration.cutOver(!arguments.isOn("writers-stopped"))) {
+        } else if (migration.cutOver(halts)) {
           report.print("end", "the old cluster can be stopped");
         }
       }

@@ -7,8 +7,11 @@ import dev.keelson.api.etcdserverpb.AuthRoleListRequest;
 import dev.keelson.api.etcdserverpb.AuthStatusRequest;
 import dev.keelson.api.etcdserverpb.AuthUserGetRequest;
 import dev.keelson.api.etcdserverpb.AuthUserListRequest;
+import dev.keelson.api.etcdserverpb.AuthenticateRequest;
+import dev.keelson.api.status.EtcdError;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -16,10 +19,15 @@ import java.util.TreeMap;
  * The users and roles of a cluster. A watch does not tell of their changes, and nobody tells
  * passwords.
  *
- * @param state whether authentication is on, and the count of all changes; empty before etcd 3.5
+ * @param enabled whether authentication is on
+ * @param changes the count of all changes, including passwords; unknown before etcd 3.5
  * @param users with their roles
  */
-record Access(String state, Map<String, Set<String>> users, Map<String, Set<Permission>> roles) {
+record Access(
+    boolean enabled,
+    OptionalLong changes,
+    Map<String, Set<String>> users,
+    Map<String, Set<Permission>> roles) {
   static Access of(Cluster cluster) throws InterruptedException {
     var users = new TreeMap<String, Set<String>>();
     var allUsers = AuthUserListRequest.getDefaultInstance();
@@ -37,16 +45,30 @@ record Access(String state, Map<String, Set<String>> users, Map<String, Set<Perm
       var role = Calls.await(cluster.read(AuthGrpc.getRoleGetMethod(), request));
       roles.put(name, Set.copyOf(role.getPermList()));
     }
-    return new Access(state(cluster), users, roles);
-  }
-
-  private static String state(Cluster cluster) throws InterruptedException {
     var request = AuthStatusRequest.getDefaultInstance();
     try {
       var status = Calls.await(cluster.read(AuthGrpc.getAuthStatusMethod(), request));
-      return (status.getEnabled() ? "on, " : "off, ") + status.getAuthRevision() + " changes";
+      return new Access(
+          status.getEnabled(), OptionalLong.of(status.getAuthRevision()), users, roles);
     } catch (CallFailedException e) {
-      return ""; // etcd 3.4 lacks the call
+      if (e.isPassing()) {
+        throw e;
+      }
+      return new Access(asksForLogin(cluster), OptionalLong.empty(), users, roles);
+    }
+  }
+
+  /** etcd 3.4 has no call for the status, but its error for a login without a name shows it. */
+  private static boolean asksForLogin(Cluster cluster) throws InterruptedException {
+    var nobody = AuthenticateRequest.getDefaultInstance();
+    try {
+      var _ = Calls.await(cluster.read(AuthGrpc.getAuthenticateMethod(), nobody));
+      return true;
+    } catch (CallFailedException e) {
+      if (e.isPassing()) {
+        throw e;
+      }
+      return !e.reason().contains(EtcdError.AUTH_NOT_ENABLED.message());
     }
   }
 
@@ -58,10 +80,15 @@ record Access(String state, Map<String, Set<String>> users, Map<String, Set<Perm
     if (!names.isEmpty()) {
       return String.join(", ", names.stream().sorted().toList());
     }
-    boolean comparable = !state.isEmpty() && !other.state.isEmpty();
-    return comparable && !state.equals(other.state)
-        ? "authentication is " + state + " at one, and " + other.state + " at the other"
+    boolean counted = changes.isPresent() && other.changes.isPresent();
+    return enabled != other.enabled || (counted && !changes.equals(other.changes))
+        ? "authentication is " + state() + " at one, and " + other.state() + " at the other"
         : "";
+  }
+
+  private String state() {
+    return (enabled ? "on" : "off")
+        + (changes.isPresent() ? ", " + changes.getAsLong() + " changes" : "");
   }
 
   private static <T> Set<String> differing(Map<String, T> one, Map<String, T> other) {

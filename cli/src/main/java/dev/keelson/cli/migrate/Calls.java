@@ -39,6 +39,20 @@ final class Calls {
     return await(cluster.read(KVGrpc.getRangeMethod(), nothing)).getHeader().getRevision();
   }
 
+  /** False if the revision is compacted. */
+  static boolean hasRevision(Cluster cluster, long revision) throws InterruptedException {
+    var one = RangeRequest.newBuilder().setKey(ZERO).setRevision(revision).build();
+    try {
+      var _ = await(cluster.read(KVGrpc.getRangeMethod(), one));
+      return true;
+    } catch (CallFailedException e) {
+      if (e.isPassing()) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   static List<Long> leases(Cluster cluster) throws InterruptedException {
     var all = LeaseLeasesRequest.getDefaultInstance();
     return await(cluster.read(LeaseGrpc.getLeaseLeasesMethod(), all)).getLeasesList().stream()

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -142,11 +143,8 @@ final class LeaseCare {
     return Calls.await(target.change(LeaseGrpc.getLeaseRevokeMethod(), request)).getHeader();
   }
 
-  /**
-   * Gives the target the leases that no key uses yet, and ends there what the source has ended. No
-   * change may be under way.
-   */
-  void reconcile() throws InterruptedException {
+  /** Gives the target the leases that no key uses yet. Returns all leases of the source. */
+  Set<Long> grantMissing() throws InterruptedException {
     var there = new HashSet<>(Calls.leases(source));
     var missing = new ArrayList<>(there);
     missing.removeAll(known.keySet());
@@ -155,6 +153,15 @@ final class LeaseCare {
         grant(lease.getID(), lease.getGrantedTTL());
       }
     }
+    return there;
+  }
+
+  /**
+   * Grants the missing leases, and ends at the target what the source has ended. No change may be
+   * under way.
+   */
+  void reconcile() throws InterruptedException {
+    var there = grantMissing();
     Collection<Long> ended = new ArrayList<>(known.keySet());
     ended.removeAll(there);
     for (LeaseTimeToLiveResponse lease : Calls.times(source, ended)) {

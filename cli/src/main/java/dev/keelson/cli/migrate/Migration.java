@@ -9,6 +9,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -40,7 +41,9 @@ public final class Migration implements AutoCloseable {
   private final Deque<Revision> pending = new ArrayDeque<>();
   private final Thread renewing;
   private long lookedNanos;
+  private final EarlierCutOver earlier;
   private int looks;
+  private boolean isCutOver;
 
   private Migration(
       Cluster source, Cluster target, Consumer<News> report, Timing timing, LeaseCare leases)
@@ -50,6 +53,7 @@ public final class Migration implements AutoCloseable {
     this.report = report;
     this.timing = timing;
     this.leases = leases;
+    this.earlier = new EarlierCutOver(source, target);
     this.lookedNanos = timing.nanos();
     long reached = Calls.revision(target);
     this.replay = new Replay(target, leases, timing, reached);
@@ -81,7 +85,11 @@ public final class Migration implements AutoCloseable {
       migration.warn();
       return migration;
     } catch (InterruptedException | MigrationException | RuntimeException e) {
-      migration.close();
+      try (migration) {
+        if (!alarms.isEmpty()) {
+          migration.holdAfter(e);
+        }
+      }
       throw e;
     }
   }
@@ -106,8 +114,8 @@ public final class Migration implements AutoCloseable {
     long newest = Calls.revision(source);
     if (reached > newest) {
       throw new MigrationException(
-          "the new cluster is at revision %d, and the source only at %d: it is no copy"
-              .formatted(reached, newest));
+          "the new cluster is at revision %d, and the source only at %d: it is no copy. %s"
+              .formatted(reached, newest, LastRevisions.REMEDY));
     }
     if (reached == 1 && newest > 1) {
       throw new MigrationException(
@@ -128,6 +136,7 @@ public final class Migration implements AutoCloseable {
   /** Not for long: the source may compact what is still to be copied. */
   private void compareFirst() throws InterruptedException, MigrationException {
     long revision = replay.reached();
+    LastRevisions.requireEqual(source, target, revision);
     long keys =
         new Comparison(source, target, revision).begin(timing, timing.nanos(), FIRST_COMPARISON);
     tell(
@@ -177,13 +186,14 @@ public final class Migration implements AutoCloseable {
 
   /**
    * Follows the source until this thread is interrupted. Then it halts the target, so that no lease
-   * ends there while nobody follows.
+   * ends there while nobody follows. Returns sooner if a cut-over turns out to be complete.
    */
   public void follow() throws MigrationException, InterruptedException {
     try {
-      while (true) {
+      while (!isCutOver) {
         step();
       }
+      earlier.confirm(report, timing);
     } catch (InterruptedException e) {
       hold();
     } catch (MigrationException | CallFailedException e) {
@@ -193,6 +203,13 @@ public final class Migration implements AutoCloseable {
   }
 
   private void hold() throws InterruptedException {
+    if (mayBeInUse()) {
+      tell(
+          News.Event.WARNING,
+          "stopped; the new cluster still takes writes, because clients may have changed over",
+          Map.of());
+      return;
+    }
     Halt.begin(target);
     long reached = Calls.revision(target);
     tell(
@@ -201,6 +218,16 @@ public final class Migration implements AutoCloseable {
                 .formatted(reached)
             + " no writes",
         Map.of("revision", reached));
+  }
+
+  private boolean mayBeInUse() throws InterruptedException {
+    try {
+      return isCutOver
+          || earlier.isComplete(OptionalLong.empty())
+          || Calls.revision(target) > Calls.revision(source);
+    } catch (CallFailedException e) {
+      return false; // the source is down, and the target's leases must outlast that
+    }
   }
 
   /** The operator may have to mend something before it goes on. */
@@ -256,6 +283,7 @@ public final class Migration implements AutoCloseable {
       replay.settle();
       leases.reconcile();
     }
+    isCutOver = earlier.isComplete(OptionalLong.empty());
     lag.sample(Calls.revision(source), now);
     long reached = replay.reached();
     long revisions = lag.revisions(reached);
@@ -278,12 +306,15 @@ public final class Migration implements AutoCloseable {
     long start;
     long last;
     try {
-      prepare();
+      Access access = prepare();
       start = timing.nanos();
-      last = copyRest(halts, start);
+      last = copyRest(halts, start, access);
     } catch (InterruptedException e) {
       hold();
       return false;
+    } catch (MigrationException | CallFailedException e) {
+      holdAfter(e);
+      throw e;
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(timing.nanos() - start);
     tell(
@@ -306,20 +337,37 @@ public final class Migration implements AutoCloseable {
     return true;
   }
 
-  private void prepare() throws InterruptedException, MigrationException {
+  /** Returns the users and roles of the target. */
+  private Access prepare() throws InterruptedException, MigrationException {
     do {
       step();
     } while (Calls.revision(source) - replay.reached() > NEAR);
-    String difference = Access.of(source).difference(Access.of(target));
-    if (!difference.isEmpty()) {
-      throw new MigrationException(changed(difference));
+    Access access = Access.of(target);
+    requireAtSource(access);
+    for (AlarmMember alarm : Halt.alarms(source)) {
+      if (!alarm.equals(Halt.ALARM)) {
+        tell(
+            News.Event.WARNING,
+            "the old cluster has the alarm %s of member %x, which is not copied"
+                .formatted(alarm.getAlarm(), alarm.getMemberID()),
+            Map.of());
+      }
     }
     replay.settle();
     leases.reconcile();
+    return access;
+  }
+
+  private void requireAtSource(Access access) throws InterruptedException, MigrationException {
+    String difference = Access.of(source).difference(access);
+    if (!difference.isEmpty()) {
+      throw new MigrationException(changed(difference));
+    }
   }
 
   /** Returns the last revision of the source. */
-  private long copyRest(boolean halts, long start) throws InterruptedException, MigrationException {
+  private long copyRest(boolean halts, long start, Access access)
+      throws InterruptedException, MigrationException {
     boolean done = false;
     try {
       if (halts) {
@@ -336,6 +384,7 @@ public final class Migration implements AutoCloseable {
         replay.settle();
       }
       leases.reconcile();
+      requireAtSource(access); // the alarm does not stop changes of users and roles
       done = true;
       return last;
     } finally {

@@ -111,7 +111,11 @@ class MigrateTest {
       assertThat(run.exitCode()).as(run.said()).isZero();
       assertThat(run.said()).contains("both clusters have the same");
       clients.check();
+      Run again = RunningCommand.start(environment, migrate).awaitEnd();
+      assertThat(again.exitCode()).as(again.said()).isZero();
+      assertThat(again.said()).contains("the cut-over is complete");
       var there = environment(endpoint);
+      run("put after-the-second-run x", there);
       assertThat(Run.of("lease timetolive 4d2 --keys", there).said()).contains("keys([leased])");
       assertThat(Run.of("role list", there).said()).contains("reader\n");
     }

@@ -13,6 +13,7 @@ import dev.keelson.api.etcdserverpb.AuthUserGetRequest;
 import dev.keelson.api.etcdserverpb.AuthUserGetResponse;
 import dev.keelson.api.etcdserverpb.AuthUserListRequest;
 import dev.keelson.api.etcdserverpb.AuthUserListResponse;
+import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
@@ -40,6 +41,7 @@ import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.migration.RepeatRequest;
 import dev.keelson.api.migration.RepeatResponse;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.status.EtcdError;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +68,10 @@ final class FakeCluster implements Cluster {
   final List<AlarmMember> alarms = new ArrayList<>();
   final TreeSet<String> users = new TreeSet<>();
   String version = "3.5.1";
+  boolean authEnabled;
+
+  /** Runs when an alarm is raised. */
+  Runnable onAlarm = () -> {};
 
   /** Leases whose time is over. */
   final TreeSet<Long> over = new TreeSet<>();
@@ -181,7 +187,11 @@ final class FakeCluster implements Cluster {
             .setAlarm(request.getAlarm())
             .build();
     switch (request.getAction()) {
-      case ACTIVATE -> alarms.add(alarm);
+      case ACTIVATE -> {
+        alarms.remove(alarm);
+        alarms.add(alarm);
+        onAlarm.run();
+      }
       case DEACTIVATE -> alarms.remove(alarm);
       default -> {}
     }
@@ -241,7 +251,11 @@ final class FakeCluster implements Cluster {
         over.clear(); // a new leader begins all leases anew
         yield Optional.of(MoveLeaderResponse.getDefaultInstance());
       }
-      case AuthStatusRequest _ -> Optional.of(AuthStatusResponse.getDefaultInstance());
+      case AuthStatusRequest _ when !version.startsWith("3.4") ->
+          Optional.of(AuthStatusResponse.newBuilder().setEnabled(authEnabled).build());
+      case AuthenticateRequest _ ->
+          throw new CallFailedException(
+              false, (authEnabled ? EtcdError.AUTH_FAILED : EtcdError.AUTH_NOT_ENABLED).message());
       case AuthUserListRequest _ ->
           Optional.of(AuthUserListResponse.newBuilder().addAllUsers(users).build());
       case AuthUserGetRequest _ -> Optional.of(AuthUserGetResponse.getDefaultInstance());

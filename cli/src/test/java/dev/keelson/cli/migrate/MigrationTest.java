@@ -2,10 +2,13 @@ package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.keelson.cli.migrate.News.Event;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The course of a migration, over clusters in memory. */
@@ -101,10 +104,106 @@ class MigrationTest {
     try (var migration = begin(target)) {
       assertThat(news).contains(Event.WARNING);
       assertThatThrownBy(() -> migration.cutOver(true)).hasMessageContaining("user new");
-      assertThat(source.alarms).as("its writes go on").isEmpty();
+    }
+    assertThat(source.alarms).as("its writes go on").isEmpty();
+    assertThat(target.alarms).as("no lease may expire there").containsExactly(Halt.ALARM);
 
-      target.users.add("new");
+    target.users.add("new");
+    try (var migration = begin(target)) {
       assertThat(migration.cutOver(true)).isTrue();
     }
+  }
+
+  @Test
+  void userAddedDuringTheCutOverFailsIt() throws InterruptedException, MigrationException {
+    long _ = source.put("a", "1", 0);
+    source.onAlarm = () -> source.users.add("late");
+
+    try (var migration = begin(source.restored())) {
+      assertThatThrownBy(() -> migration.cutOver(true)).hasMessageContaining("user late");
+    }
+    assertThat(source.alarms).isEmpty();
+  }
+
+  @Test
+  void authenticationEnabledInEtcd34FailsTheCutOver()
+      throws InterruptedException, MigrationException {
+    source.version = "3.4.23";
+    long _ = source.put("a", "1", 0);
+    FakeCluster target = source.restored();
+    source.authEnabled = true;
+
+    try (var migration = begin(target)) {
+      assertThatThrownBy(() -> migration.cutOver(true))
+          .hasMessageContaining("authentication is on at one");
+    }
+  }
+
+  private FakeCluster cutOver(boolean halts) throws InterruptedException, MigrationException {
+    long _ = source.put("a", "1", 0);
+    FakeCluster target = source.restored();
+    try (var migration = begin(target)) {
+      assertThat(migration.cutOver(halts)).isTrue();
+    }
+    return target;
+  }
+
+  @Test
+  void interruptAfterTheCutOverLeavesTheTargetWritable()
+      throws InterruptedException, MigrationException {
+    FakeCluster target = cutOver(true);
+    source.stopsWhenIdle = true;
+
+    try (var migration = begin(target)) {
+      migration.follow();
+    }
+
+    assertThat(target.alarms).isEmpty();
+  }
+
+  @Test
+  void interruptLeavesATargetWritableThatClientsUse()
+      throws InterruptedException, MigrationException {
+    FakeCluster target = cutOver(false);
+    source.stopsWhenIdle = true;
+
+    try (var migration = begin(target)) {
+      long _ = target.put("production", "1", 0);
+      migration.follow();
+    }
+
+    assertThat(target.alarms).isEmpty();
+  }
+
+  @Test
+  void followingCompletesACutOverThatWasKilled() throws InterruptedException, MigrationException {
+    long _ = source.put("a", "1", 0);
+    FakeCluster target = source.restored();
+    long _ = source.put("b", "2", 0);
+    source.alarms.add(Halt.ALARM);
+
+    try (var migration = begin(target)) {
+      assertTimeoutPreemptively(Duration.ofMinutes(1), migration::follow);
+    }
+
+    assertThat(news).endsWith(Event.DONE);
+    assertThat(target.keys()).isEqualTo(source.keys());
+    assertThat(target.alarms).isEmpty();
+  }
+
+  /** In the end the keys are equal again, but the source's last revisions would never be copied. */
+  @Test
+  void leasesThatExpiredAtTheTargetAreNamed() {
+    source.leases.putAll(Map.of(7L, 5L, 8L, 5L));
+    long _ = source.put("short", "1", 7);
+    long _ = source.put("other", "1", 8);
+    FakeCluster target = source.restored();
+    target.store.end(7);
+    refuses(target, "Leases expire there while migrate is not running");
+
+    target.store.end(8);
+    source.store.end(8);
+    source.store.end(7);
+    refuses(target, "its own revision 5 deleted the key \"other\". Leases expire there");
   }
 }
