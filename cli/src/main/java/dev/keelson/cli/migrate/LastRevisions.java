@@ -36,7 +36,7 @@ final class LastRevisions {
       Revision expected = read(source, number);
       if (!expected.deletesOnly() || !keys(expected).equals(keys(found))) {
         throw new MigrationException(
-            "the new cluster is no copy of the source: its own revision %d deleted the key \"%s\". %s"
+            "the new cluster is no copy: its own revision %d deleted the key \"%s\". %s"
                 .formatted(
                     number, found.events().getFirst().getKv().getKey().toStringUtf8(), REMEDY));
       }

@@ -23,6 +23,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -38,6 +39,7 @@ public final class WaitingPort implements AutoCloseable {
   private final EventLoops loops;
   private final Admission admission =
       new Admission(CallBudget.fitting(Runtime.getRuntime().maxMemory(), 0));
+  private final List<Channel> listeners = new ArrayList<>();
 
   private WaitingPort(EventLoops loops) {
     this.loops = loops;
@@ -70,6 +72,7 @@ public final class WaitingPort implements AutoCloseable {
           throw new IOException(
               "cannot listen on " + socket + ": " + bound.cause().getMessage(), bound.cause());
         }
+        port.listeners.add(bound.channel());
       }
     }
     return port;
@@ -101,6 +104,8 @@ public final class WaitingPort implements AutoCloseable {
 
   @Override
   public void close() {
+    // A busy loop may end without closing them, and the member needs these ports next.
+    listeners.forEach(listener -> listener.close().awaitUninterruptibly());
     loops.close();
   }
 

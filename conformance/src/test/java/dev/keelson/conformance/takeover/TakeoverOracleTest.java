@@ -1,0 +1,148 @@
+package dev.keelson.conformance.takeover;
+
+import static dev.keelson.conformance.takeover.EtcdCluster.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.conformance.store.Store;
+import dev.keelson.member.testing.External;
+import dev.keelson.server.KeelsonServer;
+import dev.keelson.server.StartException;
+import dev.keelson.server.config.ConfigException;
+import dev.keelson.server.config.ServerConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Takes over real etcd clusters after random histories, and compares the result with what etcd
+ * serves after a restart on copies of the same directories. {@code -Dkeelson.etcd=FILE} selects
+ * another etcd, with {@code etcdutl} or {@code etcdctl} in its directory. A seed repeats the steps,
+ * but not etcd's timing.
+ *
+ * <p>Only puts without a response may differ: whether etcd commits them depends on its election.
+ */
+@Tag("full")
+@Timeout(900)
+class TakeoverOracleTest {
+  static LongStream seeds() {
+    Long one = Long.getLong("keelson.seed");
+    return one != null ? LongStream.of(one) : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void keelsonServesWhatEtcdWouldServe(long seed) throws IOException {
+    External.needsEtcd();
+    External.needsEtcdctl();
+    var random = new Random(new SplittableRandom(seed).nextLong());
+    try (var history = new EtcdHistory(random)) {
+      try {
+        history.run();
+        var etcd = history.cluster.restartOnCopies(history.writes.lastAcknowledged);
+        takeOver(history, etcd, random);
+      } catch (RuntimeException | AssertionError e) {
+        System.out.println(history.cluster.logs());
+        throw new AssertionError("-Dkeelson.seed=" + seed + " " + history.steps + ": " + e, e);
+      }
+      System.out.println("takeover seed " + seed + ": " + history.steps);
+    }
+  }
+
+  private static void takeOver(EtcdHistory history, Served etcd, Random random) {
+    var cluster = history.cluster;
+    var order = new ArrayList<>(cluster.members);
+    Collections.shuffle(order, random);
+    var threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
+    var servers =
+        order.stream()
+            .map(
+                one ->
+                    CompletableFuture.supplyAsync(() -> start(cluster.sharedFlags(one)), threads))
+            .toList();
+    try {
+      patiently()
+          .until(
+              () ->
+                  servers.stream().allMatch(CompletableFuture::isDone)
+                      || servers.stream().anyMatch(CompletableFuture::isCompletedExceptionally));
+      servers.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
+      for (var voter : cluster.voters()) {
+        patiently()
+            .untilAsserted(
+                () ->
+                    assertThat(
+                            members(
+                                Login.call(voter.endpoint(), Store::memberList).getMembersList()))
+                        .isEqualTo(members(etcd.members())));
+        long last = history.writes.lastAcknowledged;
+        var keelson =
+            patiently()
+                .until(
+                    () -> Login.call(voter.endpoint(), store -> Served.read(store, last)),
+                    Objects::nonNull);
+        compare(keelson, etcd, history.writes);
+      }
+    } finally {
+      threads.shutdownNow();
+      servers.forEach(
+          server -> {
+            var _ = server.thenAccept(KeelsonServer::close);
+          });
+    }
+  }
+
+  private static KeelsonServer start(String[] flags) {
+    try {
+      return KeelsonServer.start(ServerConfig.of(flags));
+    } catch (ConfigException | StartException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** A voter that never started is a learner after the takeover. */
+  private static List<String> members(List<Member> members) {
+    return members.stream()
+        .map(
+            member ->
+                "%x %s %s %s"
+                    .formatted(
+                        member.getID(),
+                        member.getName(),
+                        member.getPeerURLsList(),
+                        member.getIsLearner() || member.getName().isEmpty() ? "learner" : "voter"))
+        .sorted()
+        .toList();
+  }
+
+  private static void compare(Served keelson, Served etcd, Writes writes) {
+    Map<String, Long> revisions =
+        keelson.keys().stream()
+            .collect(Collectors.toMap(kv -> kv.getKey().toStringUtf8(), KeyValue::getModRevision));
+    assertThat(revisions).as("acknowledged writes").containsAllEntriesOf(writes.acknowledged);
+    assertThat(keelson.clusterId()).isEqualTo(etcd.clusterId());
+    assertThat(keelson.history()).as("keys at each revision").isEqualTo(etcd.history());
+    assertThat(keelson.state()).as("leases, users and roles").isEqualTo(etcd.state());
+
+    long last = writes.lastAcknowledged;
+    var later = keelson.keys().stream().filter(kv -> kv.getModRevision() > last).toList();
+    assertThat(later.stream().map(kv -> kv.getKey().toStringUtf8()))
+        .as("writes after the last acknowledged one")
+        .allMatch(writes.uncertain::contains);
+    assertThat(keelson.revision()).isEqualTo(last + later.size());
+  }
+}
