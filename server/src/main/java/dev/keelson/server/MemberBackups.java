@@ -69,7 +69,7 @@ final class MemberBackups {
     return isCurrent && role.test(status) ? status.term() : 0;
   }
 
-  /** A data directory of the first release has no number. The member's id stands in for it. */
+  /** A very old data directory has no number. The member's id stands in for it. */
   private static Backups.Disks disks(MemberCore core) {
     var identity = core.identity();
     var peers = core.peerDisks();
