@@ -79,8 +79,12 @@ public final class Admission {
 
   /** Ends a call for lack of memory. A write may have been applied; clients reconnect. */
   public Status exhausted() {
-    return Status.UNAVAILABLE.withDescription(
-        "etcdserver: client memory budget exhausted (limit %d MiB)".formatted(limitBytes() >> 20));
+    return Status.UNAVAILABLE.withDescription(exhaustedMessage());
+  }
+
+  public String exhaustedMessage() {
+    return "etcdserver: client memory budget exhausted (limit %d MiB)"
+        .formatted(limitBytes() >> 20);
   }
 
   void charge(long bytes, boolean isLeaving) {

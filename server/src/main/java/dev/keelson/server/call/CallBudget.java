@@ -1,7 +1,5 @@
 package dev.keelson.server.call;
 
-import dev.keelson.server.config.HeapShare;
-
 /**
  * The limits of the client memory budget, for all clients together (MEM-bound).
  *
@@ -58,7 +56,8 @@ public record CallBudget(
    * @param requestBytes of the largest request
    */
   public static CallBudget fitting(long heapBytes, long requestBytes) {
-    long least = new HeapShare(heapBytes).of(DEFAULT.maxInboundBytes);
+    // The default share from a heap of 480 MiB on, and proportionally less below.
+    long least = Math.clamp(heapBytes * 2 / 15, 4L << 20, DEFAULT.maxInboundBytes);
     return new CallBudget(
         Math.clamp(heapBytes - RESERVED_HEAP_BYTES, heapBytes / 2, heapBytes / 3 * 2),
         DEFAULT.maxCalls,

@@ -122,8 +122,7 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
         return exchange;
       }
       if (!exchange.admit(HttpHeads.bytesOf(path, headers))) {
-        exchange.reply(
-            HttpReply.plain(503, account.admission().exhausted().getDescription() + "\n"));
+        exchange.reply(HttpReply.plain(503, account.admission().exhaustedMessage() + "\n"));
         return exchange;
       }
       var head = routes.head(context.channel(), method, path, plain(headers));
