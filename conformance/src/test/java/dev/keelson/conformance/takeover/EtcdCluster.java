@@ -166,7 +166,10 @@ final class EtcdCluster implements AutoCloseable {
         patiently()
             .until(
                 () -> Login.call(endpoint, store -> Served.read(store, acknowledged)),
-                Objects::nonNull);
+                // A restored member may have been stopped before it published its name.
+                found ->
+                    found.members().stream().filter(one -> !one.getName().isEmpty()).count()
+                        >= members.size());
     copies.forEach(MemberProcess::kill);
     return served;
   }

@@ -87,6 +87,11 @@ final class EtcdHistory implements AutoCloseable {
         .findFirst();
   }
 
+  private static boolean leads(MemberProcess member) {
+    var status = Login.call(member.endpoint(), Store::status);
+    return status.getLeader() == status.getHeader().getMemberId();
+  }
+
   /** The leader appends entries that nobody gets, and the next leader replaces them. */
   private void isolateLeader() {
     if (cluster.voters().size() < 3) {
@@ -96,7 +101,7 @@ final class EtcdHistory implements AutoCloseable {
     var leader =
         patiently()
             .until(
-                () -> cluster.voters().stream().filter(MemberProcess::leads).findFirst(),
+                () -> cluster.voters().stream().filter(EtcdHistory::leads).findFirst(),
                 Optional::isPresent)
             .orElseThrow();
     var victim = pick(cluster.members);
@@ -248,6 +253,9 @@ final class EtcdHistory implements AutoCloseable {
   }
 
   private void forceNewCluster() {
+    // Older releases of etcd do not remove learners.
+    List.copyOf(cluster.learners).forEach(this::promote);
+    cluster.heal();
     var survivor = pick(cluster.voters());
     steps.add("force a new cluster of " + survivor.spec().name());
     var spec = survivor.spec();

@@ -73,7 +73,8 @@ record Served(
     for (var role :
         store.auth().roleList(AuthRoleListRequest.getDefaultInstance()).getRolesList()) {
       var found = store.auth().roleGet(AuthRoleGetRequest.newBuilder().setRole(role).build());
-      rows.add("role %s %s".formatted(role, found.getPermList()));
+      // Since etcd 3.5 the role root lists a permission that is not stored.
+      rows.add("role %s %s".formatted(role, role.equals(Login.ROOT) ? "" : found.getPermList()));
     }
     return rows.stream().sorted().toList();
   }

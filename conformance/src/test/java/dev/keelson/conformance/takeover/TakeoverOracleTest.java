@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class TakeoverOracleTest {
   static LongStream seeds() {
     Long one = Long.getLong("keelson.seed");
-    return one != null ? LongStream.of(one) : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+    return one != null ? LongStream.of(one) : LongStream.range(0, Long.getLong("keelson.seeds", 4));
   }
 
   @ParameterizedTest(name = "seed {0}")
