@@ -185,13 +185,27 @@ final class DirectoryCheck {
     }
   }
 
+  /** Some reasons continue with a remedy, which fits better than the general one of their state. */
   private void report(String dataDir, Exclusion exclusion) {
-    String advice = exclusion.state().advice();
+    var parts = exclusion.reason().split("\\. (?=To )", 2);
     find(
         Level.ACT_NOW,
         dataDir,
-        "cannot rejoin its cluster as it is: " + exclusion.reason(),
-        advice.substring(0, 1).toUpperCase(Locale.ROOT) + advice.substring(1) + ".");
+        "cannot rejoin its cluster as it is: " + parts[0],
+        parts.length > 1 ? parts[1] + "." : adviceFor(dataDir, exclusion.state()));
+  }
+
+  private static String adviceFor(String dataDir, Exclusion.State state) {
+    if (state == Exclusion.State.ONLY_COPY) {
+      return "Keep this directory. Save a snapshot of the other members if their newer writes"
+          + " matter, stop all members, and run `keelson recover %s`."
+              .formatted(DirectoryDiagnosis.forShell(dataDir));
+    }
+    String advice = state.advice();
+    // Whether a start heals also depends on the member's flags, which are not known here.
+    return advice.substring(0, 1).toUpperCase(Locale.ROOT)
+        + advice.substring(1)
+        + (state.heals() ? ". If it exits with code 72, move this directory aside first." : ".");
   }
 
   private static Stage stageOf(StoppedMember member, ServerIdentity identity, boolean isRemoved) {

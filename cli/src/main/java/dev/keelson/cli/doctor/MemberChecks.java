@@ -58,7 +58,8 @@ final class MemberChecks {
     } else if (probe.serves() && !unhealthy.isEmpty()) {
       find(Level.ACT_NOW, "fails its health check: " + unhealthy, "Check its server log.");
     }
-    if (probe.serves()) {
+    // A learner refuses to authenticate users, so it cannot return its status to them.
+    if (probe.serves() && metrics.values("etcd_server_is_learner").sum() == 0) {
       probe
           .failure()
           .filter(failure -> !failure.isAboutCredentials())

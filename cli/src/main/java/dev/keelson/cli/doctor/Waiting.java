@@ -54,8 +54,12 @@ public final class Waiting {
               "Finish the upgrade, or make an upgraded member the leader with `keelson"
                   + " move-leader`. Otherwise check that it can reach the leader's peer URL."),
           new Remedy(
-              List.of("its certificate is valid for"),
-              "Give it a peer certificate that is valid for the host of its peer URL."),
+              List.of("certificate"),
+              "Give it a peer certificate that is valid for the host of its peer URL. If this is a"
+                  + " second process with the name of a member, stop it."),
+          new Remedy(
+              List.of("has removed this member", "it was removed"),
+              "It was removed from the cluster. Stop it."),
           new Remedy(
               List.of("an operator"),
               "It cannot rejoin automatically. Check its flags and its server log, or replace it"

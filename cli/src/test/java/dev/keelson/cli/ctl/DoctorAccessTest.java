@@ -61,6 +61,11 @@ class DoctorAccessTest {
           .singleElement()
           .satisfies(one -> assertThat(one.text()).startsWith("cluster rejects the credentials"));
       cluster.doctor("--user=root:secret").assertHealthy();
+
+      cluster.run("member add m2 --learner --user=root:secret --peer-urls=" + cluster.peerUrl(2));
+      String both = cluster.initialCluster() + ",m2=" + cluster.peerUrl(2);
+      cluster.start(2, "--initial-cluster=" + both, "--initial-cluster-state=existing");
+      soon().untilAsserted(() -> cluster.doctor("--user=root:secret").assertHealthy());
     }
   }
 

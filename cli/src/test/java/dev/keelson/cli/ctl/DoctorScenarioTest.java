@@ -43,12 +43,73 @@ class DoctorScenarioTest {
                       .containsPattern("m1 .* WAITS FOR")
                       .containsPattern("m3 .*no leader"));
 
-      cluster.stop(1, 2, 3);
-      String recover = finding.command("recover").replace("DATA_DIR", "" + cluster.dataDir(3));
-      cluster.run(commandIn(cluster.run(recover), "recover"));
-      cluster.start(3);
-      cluster.awaitRepaired();
+      recover(cluster, finding, 3);
     }
+  }
+
+  /** Runs the advised {@code recover}, and then the command that it prints. */
+  private static void recover(DrillCluster cluster, DoctorReport.Entry finding, int survivor) {
+    cluster.stop(1, 2, 3);
+    String look = finding.command("recover").replace("DATA_DIR", "" + cluster.dataDir(survivor));
+    cluster.run(commandIn(cluster.run(look), "recover"));
+    cluster.start(survivor);
+    cluster.awaitRepaired();
+  }
+
+  @Test
+  void theSurvivorOfAClusterThatStartedAgainWithoutDataIsToBeKept() throws IOException {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      soon().untilAsserted(() -> cluster.run("put later 1 --endpoints=" + cluster.endpoint(3)));
+      cluster.stop(3);
+      cluster.moveAside(1);
+      cluster.moveAside(2);
+      cluster.start(1);
+      cluster.start(2);
+      soon().untilAsserted(() -> cluster.run("get k --endpoints=" + cluster.endpoint(1)));
+      String dataDir = cluster.dataDir(3).toString();
+
+      var finding = cluster.awaitFinding(dataDir, dataDir, "has data that the cluster lacks");
+
+      recover(cluster, finding, 3);
+    }
+  }
+
+  @Test
+  void theOnlyMemberWithAcknowledgedWritesIsToBeKept() throws Exception {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      Path copy = copyWhileStopped(cluster, 2);
+      cluster.stop(3);
+      soon().untilAsserted(() -> cluster.run("put acknowledged 1"));
+      soon()
+          .untilAsserted(() -> cluster.run("get acknowledged --endpoints=" + cluster.endpoint(1)));
+      cluster.moveAside(2);
+      cluster.stop(1);
+      Files.move(copy, cluster.dataDir(2));
+      cluster.start(2);
+      cluster.start(3);
+      for (int write = 0; write < 10; write++) {
+        soon().untilAsserted(() -> cluster.run("put other 1 --endpoints=" + cluster.endpoint(3)));
+      }
+      assertThat(cluster.startUntilExit(1)).isEqualTo(72);
+      String dataDir = cluster.dataDir(1).toString();
+
+      var finding = DoctorReport.of(dataDir, Map.of()).about(dataDir, "has acknowledged writes");
+
+      recover(cluster, finding, 1);
+      assertThat(cluster.run("get acknowledged")).isEqualTo("acknowledged\n1\n");
+    }
+  }
+
+  private Path copyWhileStopped(DrillCluster cluster, int member) throws IOException {
+    cluster.stop(member);
+    Path copy = folder.resolve("copy");
+    try (var files = Files.walk(cluster.dataDir(member))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(cluster.dataDir(member).relativize(file)));
+      }
+    }
+    cluster.start(member);
+    return copy;
   }
 
   /** A command that another one has printed on a line of its own. */
@@ -181,14 +242,20 @@ class DoctorScenarioTest {
       cluster.start(2);
       cluster.start(3);
       soon().untilAsserted(() -> cluster.run("get k --endpoints=" + cluster.endpoint(2)));
+      cluster.stop(2);
+      String dataDir = cluster.dataDir(2).toString();
+      assertThat(DoctorReport.of(dataDir, Map.of()).about(dataDir, "holds an empty cluster").text())
+          .contains(cluster.peerUrl(1));
+      cluster.start(2);
       cluster.start(1);
       assertThat(List.of(cluster.awaitExit(2), cluster.awaitExit(3))).containsOnly(72);
 
       var restored = cluster.doctor("").about(cluster.endpoint(1), "NOT JOINED");
-      String dataDir = cluster.dataDir(2).toString();
-      var empty = DoctorReport.of(dataDir, Map.of()).about(dataDir, "holds an empty cluster");
+      var empty = DoctorReport.of(dataDir, Map.of()).about(dataDir, "this member started empty");
 
-      assertThat(empty.text()).contains(cluster.peerUrl(1));
+      assertThat(empty.advice())
+          .startsWith("To keep that data")
+          .contains("restore the same backup");
       for (int member : List.of(2, 3)) {
         cluster.moveAside(member);
         cluster.restore(member, restored.command("snapshot restore"), backup);
@@ -246,20 +313,22 @@ class DoctorScenarioTest {
       cluster.start(1);
       cluster.start(2);
       soon().untilAsserted(() -> cluster.run("get k --endpoints=" + cluster.endpoint(1)));
-      assertThat(cluster.startUntilExit(3)).isEqualTo(72);
 
-      // Whether the others have learned its name depends on how far it came.
-      soon().until(() -> cluster.doctor("").problems().size() == 1);
-      var absent = cluster.doctor("").problems().getFirst();
+      var absent =
+          cluster.awaitFinding(
+              "", "", "never joined the cluster; its peer URL is " + cluster.peerUrl(3));
       var finding = follow(absent, newer).about(newer, "has data that the cluster lacks");
 
+      assertThat(cluster.startUntilExit(3)).isEqualTo(72);
+      assertThat(DoctorReport.of(newer, Map.of()).about(newer, "was restored from rev").advice())
+          .contains("restore them from one backup");
       restoreAll(cluster, finding, backups.getLast());
     }
   }
 
   @Test
   void aRemovedMemberIsToBeAddedAgain() throws IOException {
-    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+    try (var cluster = new DrillCluster(folder, 3).startWithData("--strict-reconfig-check=false")) {
       String id = idOf(cluster, "m3");
       cluster.stop(3);
       soon().untilAsserted(() -> cluster.run("member remove " + id));
@@ -284,6 +353,75 @@ class DoctorScenarioTest {
         .map(line -> line.substring(0, line.indexOf(',')))
         .findFirst()
         .orElseThrow();
+  }
+
+  @Test
+  void theVolumeOfAReplacedMemberIsOutdatedWhenItReturns() throws Exception {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      Path volume = cluster.moveAside(3);
+      cluster.start(3);
+      cluster.awaitRepaired();
+      cluster.moveAside(3);
+      String dataDir = Files.move(volume, cluster.dataDir(3)).toString();
+
+      var _ = DoctorReport.of(dataDir, Map.of()).about(dataDir, "has been replaced by member");
+      assertThat(cluster.startUntilExit(3)).isNotZero();
+
+      healsByAStart(cluster, "replaced");
+    }
+  }
+
+  @Test
+  void anOldCopyOfADiskIsReportedOnceTheMemberHasRunOnIt() throws Exception {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      Path copy = copyWhileStopped(cluster, 3);
+      soon().untilAsserted(() -> cluster.run("put later 1 --endpoints=" + cluster.endpoint(3)));
+      cluster.awaitRepaired();
+      cluster.moveAside(3);
+      Files.move(copy, cluster.dataDir(3));
+
+      assertThat(cluster.startUntilExit(3)).isNotZero();
+
+      healsByAStart(cluster, "older");
+    }
+  }
+
+  private static void healsByAStart(DrillCluster cluster, String reason) {
+    String dataDir = cluster.dataDir(3).toString();
+    var finding = DoctorReport.of(dataDir, Map.of()).about(dataDir, "cannot rejoin");
+    assertThat(finding.text()).contains(reason);
+    assertThat(finding.advice()).startsWith("Start the member");
+    cluster.start(3);
+    cluster.awaitRepaired();
+    cluster.stop(3);
+    var report = DoctorReport.of(dataDir, Map.of());
+    report.assertHealthy();
+    assertThat(report.about(dataDir, "member.lost").level()).isEqualTo("note");
+  }
+
+  @Test
+  void aSecondProcessWithTheNameOfAMemberIsStoppedOrGivenItsAddress() {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      String members = cluster.initialCluster().replace(cluster.peerUrl(3), cluster.peerUrl(4));
+      cluster.start(4, "--name=m3", "--initial-cluster=" + members);
+      String second = cluster.endpoint(4);
+      String both = "--endpoints=" + second + "," + cluster.endpoint(1);
+
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.doctor(both).about(second, "WAITS FOR").advice())
+                      .containsPattern("(?i)stop (it|the one)"));
+
+      cluster.stop(3);
+      var finding = cluster.awaitFinding(both, second, "if the member has moved");
+      soon().untilAsserted(() -> cluster.run(finding.command("member update")));
+      cluster.awaitRepaired();
+
+      String former = cluster.dataDir(3).toString();
+      assertThat(DoctorReport.of(former, Map.of()).about(former, "has been replaced").advice())
+          .contains("Do not start");
+    }
   }
 
   @Test
