@@ -102,12 +102,11 @@ final class MemberChecks {
     long failures = (long) metrics.values("keelson_backup_failures_total").sum();
     double last = metrics.values("keelson_backup_last_timestamp_seconds").sum();
     double lag = metrics.values("keelson_backup_last_saved_change_age_seconds").sum();
-    String newest =
-        last > 0 ? "the newest full backup is from " + Words.time(last) : "it knows of no backup";
+    String newest = last > 0 ? "; the newest full backup is from " + Words.time(last) : "";
     if (since.orElse(0) > 0) {
       find(
           Level.WARNING,
-          "has been failing to write backups since %s; %s"
+          "has been failing to write backups since %s%s"
               .formatted(Words.time(since.getAsDouble()), newest),
           advice);
     } else if (lag > BACKUP_LAG_SECONDS) {
@@ -119,7 +118,7 @@ final class MemberChecks {
       // Older builds only count failures, and do not report whether they have ended.
       find(
           Level.WARNING,
-          "has failed to write backups since it started (failures: %d); %s"
+          "has failed to write backups since it started (failures: %d)%s"
               .formatted(failures, newest),
           advice + " This build reports the failures until it restarts.");
     }
