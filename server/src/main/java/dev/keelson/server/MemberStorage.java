@@ -31,6 +31,7 @@ import dev.keelson.storage.mvcc.engine.KvEngine;
 import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
+import dev.keelson.storage.wal.WalException;
 import dev.keelson.storage.wal.WalIdentity;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -89,13 +90,7 @@ final class MemberStorage implements AutoCloseable {
       throws StartException {
     var closeStack = new CloseStack();
     try {
-      var storage = open(config, around, closeStack, noEntry());
-      var readmission = Readmission.of(config, around, storage);
-      if (readmission.isEmpty()) {
-        return storage;
-      }
-      closeStack.close();
-      return open(config, around, closeStack, readmission.get().moveDataAside());
+      return openOrRejoin(config, around, closeStack);
     } catch (IOException | EngineException e) {
       closeStack.close();
       throw refusal(e, config.identity().dataDir());
@@ -103,6 +98,25 @@ final class MemberStorage implements AutoCloseable {
       closeStack.close();
       throw e;
     }
+  }
+
+  private static MemberStorage openOrRejoin(
+      ServerConfig config, MemberCore.Surroundings around, CloseStack closeStack)
+      throws IOException, StartException {
+    Readmission readmission;
+    try {
+      var storage = open(config, around, closeStack, noEntry());
+      var needed = Readmission.of(config, around, storage);
+      if (needed.isEmpty()) {
+        return storage;
+      }
+      readmission = needed.get();
+    } catch (WalException.Foreign e) {
+      readmission =
+          Readmission.ofMixedVolumes(config, around, e.foundMemberId()).orElseThrow(() -> e);
+    }
+    closeStack.close();
+    return open(config, around, closeStack, readmission.moveDataAside());
   }
 
   private static MemberStorage open(

@@ -3,6 +3,7 @@ package dev.keelson.server;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberDirectory;
+import dev.keelson.server.cluster.MemberFile;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
@@ -69,6 +70,32 @@ record Readmission(
     }
     return Optional.of(
         new Readmission(config, around, storage.identity(), storage.files(), exclusion));
+  }
+
+  /**
+   * For a member that rejoined while only one of its two volumes was missing. Now that the volume
+   * is back, its store and its WAL are from different ids.
+   *
+   * @return empty if the WAL is another member's, or if this member may not rejoin
+   */
+  static Optional<Readmission> ofMixedVolumes(
+      ServerConfig config, MemberCore.Surroundings around, long ownerOfWal) throws IOException {
+    var disk = around.machine().disk();
+    var place = config.identity();
+    var files = MemberDirectory.of(disk, place.dataDir(), place.walDir());
+    var former = MemberFile.read(disk, files.home()).orElseThrow().identity();
+    if (!Lineage.areRelated(former.memberId(), ownerOfWal)
+        || !config.membership().rejoin()
+        || !FormerData.canMoveAside(place.dataDir(), files)) {
+      return Optional.empty();
+    }
+    String reason =
+        ("member %s was replaced automatically while one of its volumes was missing, so its data is"
+                + " from id %x and its WAL from id %x")
+            .formatted(place.name(), former.memberId(), ownerOfWal);
+    var exclusion = new Exclusion(State.REPLACED, reason, List.of());
+    // Not stored: with the right volume mounted, this data may be current again.
+    return Optional.of(new Readmission(config, around, former, files, exclusion));
   }
 
   static boolean heals(Exclusion exclusion, ServerConfig config, MemberStorage storage) {

@@ -136,16 +136,26 @@ class RejoinScenarioTest {
       soon().until(() -> cluster.client(2).get("k").equals("1"));
       assertThat(idOf(cluster, 0, 2)).isNotEqualTo(lost);
 
-      comesBackWithoutItsLog(cluster, logs.resolve("m2"));
+      Path log = logs.resolve("m2");
+      Path volume = directory.resolve("volume");
+      cluster.stop(2);
+      Files.move(log, volume);
+      rejoins(cluster);
+
+      cluster.stop(2);
+      TestCluster.delete(log);
+      Files.move(volume, log);
+      rejoins(cluster);
+      assertThat(log)
+          .as("the WALs of the false start and of the returned volume")
+          .isDirectoryContaining("glob:**.lost")
+          .isDirectoryContaining("glob:**.lost.2");
     }
   }
 
-  /** Its data alone does not tell what it had promised. */
-  private static void comesBackWithoutItsLog(TestCluster cluster, Path log)
-      throws StartException, IOException {
+  /** Its data without the matching WAL does not show what it had promised. */
+  private static void rejoins(TestCluster cluster) throws StartException {
     long lost = idOf(cluster, 0, 2);
-    cluster.stop(2);
-    TestCluster.delete(log);
 
     cluster.start(2);
 

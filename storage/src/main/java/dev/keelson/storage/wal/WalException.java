@@ -69,6 +69,8 @@ public abstract sealed class WalException extends IOException {
   public static final class Foreign extends WalException {
     private static final long serialVersionUID = 1;
 
+    private final long foundMemberId;
+
     Foreign(Path file, WalIdentity expected, WalIdentity found) {
       super(
           file,
@@ -79,6 +81,12 @@ public abstract sealed class WalException extends IOException {
               + ", but this is "
               + expected
               + ". Start with the data directory of this member, or with an empty one.");
+      this.foundMemberId = found.memberId();
+    }
+
+    /** The member that wrote the log. */
+    public long foundMemberId() {
+      return foundMemberId;
     }
   }
 
