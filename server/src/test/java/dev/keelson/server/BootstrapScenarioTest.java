@@ -221,16 +221,13 @@ class BootstrapScenarioTest {
   void recoveryDoesNotMixASurvivorWithAClusterThatStartedEmpty() throws Exception {
     try (var cluster = new TestCluster(directory, 3).startAll()) {
       put(cluster, 5);
-      for (int member = 0; member < 3; member++) {
-        cluster.stop(member);
-      }
+      kill(cluster, 0, 1, 2);
       cluster.wipe(1);
       cluster.wipe(2);
       cluster.start(1);
       cluster.start(2);
       cluster.client(1).put("k", "new");
-      cluster.stop(1);
-      cluster.stop(2);
+      kill(cluster, 1, 2);
 
       var tools = tools(cluster.config(0));
       try (var survivor = StoppedMember.open(tools, cluster.dataDir(0), Optional.empty());
@@ -238,6 +235,14 @@ class BootstrapScenarioTest {
         assertThatThrownBy(() -> Survivors.of(List.of(survivor, empty)))
             .hasMessageContaining("went on apart from each other");
       }
+    }
+  }
+
+  /** Without a leadership transfer, which would raise the term. */
+  private static void kill(TestCluster cluster, int... members) {
+    for (int member : members) {
+      cluster.server(member).kill();
+      cluster.stop(member);
     }
   }
 

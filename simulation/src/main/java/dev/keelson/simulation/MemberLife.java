@@ -46,6 +46,7 @@ public final class MemberLife {
   private @Nullable SimulatedTransport transport;
   private long id;
   private boolean impostor;
+  private boolean refused;
   private boolean aside;
   private boolean stopping;
   private boolean over;
@@ -99,6 +100,12 @@ public final class MemberLife {
   /** Whether peers must refuse it: it need not keep the promises made under its id. */
   boolean isWiped() {
     return impostor || member.isWiped();
+  }
+
+  /** A peer refuses it permanently. */
+  void refusedBy(MemberLife peer, boolean replaced, String detail) {
+    refused = true;
+    router().onExpelled(peer.id(), List.of(peer.member().url()), replaced, detail);
   }
 
   /** Dials a peer that its table does not list. */
@@ -323,7 +330,8 @@ public final class MemberLife {
     boolean isTrue =
         switch (how) {
           case MemberStop.Removed() -> world.monitor().configurations().isRemoved(member.id());
-          case MemberStop.Replaced _ -> member.isWiped();
+          // A wiped member that only notices missing entries was trusted by its peers (MB-id).
+          case MemberStop.Replaced _ -> member.isWiped() && refused;
           case MemberStop.Closed(), MemberStop.Failed _, MemberStop.OtherData _ -> false;
         };
     if (!isTrue) {

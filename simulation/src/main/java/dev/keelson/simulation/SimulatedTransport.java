@@ -15,7 +15,6 @@ import dev.keelson.storage.snapshot.SnapshotSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -212,11 +211,7 @@ final class SimulatedTransport implements MemberTransport {
             by.id(),
             life.id(),
             life.actor(),
-            () ->
-                life.enter(
-                    () ->
-                        life.router()
-                            .onExpelled(by.id(), List.of(by.member().url()), replaced, detail)));
+            () -> life.enter(() -> life.refusedBy(by, replaced, detail)));
   }
 
   private boolean isKnownDisk(MemberLife there) {

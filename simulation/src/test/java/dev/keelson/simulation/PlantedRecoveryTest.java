@@ -119,6 +119,7 @@ class PlantedRecoveryTest {
       var member = life.member();
       try {
         member.disk().deleteTree(member.config().identity().dataDir().resolve("member.lost"));
+        member.disk().syncDirectory(member.config().identity().dataDir());
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
@@ -140,7 +141,7 @@ class PlantedRecoveryTest {
   @Tag("MB-id")
   void anOldIdOnAnEmptyDiskIsFound() {
     Hunt.in(Template.WIPED_DISK, 0)
-        .mustFind(new TrustsAnOldId(), List.of("I5", "I6", "I7", "I9", "I10", Hunt.MEMBER));
+        .mustFind(new TrustsAnOldId(), List.of("I5", "I6", "I7", "I9", "I10", "I12", Hunt.MEMBER));
   }
 
   @Test

@@ -73,6 +73,11 @@ class BucketBackupTest {
                         .contains("\"lastRevision\":2"));
 
         member.kill();
+        member.respecify(spec.withDataDir(layout.root().resolve("empty")));
+        member.start();
+        assertThat(member.awaitExit()).isEqualTo(1);
+        assertThat(member.logText()).contains("would start a new cluster, but " + PLACE);
+
         var lost = spec.withDataDir(layout.root().resolve("restored"));
         var _ = command(layout, port, "restore", flags(lost));
         member.respecify(lost);
