@@ -5,10 +5,10 @@ import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
-import dev.keelson.api.mvccpb.Event;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +46,9 @@ final class LeaseCare {
   private final Cluster target;
   private final Timing timing;
   private final Map<Long, Time> known = new ConcurrentHashMap<>();
+
+  /** The source's time to live of leases whose id it has granted again with another one. */
+  private final Map<Long, Long> regranted = new HashMap<>();
 
   LeaseCare(Cluster source, Cluster target, Timing timing) {
     this.source = source;
@@ -97,15 +100,62 @@ final class LeaseCare {
     }
   }
 
-  /** Grants the leases that a revision uses. */
-  void provide(Revision revision) throws InterruptedException {
-    var wanted = new HashSet<Long>();
-    for (Event event : revision.events()) {
-      long lease = event.getKv().getLease();
-      if (lease != 0 && !Revision.isDelete(event) && !known.containsKey(lease)) {
-        wanted.add(lease);
+  /** Compares the time to live of the leases that these revisions use with the source's. */
+  void findRegranted(Collection<Revision> revisions) throws InterruptedException {
+    compare(revisions.stream().flatMap(LeaseCare::leasesOf));
+  }
+
+  /** The same for all leases, including those without keys. */
+  void findAllRegranted() throws InterruptedException {
+    compare(known.keySet().stream());
+  }
+
+  private void compare(Stream<Long> leases) throws InterruptedException {
+    var ids = leases.distinct().filter(known::containsKey).toList();
+    for (LeaseTimeToLiveResponse lease : Calls.times(source, ids)) {
+      var time = known.get(lease.getID());
+      if (time != null && lease.getTTL() > 0 && lease.getGrantedTTL() != time.ttlSeconds()) {
+        regranted.put(lease.getID(), lease.getGrantedTTL());
+      } else {
+        var _ = regranted.remove(lease.getID());
       }
     }
+  }
+
+  private static Stream<Long> leasesOf(Revision revision) {
+    return revision.events().stream()
+        .filter(event -> !Revision.isDelete(event) && event.getKv().getLease() != 0)
+        .map(event -> event.getKv().getLease());
+  }
+
+  boolean usesRegranted(Revision revision) {
+    return !regranted.isEmpty() && leasesOf(revision).anyMatch(regranted::containsKey);
+  }
+
+  /** Grants such leases again at the target. No change may be under way. */
+  void regrant(Revision revision) throws InterruptedException {
+    regrant(leasesOf(revision).distinct().toList());
+  }
+
+  /** A lease that still has keys is the earlier one of its id: its end is yet to be copied. */
+  private void regrant(List<Long> leases) throws InterruptedException {
+    for (long id : leases) {
+      Long ttl = regranted.get(id);
+      if (ttl != null && Calls.keys(target, id).isEmpty()) {
+        var _ = revoke(id);
+        grant(id, ttl);
+      }
+    }
+  }
+
+  /** Grants those again that no revision has used. No change may be under way. */
+  void regrantRest() throws InterruptedException {
+    regrant(List.copyOf(regranted.keySet()));
+  }
+
+  /** Grants the leases that a revision uses. */
+  void provide(Revision revision) throws InterruptedException {
+    var wanted = leasesOf(revision).distinct().filter(id -> !known.containsKey(id)).toList();
     if (!wanted.isEmpty()) {
       for (LeaseTimeToLiveResponse lease : Calls.times(source, wanted)) {
         grant(lease.getID(), lease.getTTL() > 0 ? lease.getGrantedTTL() : TTL_OF_ENDED);
@@ -139,6 +189,7 @@ final class LeaseCare {
   /** Ends a lease at the target, with its keys. */
   ResponseHeader revoke(long id) throws InterruptedException {
     var _ = known.remove(id);
+    var _ = regranted.remove(id);
     var request = LeaseRevokeRequest.newBuilder().setID(id).build();
     return Calls.await(target.change(LeaseGrpc.getLeaseRevokeMethod(), request)).getHeader();
   }

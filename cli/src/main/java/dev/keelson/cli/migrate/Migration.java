@@ -266,6 +266,7 @@ public final class Migration implements AutoCloseable {
 
   /** A revision stays pending when a call fails before it was sent. */
   private void copyPending() throws InterruptedException, MigrationException {
+    leases.findRegranted(pending);
     while (!pending.isEmpty()) {
       replay.add(pending.getFirst());
       pending.removeFirst();
@@ -355,6 +356,7 @@ public final class Migration implements AutoCloseable {
     }
     replay.settle();
     leases.reconcile();
+    leases.findAllRegranted(); // one call for each lease, so before the writes stop
     return access;
   }
 
@@ -384,6 +386,7 @@ public final class Migration implements AutoCloseable {
         replay.settle();
       }
       leases.reconcile();
+      leases.regrantRest();
       requireAtSource(access); // the alarm does not stop changes of users and roles
       done = true;
       return last;

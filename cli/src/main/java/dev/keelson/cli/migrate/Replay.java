@@ -70,6 +70,10 @@ final class Replay {
       throw new MigrationException(
           "the source has revision %d after %d".formatted(revision.number(), latest));
     }
+    if (leases.usesRegranted(revision)) {
+      settle();
+      leases.regrant(revision);
+    }
     leases.provide(revision);
     if (revision.bytes() > LARGE_BYTES || !Repetition.isFlat(revision)) {
       settle();

@@ -135,6 +135,7 @@ public final class Coverage {
   /** Returns the spans, the oldest first. */
   private List<Span> survey(SavedStream stream) throws IOException {
     var pieces = new ArrayList<Span>();
+    var inexact = new ArrayList<Span>();
     // A restore begins at the newest usable backup, so each one serves up to the next.
     long next = Long.MAX_VALUE;
     for (BackupFile file : stream.backups().reversed()) {
@@ -144,7 +145,7 @@ public final class Coverage {
           var fault = thorough ? SnapshotCheck.ofContent(backup.path()) : Optional.<Problem>empty();
           fault.ifPresent(problems::add);
           if (fault.isEmpty()) {
-            pieces.addAll(pieces(stream, backup, next));
+            pieces.addAll(pieces(stream, backup, next, inexact));
             next = file.revision();
           }
         }
@@ -158,12 +159,18 @@ public final class Coverage {
       }
     }
     problems.addAll(stream.problems());
-    var spans = joined(pieces);
-    reportGaps(stream, spans);
-    return spans;
+    inexact.addAll(pieces);
+    reportGaps(stream, joined(inexact));
+    return joined(pieces);
   }
 
-  private static List<Span> pieces(SavedStream stream, OpenBackup backup, long lastRevision)
+  /**
+   * The spans that one backup gives.
+   *
+   * @param inexact gets the revisions of which only the keys were ever saved
+   */
+  private List<Span> pieces(
+      SavedStream stream, OpenBackup backup, long lastRevision, List<Span> inexact)
       throws IOException {
     var first = Moment.of(backup.file());
     var pieces = new ArrayList<>(List.of(Span.of(first, first, 1)));
@@ -172,17 +179,33 @@ public final class Coverage {
     }
     var replay = Replay.run(stream, backup, new Moment(lastRevision, Long.MAX_VALUE));
     for (Doubt doubt : replay.doubts()) {
-      if (!doubt.tolerated()) {
+      if (!doubt.tolerated() && doubt.after().revision() < lastRevision) {
         pieces.add(Span.of(first, doubt.after(), 0));
+        if (!doubt.afterLoss()) {
+          inexact.add(Span.of(doubt.after(), doubt.last(), 0));
+          problems.add(needsStaleState(doubt));
+        }
         first = new Moment(doubt.last().revision() + 1, doubt.last().beforeEpochSeconds());
       }
     }
     var reached = replay.reached();
+    if (lastRevision == Long.MAX_VALUE && replay.stopsShort()) {
+      problems.add(
+          new Problem("", "the changes after " + reached.time() + " cannot be restored", false));
+    }
     var last = new Moment(Math.min(reached.revision(), lastRevision), reached.beforeEpochSeconds());
     if (first.revision() <= last.revision()) {
       pieces.add(Span.of(first, last, 0));
     }
     return pieces;
+  }
+
+  private static Problem needsStaleState(Doubt doubt) {
+    return new Problem(
+        "",
+        "the %s of revisions %d to %d were not saved: a restore needs --allow-stale-state"
+            .formatted(doubt.what(), doubt.after().revision() + 1, doubt.last().revision()),
+        true);
   }
 
   private static List<Span> joined(List<Span> pieces) {

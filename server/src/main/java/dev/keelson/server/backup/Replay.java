@@ -24,6 +24,9 @@ final class Replay implements SavedStream.PartConsumer {
   /** A writer continues in another part after this many bytes, and saves the state in the last. */
   private static final int SPLIT_BYTES = 1 << 20;
 
+  /** Parts after the limit that are searched for a lease that keys name but no state has had. */
+  private static final int LOOK_AHEAD = 16;
+
   private final SavedStream stream;
   private final Moment base;
   private final Moment limit;
@@ -46,6 +49,7 @@ final class Replay implements SavedStream.PartConsumer {
   private boolean lost;
 
   private boolean partsAfterLoss;
+  private int lookAhead;
 
   /**
    * Revisions whose keys are known, but not their leases, users, roles or alarms.
@@ -54,8 +58,9 @@ final class Replay implements SavedStream.PartConsumer {
    * @param last the last of them, and the time at which it was saved
    * @param what is unknown
    * @param tolerated only leases are unknown, and the writer never recorded their changes
+   * @param afterLoss whether missing or corrupt parts are the cause
    */
-  record Doubt(Moment after, Moment last, String what, boolean tolerated) {
+  record Doubt(Moment after, Moment last, String what, boolean tolerated, boolean afterLoss) {
     boolean covers(long revision) {
       return revision > after.revision() && revision <= last.revision();
     }
@@ -164,7 +169,9 @@ final class Replay implements SavedStream.PartConsumer {
     if (!lost || head.getRevision() > before) {
       reached = Moment.of(head);
     }
-    return reached.revision() <= limit.revision() || unsettled.isPresent();
+    return reached.revision() <= limit.revision()
+        || unsettled.isPresent()
+        || (laterLeases.isEmpty() && lookAhead-- > 0);
   }
 
   private boolean changesState(PartContent content) {
@@ -223,6 +230,7 @@ final class Replay implements SavedStream.PartConsumer {
     }
     var open = unsettled.get();
     unsettled = Optional.empty();
+    lookAhead = open.namesUnknownLease ? LOOK_AHEAD : lookAhead;
     var onlyLeases = List.of(ReplayedState.LEASES);
     var unknown = differences.isEmpty() && open.namesUnknownLease ? onlyLeases : differences;
     if (!unknown.isEmpty() && nextRevision > open.after.revision() + 1) {
@@ -231,7 +239,8 @@ final class Replay implements SavedStream.PartConsumer {
               open.after,
               new Moment(nextRevision - 1, epochSeconds),
               String.join(" and ", unknown),
-              unknown.equals(onlyLeases) && !open.writerRecordsChanges));
+              unknown.equals(onlyLeases) && !open.writerRecordsChanges && !lost,
+              lost));
     }
   }
 

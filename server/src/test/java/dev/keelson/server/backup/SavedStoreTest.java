@@ -249,6 +249,27 @@ class SavedStoreTest {
         .containsExactlyInAnyOrder(new EtcdLease(6, 30, 0), new EtcdLease(7, 60, 0));
   }
 
+  @Test
+  void revisionsThatHaveLeftTheJournalAreRefused() throws IOException {
+    worker.run();
+    put("early", 1, 0);
+    put("early", 1, 0);
+    for (long id = 1; id <= 40_000; id++) {
+      store.putLease(new StoredLease(id, 600, 0, 1));
+    }
+    put("late", 1, 0);
+    store.deleteLease(new StoredLease(1, 600, 0, 1));
+    put("late", 1, 0);
+    store.deleteLease(new StoredLease(2, 600, 0, 1));
+    commit();
+    worker.run();
+
+    assertThatThrownBy(() -> leases(2)).hasMessageContaining("lacks the leases");
+    assertThat(leases(3)).hasSize(40_000);
+    assertThat(leases(4)).hasSize(39_999);
+    assertThat(leases(5)).hasSize(39_998);
+  }
+
   private List<EtcdLease> leases(long revision) throws IOException {
     try (var saved = open(new Wanted.AtRevision(revision))) {
       saved.changes(_ -> {});
