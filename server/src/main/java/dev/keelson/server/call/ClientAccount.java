@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 public final class ClientAccount {
   /** Set on every connection when it is accepted. */
-  public static final Attributes.Key<ClientAccount> KEY = Attributes.Key.create("keelson-account");
+  public static final Attributes.Key<ClientAccount> KEY = Attributes.Key.create("client-account");
 
   /** A buffer or message up to this size is small, and so is an account. */
   public static final int SMALL_BYTES = 64 << 10;

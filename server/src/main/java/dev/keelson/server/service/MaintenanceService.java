@@ -212,7 +212,7 @@ final class MaintenanceService {
         });
   }
 
-  /** MT7, except that reads and writes continue. It completes even if the client gives up. */
+  /** Reads and writes continue. The rewrite completes even if the client gives up. */
   void defragment(DefragmentRequest request, CallContext call, Answer<DefragmentResponse> answer) {
     store.defragment(
         result -> {
