@@ -20,7 +20,7 @@ class RejoinProcessTest {
   void memberThatStartsEmptyBeforeTheOthersRejoinsWithoutASupervisor() throws IOException {
     try (var cluster = ProcessCluster.start(Program.Keelson.plain(), 3, List.of())) {
       var wiped = cluster.member(2);
-      cluster.members().forEach(TestProcess::kill);
+      cluster.members().forEach(TestProcess::stop);
       Files.move(wiped.spec().dataDir(), cluster.scratch().resolve("volume"));
 
       wiped.start();
