@@ -82,9 +82,13 @@ final class PendingAnswers implements ReadMemory {
    * The result for the client of a command that has run: an error if the answer became too large.
    */
   ApplyResult judged(ApplyResult result) {
-    return overflown && !(result instanceof ApplyResult.Refused)
-        ? new ApplyResult.Refused(EtcdError.APPLIED_ANSWER_TOO_LARGE)
-        : result;
+    if (!overflown || result instanceof ApplyResult.Refused) {
+      return result;
+    }
+    return new ApplyResult.Refused(
+        result instanceof ApplyResult.TxnDone done
+            ? AnswerTooLargeException.errorFor(done.response()) // it may have only read
+            : EtcdError.APPLIED_ANSWER_TOO_LARGE);
   }
 
   void clear() {

@@ -341,6 +341,9 @@ class TxnEvaluatorTest {
     assertThat(state.txn(request.build()))
         .isEqualTo(new ApplyResult.Refused(EtcdError.APPLIED_ANSWER_TOO_LARGE));
     assertThat(state.get("\u007f")).as("it is applied all the same").isPresent();
+    assertThat(state.txn(request.setSuccess(0, request.getSuccess(1)).build()))
+        .as("without a write")
+        .isEqualTo(new ApplyResult.Refused(EtcdError.ANSWER_TOO_LARGE));
   }
 
   /** Every member would have to hold all of it in memory, and again after each restart. */
