@@ -21,6 +21,7 @@ import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.metrics.MetricSources;
+import dev.keelson.server.rejoin.AbandonedReplacement;
 import dev.keelson.server.rejoin.Errands;
 import dev.keelson.server.rejoin.Rejoin;
 import dev.keelson.server.rejoin.ReturningMembers;
@@ -88,6 +89,7 @@ public final class MemberCore implements AutoCloseable {
   private final ReturningMembers returning;
   private final Optional<Rejoin> rejoin;
   private final Departure departure;
+  private final AbandonedReplacement abandoned;
   private final BootstrapChecks bootstrap;
 
   /** What a member is put into. */
@@ -148,6 +150,13 @@ public final class MemberCore implements AutoCloseable {
     var errands = new Errands(machine.workers(), around.events);
     closeStack.add(errands);
     this.departure = new Departure(config, around, storage, errands, inbox::status);
+    this.abandoned =
+        new AbandonedReplacement(
+            identity().memberId(),
+            store().members()::table,
+            inbox,
+            machine.workers(),
+            around.events);
     var diskBytes = sizesOf(machine.space());
     this.space = spaceGuard(quotaRule(config, diskBytes.getFirst()));
     this.reclaimer = new SpaceReclaimer(store(), machine.space(), this::trimWal, machine.clock());
@@ -159,6 +168,8 @@ public final class MemberCore implements AutoCloseable {
             config.membership().strictReconfigCheck(),
             config.membership().maxLearners(),
             transport::isConnected);
+    closeStack.add(abandoned);
+    abandoned.check(store().members().table());
     var setup = new RejoinSetup(config, around, storage);
     this.returning = setup.forOthers(inbox, rules, errands);
     this.rejoin = setup.make(inbox, rules);
@@ -193,6 +204,7 @@ public final class MemberCore implements AutoCloseable {
 
   private void membersChanged(MemberTable table) {
     transport.membersChanged();
+    abandoned.check(table);
     if (table.isRemoved(identity().memberId())) {
       departure.removed(table);
     }
