@@ -1,11 +1,14 @@
 package dev.keelson.server;
 
+import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.server.bootstrap.BackupSearch;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.ServerConfig.InitialCluster;
 import dev.keelson.server.rejoin.Loss;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +48,24 @@ record BackupGuard(ServerConfig config, Machine machine, MemberLookup lookup) {
         entry.birth().members().size() == 1
             ? awaitCaller(entry)
             : awaitRunningCluster(entry, location.get());
-    return joining.orElseThrow(() -> refusal(location.get()));
+    if (joining.isEmpty()) {
+      deleteUnusedHome();
+      throw refusal(location.get());
+    }
+    return joining.get();
+  }
+
+  /** A restore needs an empty data directory, and this start has already created its lock file. */
+  private void deleteUnusedHome() {
+    var home = config.identity().dataDir().resolve(MemberDirectory.HOME);
+    try {
+      if (machine.disk().list(home).equals(List.of(DataDirectoryLock.FILE_NAME))) {
+        machine.disk().delete(home.resolve(DataDirectoryLock.FILE_NAME));
+        machine.disk().delete(home);
+      }
+    } catch (IOException e) {
+      log.warn("failed to delete the empty directory {}: {}", home, e.toString());
+    }
   }
 
   /**

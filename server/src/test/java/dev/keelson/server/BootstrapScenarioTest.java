@@ -109,7 +109,7 @@ class BootstrapScenarioTest {
       assertThatThrownBy(() -> cluster.start(0))
           .isInstanceOf(StartException.class)
           .hasMessageContaining(backups + " holds backups");
-      assertThat(cluster.home(0).resolve("MEMBER")).doesNotExist();
+      assertThat(cluster.dataDir(0)).as("ready for a restore").isEmptyDirectory();
 
       TestCluster.delete(cluster.dataDir(0));
       Files.move(volume, cluster.dataDir(0));
