@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.keelson.server.call.Admission;
 import dev.keelson.server.call.CallBudget;
 import dev.keelson.server.call.ConnectionMeter;
+import dev.keelson.server.http.HealthEndpoint;
 import dev.keelson.server.http.HttpHeads;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
@@ -120,10 +121,7 @@ public final class WaitingPort implements AutoCloseable {
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
       boolean isProbeOfLife = request.uri().startsWith("/livez");
-      var text =
-          isProbeOfLife
-              ? "ok\n"
-              : "{\"health\":\"false\",\"reason\":\"WAITS FOR %s\"}%n".formatted(reason.get());
+      var text = isProbeOfLife ? "ok\n" : HealthEndpoint.unhealthy("WAITS FOR " + reason.get());
       var response =
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1,
