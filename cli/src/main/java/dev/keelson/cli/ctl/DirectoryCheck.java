@@ -17,6 +17,7 @@ import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.recovery.StoppedMember;
 import dev.keelson.server.rejoin.Exclusion;
+import dev.keelson.server.rejoin.RejoinNote;
 import dev.keelson.server.restore.Tools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -169,7 +170,9 @@ final class DirectoryCheck {
         return;
       }
       var identity = MemberFile.read(tools.disk(), files.home()).orElseThrow().identity();
-      intact.add(describe(dataDir, member, stageOf(member, identity, exclusion.isPresent())));
+      boolean isRejoining = new RejoinNote(tools.disk(), files.home()).read().isPresent();
+      var stage = stageOf(member, identity, exclusion.isPresent(), isRejoining);
+      intact.add(describe(dataDir, member, stage));
     }
     var aside =
         tools.disk().list(Path.of(dataDir)).stream()
@@ -208,9 +211,13 @@ final class DirectoryCheck {
         + (state.heals() ? ". If it exits with code 72, move this directory aside first." : ".");
   }
 
-  private static Stage stageOf(StoppedMember member, ServerIdentity identity, boolean isRemoved) {
+  private static Stage stageOf(
+      StoppedMember member, ServerIdentity identity, boolean isRemoved, boolean isRejoining) {
     if (isRemoved || member.content().members().isRemoved(member.id())) {
       return Stage.REMOVED;
+    }
+    if (isRejoining && member.last().index() == 0) {
+      return Stage.REJOINING;
     }
     return ServerIdentity.isRestored(identity.clusterId(), identity.incarnation())
             && member.last().term() == RESTORE_TERM

@@ -31,6 +31,9 @@ public final class DirectoryDiagnosis {
     if (stored.stage() == Stage.REMOVED) {
       return diagnosis.removed();
     }
+    if (stored.stage() == Stage.REJOINING) {
+      return diagnosis.rejoining();
+    }
     var clusters = ClusterView.of(probes);
     var own = clusters.stream().filter(one -> one.id() == stored.clusterId()).findFirst();
     return diagnosis
@@ -107,6 +110,15 @@ public final class DirectoryDiagnosis {
             ? "Its successor is running. Do not start a member on this directory."
             : "Move this directory aside, and start the member with an empty one. It rejoins"
                 + " automatically.");
+  }
+
+  private Optional<Finding> rejoining() {
+    return find(
+        Level.WARNING,
+        "was started empty, and has not rejoined its cluster as %s yet".formatted(stored.name()),
+        "Start the member while a majority of the others is running; its /health says what it"
+            + " waits for. If it should have data, check that its volume is mounted. If another"
+            + " process has this name, do not start this one.");
   }
 
   private Optional<Finding> removed() {

@@ -47,7 +47,8 @@ final class MemberChecks {
           Level.WARNING,
           "does not serve its metrics, so its disk, clock, backups and certificates were not"
               + " checked",
-          "Check that /metrics is reachable at %s.".formatted(probe.endpoint()));
+          "If it has just started or is busy, run doctor again. Otherwise check that /metrics is" + " reachable at %s."
+              .formatted(probe.endpoint()));
     }
     String unhealthy = probe.pages().unhealthy();
     if (metrics.values("keelson_stalled_workers").sum() > 0) {
@@ -90,7 +91,8 @@ final class MemberChecks {
           Level.WARNING,
           "has a slow disk: a WAL sync takes %s ms on average"
               .formatted(Words.number(mean * 1_000)),
-          "Move the WAL to a faster disk with --wal-dir, or move other programs off this disk.");
+          "Move other programs off this disk. Or stop the member, move the files of its WAL"
+              + " (member/wal by default) to a faster disk, and start it with --wal-dir.");
     }
   }
 

@@ -20,6 +20,8 @@ public record StoredMember(
   public enum Stage {
     /** Restored from a backup, and no leader has added to it since. */
     RESTORED,
+    /** Started empty under a new id, and has received no data yet. */
+    REJOINING,
     MEMBER,
     REMOVED
   }

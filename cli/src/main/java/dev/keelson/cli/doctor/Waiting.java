@@ -8,6 +8,9 @@ public final class Waiting {
   private static final String WAITS = "WAITS FOR ";
   private static final String NOT_JOINED = "NOT JOINED";
 
+  /** The only reason with which a member still accepts requests. */
+  private static final String STARTED_EMPTY = "this cluster started empty";
+
   static final String RECOVER =
       "If a majority has permanently lost its data, stop all members and run `keelson recover"
           + " DATA_DIR` on the members that still have data.";
@@ -43,8 +46,11 @@ public final class Waiting {
               List.of("the data of the others", "the others to take it back"),
               "It is rejoining the cluster. Run doctor again in a minute."),
           new Remedy(
-              List.of("this cluster started empty"),
-              "Save the new writes with `keelson snapshot save` if you need them. " + RESTORE_ALL),
+              List.of(STARTED_EMPTY),
+              "Save the new writes with `keelson snapshot save` if you need them. If the members"
+                  + " that started empty only lack their volumes, stop them, mount the volumes and"
+                  + " start them. Otherwise restore a backup. "
+                  + RESTORE_ALL),
           new Remedy(
               List.of("went on without this data"),
               "The cluster has continued without this member. Move its data directory aside, and"
@@ -73,7 +79,11 @@ public final class Waiting {
   }
 
   static String problem(Probe probe) {
-    return "runs but does not serve: " + probe.pages().unhealthy();
+    String reason = probe.pages().unhealthy();
+    return (reason.contains(STARTED_EMPTY)
+            ? "fails its health check: "
+            : "runs but does not serve: ")
+        + reason;
   }
 
   /** Whether it waits for nothing but other members, so that a lost majority may be the cause. */

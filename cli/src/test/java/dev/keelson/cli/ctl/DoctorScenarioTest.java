@@ -47,6 +47,40 @@ class DoctorScenarioTest {
     }
   }
 
+  @Test
+  void theDirectoryOfAMemberThatWaitsToRejoinIsNotOutdated() throws IOException {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      cluster.moveAside(3);
+      cluster.start(3);
+      cluster.stop(3);
+      String dataDir = cluster.dataDir(3).toString();
+
+      var finding = cluster.doctor(dataDir).about(dataDir, "has not rejoined its cluster as m3");
+
+      assertThat(finding.advice()).startsWith("Start the member");
+      cluster.start(3);
+      cluster.awaitRepaired();
+    }
+  }
+
+  @Test
+  void aLostDiskWithOtherInitialFlagsIsToRejoinTheRunningCluster() throws Exception {
+    try (var cluster = new DrillCluster(folder, 3).startWithData()) {
+      cluster.moveAside(3);
+      cluster.start(3, "--initial-cluster-token=typo");
+      assertThat(cluster.awaitExit(3)).isEqualTo(72);
+      String dataDir = cluster.dataDir(3).toString();
+
+      var finding = cluster.doctor(dataDir).about(dataDir, "this member started empty");
+
+      String flag = "--initial-cluster-state=existing";
+      assertThat(finding.advice()).containsSubsequence("is running", flag, "otherwise restore");
+      cluster.moveAside(3);
+      cluster.start(3, "--initial-cluster-token=typo", flag);
+      cluster.awaitRepaired();
+    }
+  }
+
   /** Runs the advised {@code recover}, and then the command that it prints. */
   private static void recover(DrillCluster cluster, DoctorReport.Entry finding, int survivor) {
     cluster.stop(1, 2, 3);

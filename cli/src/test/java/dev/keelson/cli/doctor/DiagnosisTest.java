@@ -314,6 +314,19 @@ class DiagnosisTest {
   }
 
   @Test
+  void aClusterThatStartedEmptyMayOnlyLackItsVolumes() {
+    String reason = "WAITS FOR an operator: this cluster started empty, but ...";
+
+    assertThat(diagnose(well(1), well(2), probe(3, pages(reason, METRICS), status -> status)))
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.problem()).isEqualTo("fails its health check: " + reason);
+              assertThat(one.advice()).containsSubsequence("mount", "snapshot restore");
+            });
+  }
+
+  @Test
   void clocksAreComparedWithEachOther() {
     assertThat(diagnose(ahead(1, 5), ahead(2, 5), well(3))).isEmpty();
     assertThat(diagnose(ahead(1, 0), ahead(2, 5), ahead(3, 5)))
