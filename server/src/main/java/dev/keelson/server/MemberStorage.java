@@ -191,6 +191,7 @@ final class MemberStorage implements AutoCloseable {
     var place = config.identity();
     var files = MemberDirectory.of(disk, place.dataDir(), place.walDir());
     var separate = new SeparateLog(disk, place.dataDir(), files);
+    WalLocation.requireUnchanged(disk, files, separate);
     var missing = separate.missing();
     if (missing.isEmpty()) {
       return;

@@ -42,10 +42,15 @@ public final class SeparateLog {
       return Optional.of(
           "%s has the log of a member, and %s no data of it".formatted(files.wal(), dataDir));
     }
-    return !hasLog && disk.exists(files.home().resolve(MADE))
+    return !hasLog && wasMade()
         ? Optional.of(
             "%s has the data of a member, and %s no log of it".formatted(dataDir, files.wal()))
         : Optional.empty();
+  }
+
+  /** Whether this member has ever run with its log in a separate directory. */
+  public boolean wasMade() throws IOException {
+    return disk.exists(files.home().resolve(MADE));
   }
 
   /** The log exists, durably: from now on it must not be missing. */
