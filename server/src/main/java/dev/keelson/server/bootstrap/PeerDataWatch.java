@@ -113,7 +113,9 @@ public final class PeerDataWatch implements Round, AutoCloseable {
   }
 
   private static String advice(String url) {
-    return "To keep that data, delete this member's data directory, then restore the same backup"
+    return "To keep that data, delete this member's data directory. If a majority of that cluster"
+        + " is running, check --initial-cluster and start this member with"
+        + " --initial-cluster-state=existing; otherwise restore the same backup"
         + " or mount the original volume. To start a new cluster instead, stop the member at "
         + url
         + " and empty its data directory";
