@@ -47,8 +47,8 @@ final class MemberChecks {
           Level.WARNING,
           "does not serve its metrics, so its disk, clock, backups and certificates were not"
               + " checked",
-          "If it has just started or is busy, run doctor again. Otherwise check that /metrics is" + " reachable at %s."
-              .formatted(probe.endpoint()));
+          "If it has just started or is busy, run doctor again. Otherwise check that /metrics is"
+              + " reachable at %s.".formatted(probe.endpoint()));
     }
     String unhealthy = probe.pages().unhealthy();
     if (metrics.values("keelson_stalled_workers").sum() > 0) {
