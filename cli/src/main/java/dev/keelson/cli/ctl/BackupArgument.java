@@ -14,6 +14,13 @@ import java.util.Optional;
 final class BackupArgument {
   private BackupArgument() {}
 
+  /** The error for a directory in which no member has written a full backup. */
+  static String noBackups(String directory) {
+    return "there are no backups in "
+        + directory
+        + ": it has no keelson-*.db written by a member. For a saved snapshot, name the file";
+  }
+
   /** Opens a bucket, or a directory in which members have written backups. */
   static Optional<BackupPlace> open(String text) throws CtlException, IOException {
     var disk = new PosixDisk();
@@ -23,7 +30,10 @@ final class BackupArgument {
               .orElseThrow(
                   () ->
                       new CtlException(
-                          CtlException.BAD_ARGS, text + ": must be s3://BUCKET/PREFIX"));
+                          CtlException.BAD_ARGS,
+                          text
+                              + ": must be s3://BUCKET/PREFIX, with a bucket name of 3 to 63"
+                              + " lower-case letters, digits, dots or hyphens"));
       return Optional.of(BackupPlaces.open(bucket, disk));
     }
     Path path = Path.of(text);

@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.api.etcdserverpb.SnapshotResponse;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.server.config.BackupLocation.Bucket;
 import io.grpc.Status;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,12 +62,27 @@ final class SnapshotSaveCommand implements CtlCommand {
     // A large store takes longer than any default.
     boolean limited = arguments.isGiven("command-timeout");
     Duration limit = limited ? session.settings().commandTimeout() : NO_LIMIT;
-    String version = save(Path.of(name), limit, session);
+    String version = save(target(name), limit, session);
     session.out().line("Snapshot saved at " + name);
     if (!version.isEmpty()) {
       session.out().line("Server version " + version);
     }
     return 0;
+  }
+
+  /** Checks the text first, because a path drops repeated and trailing slashes. */
+  private static Path target(String name) throws CtlException {
+    String failure = "could not save the snapshot as " + name;
+    if (Bucket.isMeant(name)) {
+      throw new CtlException(
+          CtlException.INTERRUPTED,
+          failure + ": only local files are supported. Save a file, then upload it");
+    }
+    if (name.endsWith("/")) {
+      throw new CtlException(
+          CtlException.INTERRUPTED, failure + ": a file name must not end with a slash");
+    }
+    return Path.of(name);
   }
 
   /** Returns the member's version, if it tells one. */

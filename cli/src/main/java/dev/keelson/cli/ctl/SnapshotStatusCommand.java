@@ -57,7 +57,11 @@ final class SnapshotStatusCommand implements LocalCommand {
       throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
     }
     if (Files.isDirectory(file)) {
-      throw new CtlException(CtlException.FAILED, "invalid database: " + name + " is a directory");
+      throw new CtlException(
+          CtlException.FAILED,
+          session.call().program() == Program.KEELSON
+              ? BackupArgument.noBackups(name)
+              : "invalid database: " + name + " is a directory");
     }
     try {
       session.printer().answer(new SnapshotAnswer(SnapshotStatus.read(file)));

@@ -55,14 +55,13 @@ final class SnapshotVerifyCommand implements LocalCommand {
   }
 
   private static VerifyAnswer verify(String name) throws CtlException, IOException {
-    var noBackups = new Problem("", "there are no backups in " + name, false);
     var backups = BackupArgument.open(name);
     if (backups.isPresent()) {
       try (var place = backups.get()) {
         var coverage = Coverage.verified(place);
         var problems = new ArrayList<>(coverage.problems());
         if (coverage.histories().isEmpty()) {
-          problems.add(noBackups);
+          problems.add(new Problem("", "there are no backups in " + name, false));
         }
         return new VerifyAnswer(name, coverage.histories(), problems);
       }
@@ -72,7 +71,9 @@ final class SnapshotVerifyCommand implements LocalCommand {
       throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
     }
     var problems =
-        Files.isRegularFile(file) ? SnapshotCheck.of(file).stream().toList() : List.of(noBackups);
+        Files.isRegularFile(file)
+            ? SnapshotCheck.of(file).stream().toList()
+            : List.of(new Problem("", BackupArgument.noBackups(name), false));
     return new VerifyAnswer(name, List.of(), problems);
   }
 }
