@@ -18,10 +18,11 @@ public sealed interface BackupLocation {
     private static final String SCHEME = "s3://";
     private static final Pattern URL =
         Pattern.compile(SCHEME + "([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/+(.*?)/*)?");
+    private static final Pattern ANY_SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://");
 
-    /** Whether a text is meant as a bucket. */
+    /** Whether a text is meant as a bucket. No URL may be mistaken for a local directory. */
     public static boolean isMeant(String text) {
-      return text.startsWith(SCHEME);
+      return ANY_SCHEME.matcher(text).lookingAt();
     }
 
     /** The bucket of {@code s3://NAME/PREFIX}; empty if the text is none. */
