@@ -63,6 +63,9 @@ class BackupFlagsTest {
         "--backup-retention=-1h",
         "--backup-retention=week",
         "--backup-dir=s3://",
+        "--backup-dir=gs://bucket/x",
+        "--backup-dir=S3://bucket/x",
+        "--backup-dir=https://bucket.example/x",
         "--backup-dir=s3://No_Bucket/x"
       })
   void nonsenseIsRefusedByName(String argument) {
