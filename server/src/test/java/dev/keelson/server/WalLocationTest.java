@@ -6,12 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a crash before the first flush, only the WAL holds the acknowledged writes. */
-@Tag("DU-ack")
 class WalLocationTest {
   @TempDir private Path live;
   @TempDir private Path directory;
