@@ -192,7 +192,12 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
    */
   void data(ByteBuffer content, int windowBytes) throws IOException {
     taken += windowBytes;
-    incoming.add(content);
+    try {
+      incoming.add(content);
+    } catch (OutOfMemoryError e) {
+      abort(tooLarge());
+      return;
+    }
     deliver();
   }
 
@@ -210,9 +215,9 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     while (responses != null && wanted > 0 && incoming.hasNext()) {
       wanted--;
       try {
-        responses.onMessage(method.parseResponse(new WholeMessage(incoming.next())));
+        responses.onMessage(parseNext());
       } catch (StatusRuntimeException e) {
-        abort(e.getStatus()); // the bytes are no message of this type
+        abort(e.getStatus()); // the bytes are no message of this type, or too many
       }
       responses = listener;
     }
@@ -225,6 +230,21 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     if (answered != null && !incoming.hasNext()) {
       end(answered);
     }
+  }
+
+  private R parseNext() {
+    try {
+      return method.parseResponse(new WholeMessage(incoming.next()));
+    } catch (OutOfMemoryError e) {
+      throw tooLarge().asRuntimeException();
+    }
+  }
+
+  /** Only this call fails: the memory that it could not get is still free for the others. */
+  private static Status tooLarge() {
+    return Status.RESOURCE_EXHAUSTED.withDescription(
+        "the response does not fit into this client's heap of %d MiB: ask for fewer keys at once"
+            .formatted(Runtime.getRuntime().maxMemory() >> 20));
   }
 
   private void abort(Status why) {
