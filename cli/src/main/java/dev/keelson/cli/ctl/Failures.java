@@ -27,9 +27,15 @@ final class Failures {
     if (said.equals(EtcdError.NO_LEADER.message())) {
       return said + ": a majority of the members does not answer";
     }
-    return failure instanceof IndefiniteException
-        ? said + "; the change may have been made: a read tells"
-        : said;
+    String line =
+        failure instanceof IndefiniteException
+            ? said + "; the change may have been made: a read tells"
+            : said;
+    return said.equals(EtcdError.CORRUPT.message())
+        ? line
+            + ". The alarm CORRUPT blocks writes, and `keelson migrate` raises it too: run `keelson"
+            + " doctor` for the cause"
+        : line;
   }
 
   /** The same of a stream's end. */

@@ -5,6 +5,7 @@ import dev.keelson.cli.migrate.CallFailedException;
 import dev.keelson.cli.migrate.Checks;
 import dev.keelson.cli.migrate.Cluster;
 import dev.keelson.cli.migrate.CutOverNote;
+import dev.keelson.cli.migrate.DistinctClusters;
 import dev.keelson.cli.migrate.EarlierCutOver;
 import dev.keelson.cli.migrate.Migration;
 import dev.keelson.cli.migrate.MigrationException;
@@ -116,11 +117,19 @@ final class MigrateCommand implements CtlCommand {
         report.print("paused", "stopped before the new members were restored");
         return 0;
       }
+      DistinctClusters.require(source, target);
       var note = new CutOverNote(Path.of(arguments.text("snapshot")));
       boolean halts = arguments.isOn("cut-over") && !arguments.isOn("writers-stopped");
       var earlier = new EarlierCutOver(source, target);
       if (earlier.isComplete(halts ? OptionalLong.empty() : note.revision())) {
         earlier.confirm(report, Timing.REAL);
+        // A paused migration looks complete if the operator has swapped the clusters.
+        report.print(
+            "clusters",
+            "old cluster: %s; new cluster: %s"
+                .formatted(
+                    String.join(",", session.settings().endpoints()),
+                    String.join(",", there.endpoints())));
         report.print("end", "the old cluster can be stopped");
         return 0;
       }

@@ -162,6 +162,7 @@ public final class Checks {
       bad("the new cluster has alarms, and refuses writes");
     }
     try {
+      DistinctClusters.require(source, target);
       Migration.requireCopy(source, target);
       good("the new cluster is at revision " + Calls.revision(target));
     } catch (MigrationException e) {

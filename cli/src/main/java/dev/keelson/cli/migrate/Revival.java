@@ -63,6 +63,7 @@ final class Revival {
   private static MigrationException restart() {
     return new MigrationException(
         "leases of the new cluster are over since the migration was stopped: restart its leader,"
-            + " which gives them their time again, and run this once more");
+            + " which gives them their time again, and run this once more before the shortest TTL"
+            + " has passed");
   }
 }

@@ -1,0 +1,63 @@
+package dev.keelson.cli.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code migrate} with endpoints that an operator has mixed up. */
+@Tag("full")
+class MigrateEndpointsTest {
+  @TempDir private Path folder;
+
+  @Test
+  void refusesToMigrateAClusterToItself() throws Exception {
+    try (var only = new ModelMember(folder.resolve("only")).start()) {
+      var environment = environment(only);
+      String otherName = only.endpoint().replace("127.0.0.1", "localhost");
+      String migrate = "migrate " + otherName + " --snapshot=" + folder.resolve("migrate.db");
+      assertThat(Run.of("put a 1", environment).exitCode()).isZero();
+
+      for (String mode : new String[] {" --cut-over", " --dry-run"}) {
+        Run run = Run.of(migrate + mode, environment);
+        assertThat(run.said()).contains("reach the same cluster");
+        assertThat(run.exitCode()).isEqualTo(CtlException.FAILED);
+      }
+      assertThat(Run.of("put a 2", environment)).isEqualTo(new Run(0, "OK\n"));
+    }
+  }
+
+  @Test
+  void namesBothClustersWhenItFindsTheCutOverComplete() throws Exception {
+    try (var source = new ModelMember(folder.resolve("old")).start();
+        var target = new ModelMember(folder.resolve("new"))) {
+      var environment = environment(source);
+      Path file = folder.resolve("migrate.db");
+      String migrate = "migrate " + target.endpoint() + " --snapshot=" + file;
+      assertThat(Run.of("put a 1", environment).exitCode()).isZero();
+      assertThat(Run.of("snapshot save " + file, environment).exitCode()).isZero();
+      assertThat(target.restore(file).exitCode()).isZero();
+      var _ = target.start();
+      Run cutOver = Run.of(migrate + " --cut-over", environment);
+      assertThat(cutOver.exitCode()).as(cutOver.said()).isZero();
+
+      assertThat(Run.of(migrate, environment).said())
+          .contains("old cluster: " + source.endpoint() + "; new cluster: " + target.endpoint());
+      assertThat(Run.of("put a 2", environment).said())
+          .contains("etcdserver: corrupt cluster", "`keelson migrate`", "`keelson doctor`");
+    }
+  }
+
+  private static Map<String, String> environment(ModelMember member) {
+    return Map.of(
+        "KEELSON_ENDPOINTS",
+        member.endpoint(),
+        "ETCDCTL_DIAL_TIMEOUT",
+        "60s",
+        "ETCDCTL_COMMAND_TIMEOUT",
+        "60s");
+  }
+}
