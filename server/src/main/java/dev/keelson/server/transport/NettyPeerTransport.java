@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -69,7 +68,6 @@ public final class NettyPeerTransport implements MemberTransport {
   private boolean closed;
 
   private final AtomicInteger wake = new AtomicInteger(IDLE);
-  private final List<Channel> listening = new CopyOnWriteArrayList<>();
   private volatile PeerListener listener = NoListener.LISTENS;
   private volatile Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.UNDECIDED;
   private volatile List<InetSocketAddress> boundAddresses = List.of();
@@ -160,7 +158,6 @@ public final class NettyPeerTransport implements MemberTransport {
     var channel =
         sockets.listen(
             url, config, _ -> new InboundPeer(context, acceptor, receptions, firstContacts));
-    listening.add(channel);
     return localAddress(channel);
   }
 
@@ -304,8 +301,6 @@ public final class NettyPeerTransport implements MemberTransport {
   @Override
   public void close() {
     context.onLoop(this::closeConnections);
-    // The loop may end without closing what it listens on, if it is asked to at an unlucky moment.
-    listening.forEach(channel -> channel.close().awaitUninterruptibly());
     sockets.close();
     stop(readThread);
     stop(diskThread);

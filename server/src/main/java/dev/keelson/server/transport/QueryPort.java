@@ -10,10 +10,8 @@ import dev.keelson.server.cluster.MemberTableCodec;
 import dev.keelson.server.log.LogLimiter;
 import dev.keelson.server.transport.DisconnectReason.Cause;
 import io.netty.buffer.ByteBuf;
-import io.netty.channel.Channel;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -26,7 +24,6 @@ public final class QueryPort implements AutoCloseable {
 
   private final Sockets sockets;
   private final MembersAnswer answer;
-  private final List<Channel> listeners = new ArrayList<>();
 
   private QueryPort(Sockets sockets, MembersAnswer answer) {
     this.sockets = sockets;
@@ -51,7 +48,7 @@ public final class QueryPort implements AutoCloseable {
     var port = new QueryPort(new Sockets(security, bugs), answer(data, members));
     try {
       for (String url : config.listenUrls()) {
-        port.listeners.add(port.sockets.listen(url, config, _ -> port.new Caller()));
+        port.sockets.listen(url, config, _ -> port.new Caller());
       }
       return port;
     } catch (IOException e) {
@@ -75,8 +72,6 @@ public final class QueryPort implements AutoCloseable {
 
   @Override
   public void close() {
-    // A busy loop may end without closing them, and the member needs these ports next.
-    listeners.forEach(listener -> listener.close().awaitUninterruptibly());
     sockets.close();
   }
 

@@ -50,6 +50,8 @@ final class Sockets implements AutoCloseable {
   private final boolean epoll = Epoll.isAvailable();
   private final LinkSecurity security;
 
+  private final ChannelGroup listeners;
+
   /** All that are open, whether or not their handshake is done. */
   private final ChannelGroup connections;
 
@@ -57,6 +59,7 @@ final class Sockets implements AutoCloseable {
     IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     this.loop = new MultiThreadIoEventLoopGroup(1, threads(bugs), io);
     this.security = security;
+    this.listeners = new DefaultChannelGroup(loop.next());
     this.connections = new DefaultChannelGroup(loop.next());
   }
 
@@ -152,6 +155,7 @@ final class Sockets implements AutoCloseable {
       throw new IOException(
           "cannot listen on " + text + ": " + bound.cause().getMessage(), bound.cause());
     }
+    listeners.add(bound.channel());
     return bound.channel();
   }
 
@@ -167,10 +171,10 @@ final class Sockets implements AutoCloseable {
     };
   }
 
-  /** Called when nothing listens any more. */
   @Override
   public void close() {
-    // The loop may end without closing a connection that it has just accepted.
+    // A busy loop may end without closing its channels, and the ports may be needed next.
+    listeners.close().awaitUninterruptibly(CLOSE_WITHIN.toMillis());
     connections.close().awaitUninterruptibly(CLOSE_WITHIN.toMillis());
     loop.shutdownGracefully(0, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(CLOSE_WITHIN.toMillis() * 2);
