@@ -322,6 +322,7 @@ public final class KeelsonServer implements AutoCloseable {
     var opened = MemberCore.open(config, surroundings());
     core = opened;
     closeStack.add(opened);
+    WalLocation.recordCreated(machine.disk(), opened.files());
     listenToPeers(opened);
     opened.bootstrap().watchPeers(opened.replica());
     var tasks = new BackgroundTasks(config, machine.with(workers), opened, this::memberFailed);

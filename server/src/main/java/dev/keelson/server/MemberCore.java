@@ -13,6 +13,7 @@ import dev.keelson.server.apply.LiveStore;
 import dev.keelson.server.apply.MemberRegister;
 import dev.keelson.server.apply.StateComparison;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ReconfigurationRules;
@@ -408,6 +409,10 @@ public final class MemberCore implements AutoCloseable {
 
   public SpaceGuard space() {
     return space;
+  }
+
+  MemberDirectory files() {
+    return storage.files();
   }
 
   SpaceReclaimer reclaimer() {

@@ -48,6 +48,23 @@ class WalLocationTest {
     }
   }
 
+  @Test
+  void aMissingWalIsRefusedUntilItIsBack() throws StartException, IOException {
+    writeAndCrash();
+
+    try (var cluster = new TestCluster(directory, 1)) {
+      Path wal = cluster.home(0).resolve("wal");
+      Path unmounted = Files.move(wal, directory.resolve("unmounted"));
+      assertThatThrownBy(() -> cluster.start(0))
+          .isInstanceOf(DamagedDataException.class)
+          .hasMessageContaining("holds no WAL");
+
+      Files.move(unmounted, wal);
+      cluster.start(0);
+      assertThat(cluster.client(0).get("k")).isEqualTo("1");
+    }
+  }
+
   /** Copies the files of a running member, because even a kill in this JVM flushes the store. */
   private void writeAndCrash(String... flags) throws StartException, IOException {
     try (var cluster = new TestCluster(live, 1, flags).startAll()) {
