@@ -33,6 +33,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -78,8 +79,10 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   /** The memory of {@link #messages}. */
   private long queuedBytes;
 
+  /** Why the input after {@link #messages} cannot be read. */
+  private Optional<Status> malformed = Optional.empty();
+
   private boolean started;
-  private boolean heard;
   private boolean inputOver;
   private boolean halfClosed;
   private boolean begun;
@@ -188,12 +191,10 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     pump();
   }
 
-  /** What cannot be read ends the sending side; where nothing was asked before it, the call. */
+  /** The call fails once the requests before the malformed one have been passed on. */
   private void endInput(JsonException cause) {
     inputOver = true;
-    if (!heard && messages.isEmpty()) {
-      finish(Status.INVALID_ARGUMENT.withDescription(cause.getMessage()));
-    }
+    malformed = Optional.of(Status.INVALID_ARGUMENT.withDescription(cause.getMessage()));
   }
 
   private void offer(byte[] object) {
@@ -243,7 +244,8 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   @Override
   public void messageEnded() {
-    if (!streamsIn) {
+    // An unfinished object would swallow the messages that follow it.
+    if (!streamsIn || splitter.held() > 0) {
       bodyEnded();
     }
   }
@@ -265,7 +267,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     chargeInput();
     if (inputOver && messages.isEmpty() && !halfClosed && !closed) {
       halfClosed = true;
-      listener.onHalfClose();
+      malformed.ifPresentOrElse(this::finish, listener::onHalfClose);
     }
   }
 
@@ -274,7 +276,6 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
       var request = DynamicMessage.newBuilder(method.descriptor().getInputType());
       environment.json().read(object, request);
       requested--;
-      heard = true;
       var message = new MessageBytes(request.build().toByteArray());
       chargeInput(); // the listener charges the message
       listener.onMessage(message);

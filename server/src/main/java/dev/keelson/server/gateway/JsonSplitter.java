@@ -12,6 +12,9 @@ final class JsonSplitter {
   private boolean inString;
   private boolean escaped;
 
+  /** The last byte outside strings that is not space; a string counts as its quote. */
+  private byte previous;
+
   /** How much of a byte order mark the body has begun with; beyond it once anything else came. */
   private int marked;
 
@@ -32,7 +35,8 @@ final class JsonSplitter {
   }
 
   /**
-   * @throws JsonException if there is anything but space between objects
+   * @throws JsonException if there is anything but space between objects, or if an object has lost
+   *     a quote or bracket
    */
   void add(ByteBuf part) throws JsonException {
     while (part.isReadable()) {
@@ -54,13 +58,17 @@ final class JsonSplitter {
       if (inString) {
         inString = escaped || next != '"';
         escaped = !escaped && next == '\\';
-      } else {
+      } else if (!JsonMessages.isSpace(next)) {
         structure(next);
       }
     }
   }
 
-  private void structure(byte next) {
+  private void structure(byte next) throws JsonException {
+    if (depth > 0 && !mayFollow(previous, next)) {
+      throw new JsonException("invalid JSON near byte " + object.size() + " of a request");
+    }
+    previous = next;
     switch (next) {
       case '"' -> inString = true;
       case '{', '[' -> depth++;
@@ -72,5 +80,15 @@ final class JsonSplitter {
       }
       default -> {}
     }
+  }
+
+  /** Enough grammar to notice an unbalanced object, which would swallow the requests after it. */
+  private static boolean mayFollow(byte previous, byte next) {
+    return switch (previous) {
+      case '{' -> next == '"' || next == '}';
+      case '"', '}', ']' -> next == ':' || next == ',' || next == '}' || next == ']';
+      case ':', ',', '[' -> true;
+      default -> next != '{' && next != '"';
+    };
   }
 }

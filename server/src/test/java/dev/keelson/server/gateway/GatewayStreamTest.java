@@ -285,14 +285,26 @@ class GatewayStreamTest {
     }
   }
 
-  @Test
-  void whatIsNoObjectEndsTheSendingSide() throws Exception {
+  /** The body stays open, so only the text itself can show that a request is broken. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "nonsense",
+        "{\"cancel_request\":1}",
+        "{\"cancel_request\":{",
+        "{\"cancel_request\":{\"watch_id\":1",
+        "{\"cancel_request\":{\"watch_id\":1}",
+        "{\"cancel_request\":{\"watch_id\":\"1}}"
+      })
+  void aMalformedLaterRequestEndsTheStreamWithAnError(String malformed) throws Exception {
     try (var port = GatewayPort.serving(calls.handler(StreamCalls.Manner.ECHO));
         var client = port.open()) {
-      client.send(request(1) + "nonsense" + request(2));
+      client.send(request(1) + malformed + request(2));
 
       assertThat(number(client)).isEqualTo(1);
+      assertThat(client.next().getAsJsonObject("error").get("code").getAsInt()).isEqualTo(3);
       assertThat(client.isOver()).isTrue();
+      calls.awaitEnded(1);
     }
   }
 
