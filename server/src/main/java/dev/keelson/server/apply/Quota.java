@@ -17,6 +17,11 @@ public interface Quota {
    */
   void whenAlarmStands(Runnable then);
 
+  /** Whether this member takes no part in its cluster because its disk is low. */
+  default boolean isAside() {
+    return false;
+  }
+
   /** The quota in bytes as Status reports it: negative if there is none. */
   long reportedBytes();
 }

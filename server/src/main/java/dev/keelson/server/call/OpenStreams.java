@@ -1,6 +1,7 @@
 package dev.keelson.server.call;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.raft.RaftStatus;
 import java.util.Set;
@@ -9,14 +10,21 @@ import java.util.function.Supplier;
 
 /**
  * The streaming calls under way. Ends those that asked for a leader when there has been none for
- * long (W20), and all of them when the port closes. Thread-safe, but for {@link #look}.
+ * long (W20), those that follow changes while the member stands aside, and all of them when the
+ * port closes. Thread-safe, but for {@link #look}.
  */
 public final class OpenStreams {
   /** Election timeouts without a leader that a stream lives through (W20). */
   private static final int PATIENCE_TIMEOUTS = 3;
 
+  /** With UNAVAILABLE and a text that is not one of etcd's, clients resume their watches. */
+  private static final String ASIDE =
+      "etcdserver: this member is low on disk space and receives no changes; resume on another"
+          + " member";
+
   private final Set<StreamSink<?>> all = ConcurrentHashMap.newKeySet();
   private final Set<StreamSink<?>> needingLeader = ConcurrentHashMap.newKeySet();
+  private final Set<StreamSink<?>> followers = ConcurrentHashMap.newKeySet();
   private final Supplier<RaftStatus> status;
   private final Clock clock;
   private final long patienceNanos;
@@ -42,7 +50,12 @@ public final class OpenStreams {
     }
   }
 
+  void addFollower(StreamSink<?> stream) {
+    followers.add(stream);
+  }
+
   void remove(StreamSink<?> stream) {
+    followers.remove(stream);
     all.remove(stream);
     needingLeader.remove(stream);
   }
@@ -69,6 +82,11 @@ public final class OpenStreams {
       starting = false;
       end(needingLeader, EtcdError.NO_LEADER);
     }
+  }
+
+  /** The member stands aside: its cluster takes writes that these streams would never report. */
+  public void endFollowers() {
+    followers.forEach(stream -> stream.execute(() -> stream.fail(StatusCode.UNAVAILABLE, ASIDE)));
   }
 
   /** The member stops: tells every client, so that it goes to another one at once. */

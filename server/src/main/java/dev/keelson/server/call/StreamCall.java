@@ -115,6 +115,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   private void open() {
     requestedWhileOpening = 1;
     enter(() -> receiver = method.handler().open(this));
+    if (!closed && receiver.followsChanges()) {
+      environment.streams().addFollower(this);
+    }
     call.request(requestedWhileOpening);
   }
 

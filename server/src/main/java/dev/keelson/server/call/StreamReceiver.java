@@ -13,4 +13,9 @@ public interface StreamReceiver<Q> {
 
   /** {@link StreamSink#isWritable} has become true again; may be told more often than that. */
   void writable();
+
+  /** Whether the client waits for changes, which a member that stands aside does not receive. */
+  default boolean followsChanges() {
+    return false;
+  }
 }

@@ -91,7 +91,14 @@ public final class ClientPort implements AutoCloseable {
       throw e;
     }
     long lookMillis = Math.max(1, electionTimeoutMillis / LOOKS_IN_ELECTION_TIMEOUT);
-    loops.repeat(lookMillis, streams::look);
+    loops.repeat(
+        lookMillis,
+        () -> {
+          streams.look();
+          if (dependencies.quota().isAside()) {
+            streams.endFollowers();
+          }
+        });
     loops.repeat(Admission.TICK_MILLIS, environment.admission()::tick);
     return port;
   }

@@ -213,6 +213,11 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   @Override
+  public boolean followsChanges() {
+    return true;
+  }
+
+  @Override
   public void writable() {
     while (!waiting.isEmpty() && sink.isWritable()) {
       var next = waiting.remove();

@@ -186,6 +186,11 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
   }
 
   @Override
+  public boolean followsChanges() {
+    return true;
+  }
+
+  @Override
   public void writable() {
     pass();
   }

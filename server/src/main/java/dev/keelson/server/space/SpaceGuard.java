@@ -100,7 +100,7 @@ public final class SpaceGuard implements Quota {
     return rule.reportedBytes();
   }
 
-  /** Whether this member takes no part, as its disk is low. */
+  @Override
   public boolean isAside() {
     return isAside;
   }
