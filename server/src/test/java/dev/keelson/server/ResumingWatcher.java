@@ -24,7 +24,9 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,13 @@ final class ResumingWatcher implements AutoCloseable {
   static final int LABEL_LENGTH = 8;
 
   final ThrottledLink link;
+
+  /** Sent as gRPC metadata with each new stream. */
+  final Map<String, String> metadata = new HashMap<>();
+
+  /** Texts that a JSON client sends after its create request. */
+  final List<String> laterTexts = new ArrayList<>();
+
   private final Protocol protocol;
   private final boolean fragments;
   private final List<Seen> seen = new ArrayList<>();
@@ -146,6 +155,10 @@ final class ResumingWatcher implements AutoCloseable {
               .build();
       disconnect = channel::shutdownNow;
       var call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      var headers = new Metadata();
+      metadata.forEach(
+          (name, value) ->
+              headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value));
       call.start(
           new ClientCall.Listener<>() {
             @Override
@@ -158,7 +171,7 @@ final class ResumingWatcher implements AutoCloseable {
               end(status.getCode() + " " + status.getDescription());
             }
           },
-          new Metadata());
+          headers);
       call.request(Integer.MAX_VALUE);
       var create =
           WatchCreateRequest.newBuilder()
@@ -171,13 +184,12 @@ final class ResumingWatcher implements AutoCloseable {
     }
 
     void overHttp(long start) {
-      var request =
-          HttpRequest.newBuilder(uri("http"))
-              .POST(HttpRequest.BodyPublishers.ofString(json(start)))
-              .build();
+      var body = HttpRequest.BodyPublishers.ofString(json(start) + String.join("", laterTexts));
+      var request = HttpRequest.newBuilder(uri("http")).POST(body);
+      metadata.forEach((name, value) -> request.header("Grpc-Metadata-" + name, value));
       var _ =
           http()
-              .sendAsync(request, HttpResponse.BodyHandlers.ofLines())
+              .sendAsync(request.build(), HttpResponse.BodyHandlers.ofLines())
               .thenAcceptAsync(
                   response -> response.body().forEach(this::receive), Thread::startVirtualThread)
               .whenComplete((_, failure) -> end("closed " + failure));
@@ -210,17 +222,22 @@ final class ResumingWatcher implements AutoCloseable {
               end("closed " + failure);
             }
           };
-      var _ =
-          http()
-              .newWebSocketBuilder()
+      var builder = http().newWebSocketBuilder();
+      metadata.forEach((name, value) -> builder.header("Grpc-Metadata-" + name, value));
+      var sent =
+          builder
               .buildAsync(uri("ws"), listener)
-              .thenCompose(socket -> socket.sendText(json(start), true))
-              .whenComplete(
-                  (_, failure) -> {
-                    if (failure != null) {
-                      end("not opened " + failure);
-                    }
-                  });
+              .thenCompose(open -> open.sendText(json(start), true));
+      for (var later : laterTexts) {
+        sent = sent.thenCompose(socket -> socket.sendText(later, true));
+      }
+      var _ =
+          sent.whenComplete(
+              (_, failure) -> {
+                if (failure != null) {
+                  end("not opened " + failure);
+                }
+              });
     }
 
     private HttpClient http() {
@@ -263,6 +280,9 @@ final class ResumingWatcher implements AutoCloseable {
           next = incomplete.getLast().revision() + 1;
           incomplete.clear();
         }
+        if (response.getCanceled()) {
+          end(compactRevision > 0 ? "compacted" : "canceled " + response.getCancelReason());
+        }
       }
     }
 
@@ -291,6 +311,9 @@ final class ResumingWatcher implements AutoCloseable {
         WatchResponse.newBuilder()
             .setCreated(json.has("created"))
             .setFragment(json.has("fragment"))
+            .setCanceled(json.has("canceled"))
+            .setCancelReason(
+                json.has("cancel_reason") ? json.get("cancel_reason").getAsString() : "")
             .setCompactRevision(number(json, "compact_revision"));
     if (json.has("events")) {
       for (var element : json.getAsJsonArray("events")) {

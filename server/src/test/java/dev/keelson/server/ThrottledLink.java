@@ -22,6 +22,7 @@ final class ThrottledLink implements AutoCloseable {
   private final int memberPort;
   private final Semaphore chunks = new Semaphore(UNLIMITED);
   private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+  private final List<Socket> toMember = new CopyOnWriteArrayList<>();
 
   ThrottledLink(int memberPort) throws IOException {
     this.memberPort = memberPort;
@@ -47,6 +48,13 @@ final class ThrottledLink implements AutoCloseable {
     chunks.release(UNLIMITED);
   }
 
+  /** Closes only the direction towards the member. */
+  void halfClose() throws IOException {
+    for (var socket : toMember) {
+      socket.shutdownOutput();
+    }
+  }
+
   private void accept() {
     while (!listener.isClosed()) {
       try {
@@ -67,6 +75,7 @@ final class ThrottledLink implements AutoCloseable {
       client.close(); // the member is down
       return;
     }
+    toMember.add(member);
     Thread.ofPlatform().daemon().name("link-up").start(() -> relay(client, member, false));
     Thread.ofPlatform().daemon().name("link-down").start(() -> relay(member, client, true));
   }
