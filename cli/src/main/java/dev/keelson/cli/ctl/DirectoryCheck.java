@@ -172,7 +172,7 @@ final class DirectoryCheck {
       var identity = MemberFile.read(tools.disk(), files.home()).orElseThrow().identity();
       boolean isRejoining = new RejoinNote(tools.disk(), files.home()).read().isPresent();
       var stage = stageOf(member, identity, exclusion.isPresent(), isRejoining);
-      intact.add(describe(dataDir, member, stage));
+      intact.add(describe(dataDir, member, identity, stage));
     }
     var aside =
         tools.disk().list(Path.of(dataDir)).stream()
@@ -225,7 +225,8 @@ final class DirectoryCheck {
         : Stage.MEMBER;
   }
 
-  private static StoredMember describe(String dataDir, StoppedMember member, Stage stage) {
+  private static StoredMember describe(
+      String dataDir, StoppedMember member, ServerIdentity identity, Stage stage) {
     var peers =
         member.content().members().members().stream()
             .filter(peer -> peer.id() != member.id())
@@ -238,6 +239,7 @@ final class DirectoryCheck {
         member.id(),
         member.content().revision(),
         stage,
+        ServerIdentity.isRestored(identity.clusterId(), identity.incarnation()),
         peers);
   }
 

@@ -128,11 +128,16 @@ final class Availability {
               .formatted(String.join(", ", member.member().getClientURLsList())),
           "Start it on its own data directory, and check its --advertise-client-urls.");
     }
+    String problem =
+        "has never joined the cluster; its peer URL is "
+            + String.join(", ", member.member().getPeerURLsList());
+    if (cluster.probes().anyMatch(Waiting::startedEmpty)) {
+      return new Finding(level, name, problem, Waiting.KEEP);
+    }
     return new Finding(
         level,
         name,
-        "has never joined the cluster; its peer URL is "
-            + String.join(", ", member.member().getPeerURLsList()),
+        problem,
         ("Start it. If it is running, add its client URL to --endpoints. %s If it was added by"
                 + " mistake, run %s.")
             .formatted(ifItExits(cluster), cluster.command("member remove " + member.id())));

@@ -38,6 +38,7 @@ public final class DirectoryDiagnosis {
     var own = clusters.stream().filter(one -> one.id() == stored.clusterId()).findFirst();
     return diagnosis
         .compareRestores(all)
+        .or(() -> diagnosis.startedEmpty(all))
         .or(() -> own.flatMap(diagnosis::compare))
         .or(() -> own.isEmpty() ? diagnosis.otherCluster(clusters) : Optional.empty())
         .or(diagnosis::neverJoined)
@@ -68,6 +69,25 @@ public final class DirectoryDiagnosis {
                     "was restored from revision %d, but %s from revision %d"
                         .formatted(stored.revision(), newer.dataDir(), newer.revision()),
                     Waiting.RESTORE_ALL));
+  }
+
+  /** It formed a cluster without a member that was restored, and clients have written to it. */
+  private Optional<Finding> startedEmpty(List<StoredMember> all) {
+    if (stored.wasRestored()
+        || stored.revision() <= EMPTY_REVISION
+        || stored.peers().stream().noneMatch(peer -> peer.clientUrls().isEmpty())) {
+      return Optional.empty();
+    }
+    return all.stream()
+        .filter(other -> other.stage() == Stage.RESTORED)
+        .findFirst()
+        .flatMap(
+            restored ->
+                find(
+                    Level.ACT_NOW,
+                    "started empty, but %s was restored from revision %d"
+                        .formatted(restored.dataDir(), restored.revision()),
+                    "It holds new writes, so keep a copy. " + Waiting.RESTORE_ALL));
   }
 
   private Optional<Finding> compare(ClusterView cluster) {

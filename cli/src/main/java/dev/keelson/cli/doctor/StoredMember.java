@@ -6,6 +6,7 @@ import java.util.List;
  * What the intact data directory of a stopped member holds.
  *
  * @param revision the newest that it has applied
+ * @param wasRestored whether the directory was created from a backup
  * @param peers the other members, as this one last knew them
  */
 public record StoredMember(
@@ -15,6 +16,7 @@ public record StoredMember(
     long id,
     long revision,
     Stage stage,
+    boolean wasRestored,
     List<Peer> peers) {
   /** How far the member has come in its cluster. */
   public enum Stage {

@@ -19,6 +19,8 @@ public final class Waiting {
       "Stop all members, move their data directories aside, and restore every member from the same"
           + " backup and revision with `keelson snapshot restore`.";
 
+  static final String KEEP = "Keep its data directory, and repair the members that started empty.";
+
   /** The command in the reason of a process at another address than its member's. */
   private static final Pattern UPDATE =
       Pattern.compile("keelson (member update [0-9a-f]+) --peer-urls=(\\S+)");
@@ -78,11 +80,13 @@ public final class Waiting {
     return reason.startsWith(WAITS) || reason.equals(NOT_JOINED);
   }
 
+  static boolean startedEmpty(Probe probe) {
+    return probe.pages().unhealthy().contains(STARTED_EMPTY);
+  }
+
   static String problem(Probe probe) {
     String reason = probe.pages().unhealthy();
-    return (reason.contains(STARTED_EMPTY)
-            ? "fails its health check: "
-            : "runs but does not serve: ")
+    return (startedEmpty(probe) ? "fails its health check: " : "runs but does not serve: ")
         + reason;
   }
 
@@ -105,6 +109,9 @@ public final class Waiting {
               .formatted(probe.revision())
           + " restore the other members from the same backup with `keelson snapshot restore`, and"
           + " start them. Members that start empty cannot join it.";
+    }
+    if (waitsForQuorum(probe) && cluster.probes().anyMatch(Waiting::startedEmpty)) {
+      return KEEP;
     }
     return REMEDIES.stream()
         .filter(remedy -> matches(remedy, probe))

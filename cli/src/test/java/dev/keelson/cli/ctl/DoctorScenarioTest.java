@@ -313,11 +313,21 @@ class DoctorScenarioTest {
       var finding = cluster.awaitFinding("", "m2", "this cluster started empty");
 
       assertThat(finding.level()).isEqualTo("ACT NOW");
+      assertThat(DoctorReport.of("--endpoints=" + cluster.endpoint(2), Map.of()).problems())
+          .isNotEmpty()
+          .allSatisfy(
+              one -> assertThat(one.advice()).doesNotContain("member remove", "keelson recover"));
       Path newWrites = folder.resolve("new-writes.db");
       cluster.run(
           "%s %s --endpoints=%s"
               .formatted(finding.command("snapshot save"), newWrites, cluster.endpoint(2)));
-      restoreAll(cluster, finding, backup);
+      cluster.stop(1);
+      cluster.stop(2);
+      String empty = cluster.dataDir(2).toString();
+      var stopped =
+          DoctorReport.of(cluster.dataDir(1) + " " + empty, Map.of())
+              .about(empty, "started empty, but");
+      restoreAll(cluster, stopped, backup);
     }
   }
 
