@@ -263,6 +263,9 @@ class WatchDisturbanceTest {
             "{\"create_request\":", "ends before its object");
     for (var text : malformed.entrySet()) {
       for (var protocol : List.of(Protocol.HTTP, Protocol.WEB_SOCKET)) {
+        if (protocol == Protocol.WEB_SOCKET && text.getKey().endsWith(":")) {
+          continue; // the next message may complete the object
+        }
         var client =
             new ResumingWatcher(cluster.clientPort(watched), protocol, false, revision() + 1);
         client.laterTexts.add(text.getKey());

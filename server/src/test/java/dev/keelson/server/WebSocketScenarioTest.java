@@ -78,6 +78,17 @@ class WebSocketScenarioTest {
         .orElseThrow();
   }
 
+  /** Tools such as websocat send each line as a message. */
+  @Test
+  void streamRequestMaySpanSeveralMessages() throws Exception {
+    try (var socket = open("/v3/watch")) {
+      socket.send("{\"create_request\":");
+      socket.send("{\"key\":\"YQ==\"}}");
+
+      assertThat(result(socket.next()).get("created").getAsBoolean()).isTrue();
+    }
+  }
+
   @Test
   void eachEventIsAMessageOfItsOwn() throws Exception {
     try (var socket = open("/v3/watch")) {

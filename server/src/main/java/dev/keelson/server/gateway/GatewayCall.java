@@ -244,8 +244,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   @Override
   public void messageEnded() {
-    // An unfinished object would swallow the messages that follow it.
-    if (!streamsIn || splitter.held() > 0) {
+    if (!streamsIn) {
       bodyEnded();
     }
   }
