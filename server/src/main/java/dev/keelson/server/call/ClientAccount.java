@@ -136,7 +136,6 @@ public final class ClientAccount {
   }
 
   void sent(long bytes) {
-
     output.moved(bytes);
   }
 
