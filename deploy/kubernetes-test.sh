@@ -283,7 +283,7 @@ kube() {
 # May be repeated when its answer was lost.
 write() { kube patch configmap survivor -p "{\"data\":{\"value\":\"$1\"}}"; }
 
-saw() { grep -qx "survivor $1" "$state/watched"; }
+saw() { grep -qx "survivor $1" "$state/watched.log"; }
 
 objects() {
   local number
@@ -379,8 +379,10 @@ use() {
   [ "$(kube get --raw /readyz/etcd)" = ok ] || fail 'the API server does not call the members healthy'
   objects
   kinds
-  kubectl --kubeconfig="$state/super-admin.conf" --cache-dir="$state/cache" get configmap survivor --watch \
-    -o 'jsonpath={.metadata.name} {.data.value}{"\n"}' >"$state/watched" 2>"$state/watch.log" &
+  # As a list: for one named object, kubectl drops a change made between its read and its watch.
+  kubectl --kubeconfig="$state/super-admin.conf" --cache-dir="$state/cache" get configmaps --watch \
+    --field-selector=metadata.name=survivor \
+    -o 'jsonpath={.metadata.name} {.data.value}{"\n"}' >"$state/watched.log" 2>"$state/watch.log" &
   processes[4]=$!
   within 30 write before
   within 30 saw before
