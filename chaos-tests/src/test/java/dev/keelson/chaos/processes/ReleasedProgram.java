@@ -4,7 +4,10 @@ import dev.keelson.member.testing.Program;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -42,11 +45,18 @@ final class ReleasedProgram {
     return Optional.of(new Program.Keelson(java));
   }
 
+  private static FileChannel lockFile() throws IOException {
+    Path file = Files.createDirectories(ROOT.resolve("target")).resolve("released.lock");
+    return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  }
+
   private static boolean compile(String others) {
     var script = ROOT.resolve("build-rules/released-classes.sh").toString();
     var builder = new ProcessBuilder(script, CLASSES.toString(), others, "programs").inheritIO();
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    try {
+    // Test classes in other JVMs compile into the same directory.
+    try (var file = lockFile();
+        var _ = file.lock()) {
       int exitCode = builder.start().waitFor();
       if (exitCode != 0 && exitCode != MISSING) {
         throw new IllegalStateException(script + " ended with " + exitCode);
