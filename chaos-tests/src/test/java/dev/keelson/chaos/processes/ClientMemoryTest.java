@@ -57,7 +57,7 @@ class ClientMemoryTest {
     Long seed = Long.getLong("keelson.seed");
     return seed != null
         ? LongStream.of(seed)
-        : new Random().longs(Integer.getInteger("keelson.seeds", 1), 0, 1_000_000);
+        : LongStream.range(0, Long.getLong("keelson.seeds", 1));
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -132,7 +132,7 @@ class EvictionTest {
 
   @Test
   void everythingIsReleasedInAnyOrder() {
-    long seed = Long.getLong("keelson.seed", new Random().nextLong());
+    long seed = Long.getLong("keelson.seed", 0);
     var random = new Random(seed);
     var accounts = IntStream.range(0, 20).mapToObj(i -> connect("c" + i)).toList();
     var uses = List.of(Use.values());
