@@ -174,7 +174,7 @@ final class Sockets implements AutoCloseable {
   @Override
   public void close() {
     // A busy loop may end without closing its channels, and the ports may be needed next.
-    listeners.close().awaitUninterruptibly(CLOSE_WITHIN.toMillis());
+    listeners.close().awaitUninterruptibly();
     connections.close().awaitUninterruptibly(CLOSE_WITHIN.toMillis());
     loop.shutdownGracefully(0, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
         .awaitUninterruptibly(CLOSE_WITHIN.toMillis() * 2);
