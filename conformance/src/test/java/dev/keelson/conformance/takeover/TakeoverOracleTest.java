@@ -23,10 +23,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Takes over real etcd clusters after random histories, and compares the result with what etcd
@@ -54,7 +56,13 @@ class TakeoverOracleTest {
       try {
         history.run();
         var etcd = history.cluster.restartOnCopies(history.writes.lastAcknowledged);
+        // If etcd's members disagree about revisions, there is no reference to compare with.
+        Assumptions.assumeTrue(
+            revisions(etcd).entrySet().containsAll(history.writes.acknowledged.entrySet()),
+            "etcd itself does not serve the revisions that it acknowledged");
         takeOver(history, etcd, random);
+      } catch (TestAbortedException e) {
+        throw e;
       } catch (RuntimeException | AssertionError e) {
         System.out.println(history.cluster.logs());
         throw new AssertionError("-Dkeelson.seed=" + seed + " " + history.steps + ": " + e, e);
@@ -129,11 +137,15 @@ class TakeoverOracleTest {
         .toList();
   }
 
+  private static Map<String, Long> revisions(Served served) {
+    return served.keys().stream()
+        .collect(Collectors.toMap(kv -> kv.getKey().toStringUtf8(), KeyValue::getModRevision));
+  }
+
   private static void compare(Served keelson, Served etcd, Writes writes) {
-    Map<String, Long> revisions =
-        keelson.keys().stream()
-            .collect(Collectors.toMap(kv -> kv.getKey().toStringUtf8(), KeyValue::getModRevision));
-    assertThat(revisions).as("acknowledged writes").containsAllEntriesOf(writes.acknowledged);
+    assertThat(revisions(keelson))
+        .as("acknowledged writes")
+        .containsAllEntriesOf(writes.acknowledged);
     assertThat(keelson.clusterId()).isEqualTo(etcd.clusterId());
     assertThat(keelson.history()).as("keys at each revision").isEqualTo(etcd.history());
     assertThat(keelson.state()).as("leases, users and roles").isEqualTo(etcd.state());
