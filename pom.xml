@@ -10,29 +10,31 @@
   <description>A consistent store for cluster state on the JVM, spoken to over the etcd v3 API</description>
 
   <modules>
-    <module>bom</module>
-    <module>api</module>
+    <module>integrations/bom</module>
+    <module>common/api</module>
     <module>raft</module>
-    <module>machine</module>
-    <module>machine-testing</module>
-    <module>member-testing</module>
+    <module>common/machine</module>
+    <module>tools/test-support/fakes</module>
+    <module>tools/test-support/processes</module>
     <module>storage</module>
     <module>lease</module>
-    <module>tls</module>
-    <module>etcd-files</module>
+    <module>common/tls</module>
+    <module>common/etcd-files</module>
     <module>server</module>
-    <module>embedded</module>
-    <module>simulation</module>
-    <module>bench</module>
-    <module>conformance</module>
+    <module>integrations/embedded</module>
+    <module>tools/simulation</module>
+    <module>tools/bench</module>
+    <module>tools/conformance</module>
     <module>client</module>
-    <module>client-bench</module>
-    <module>testkit</module>
+    <module>tools/bench-extra</module>
+    <module>integrations/testkit</module>
     <module>examples</module>
     <module>cli</module>
     <module>chaos-tests</module>
+    <module>tools/checks</module>
+    <module>tools/system-tests</module>
     <!-- Last: its tests make an image of what the modules before have built. -->
-    <module>testcontainers</module>
+    <module>integrations/testcontainers</module>
   </modules>
 
   <properties>
@@ -98,8 +100,20 @@
       </dependency>
       <dependency>
         <groupId>dev.keelson</groupId>
+        <artifactId>keelson-chaos-tests</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
         <artifactId>keelson-cli</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
+        <artifactId>keelson-cli</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>dev.keelson</groupId>
@@ -481,6 +495,9 @@
           <argLine>${test.jvm.args}</argLine>
           <forkCount>${test.forks}</forkCount>
           <groups>${test.groups}</groups>
+          <systemPropertyVariables>
+            <keelson.root>${maven.multiModuleProjectDirectory}</keelson.root>
+          </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
@@ -537,7 +554,7 @@
               <goal>check</goal>
             </goals>
             <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/build-rules/checkstyle.xml</configLocation>
+              <configLocation>${maven.multiModuleProjectDirectory}/tools/build/checkstyle.xml</configLocation>
               <sourceDirectories>${project.basedir}/src/main/java</sourceDirectories>
               <consoleOutput>true</consoleOutput>
               <failOnViolation>true</failOnViolation>
@@ -551,7 +568,7 @@
               <goal>check</goal>
             </goals>
             <configuration>
-              <configLocation>${maven.multiModuleProjectDirectory}/build-rules/checkstyle-test.xml</configLocation>
+              <configLocation>${maven.multiModuleProjectDirectory}/tools/build/checkstyle-test.xml</configLocation>
               <sourceDirectories>${project.basedir}/src/test/java</sourceDirectories>
               <consoleOutput>true</consoleOutput>
               <failOnViolation>true</failOnViolation>
@@ -584,7 +601,7 @@
               <skip>${format.skip}</skip>
               <executable>sh</executable>
               <arguments>
-                <argument>build-rules/sources-to-format.sh</argument>
+                <argument>tools/build/sources-to-format.sh</argument>
               </arguments>
             </configuration>
           </execution>

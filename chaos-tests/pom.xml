@@ -49,22 +49,6 @@
       <artifactId>keelson-simulation</artifactId>
     </dependency>
     <dependency>
-      <groupId>dev.keelson</groupId>
-      <artifactId>keelson-conformance</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <!-- This and the test kit: to hold the direction of their dependencies. -->
-      <groupId>dev.keelson</groupId>
-      <artifactId>keelson-examples</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.keelson</groupId>
-      <artifactId>keelson-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <!-- Members whose consensus is mistaken. -->
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-raft</artifactId>
@@ -88,11 +72,6 @@
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-simulation</artifactId>
       <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -185,38 +185,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <keelson.root>${maven.multiModuleProjectDirectory}</keelson.root>
-          </systemPropertyVariables>
-        </configuration>
-        <executions>
-          <!-- What needs the distribution, which is laid out after the other tests. -->
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludes>
-                <exclude>**/Distribution*Test.java</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <id>distribution</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <includes>
-                <include>**/Distribution*Test.java</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
 
       <!-- The distribution, target/dist: lib/ natives/ *.jvm, the AOT cache, and last "complete". -->
       <plugin>
@@ -354,9 +322,20 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${dist}/lib</outputDirectory>
-        </configuration>
+        <executions>
+          <execution>
+            <id>default-jar</id>
+            <configuration>
+              <outputDirectory>${dist}/lib</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <id>test-jar</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -21,8 +21,8 @@ fail() {
   exit 1
 }
 
-# shellcheck source=build-rules/machine.sh
-. build-rules/machine.sh
+# shellcheck source=tools/build/machine.sh
+. tools/build/machine.sh
 
 # What a member and the commands need, and the commands to look into a running JVM.
 modules=java.base,java.logging,java.management,java.naming,java.sql,java.xml,jdk.crypto.ec,jdk.jcmd,jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported,jdk.zipfs

@@ -224,7 +224,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>${maven.multiModuleProjectDirectory}/build-rules/write-version</executable>
+              <executable>${maven.multiModuleProjectDirectory}/tools/build/write-version</executable>
               <arguments>
                 <argument>${project.version}</argument>
                 <argument>${project.build.outputDirectory}/dev/keelson/server/version/build.properties</argument>

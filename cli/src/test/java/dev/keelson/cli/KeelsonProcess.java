@@ -11,25 +11,25 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code keelson} as a process, from the classes of this build. */
-final class KeelsonProcess {
-  static final Duration PATIENCE = TestProcess.PATIENCE;
+public final class KeelsonProcess {
+  public static final Duration PATIENCE = TestProcess.PATIENCE;
   private static final Path LOGS = Path.of("target/processes").toAbsolutePath();
 
   private KeelsonProcess() {}
 
-  static TestProcess start(Path directory, String... args) throws IOException {
+  public static TestProcess start(Path directory, String... args) throws IOException {
     return start(directory, Map.of(), command(args));
   }
 
   /** The command that runs {@code keelson} with these arguments. */
-  static List<String> command(String... args) {
+  public static List<String> command(String... args) {
     var command = new ArrayList<>(Program.Keelson.ofThisClassPath("-Xmx256m").java());
     command.addAll(List.of(args));
     return command;
   }
 
-  static TestProcess start(Path directory, Map<String, String> environment, List<String> command)
-      throws IOException {
+  public static TestProcess start(
+      Path directory, Map<String, String> environment, List<String> command) throws IOException {
     Path log = Files.createTempFile(Files.createDirectories(LOGS), "keelson", ".log");
     var process = new TestProcess(command, environment, directory, log);
     process.start();

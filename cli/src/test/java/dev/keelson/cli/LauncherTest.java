@@ -25,7 +25,7 @@ class LauncherTest {
   @BeforeEach
   void copyWhatTheLauncherReads() throws IOException {
     tree = scratch.resolve("tree");
-    for (String file : List.of("keelson", "build-rules/machine.sh", USAGE)) {
+    for (String file : List.of("keelson", "tools/build/machine.sh", USAGE)) {
       Path copy = tree.resolve(file);
       Files.createDirectories(copy.getParent());
       Files.copy(ROOT.resolve(file), copy);

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Listens to a service as systemd does for those of {@code Type=notify}. */
-final class SystemdSocket implements AutoCloseable {
+public final class SystemdSocket implements AutoCloseable {
   private final MultiThreadIoEventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
 
@@ -26,7 +26,7 @@ final class SystemdSocket implements AutoCloseable {
    * @param address a path, or a zero byte and an abstract name
    * @param told takes each message
    */
-  void listen(String address, Consumer<String> told) throws InterruptedException {
+  public void listen(String address, Consumer<String> told) throws InterruptedException {
     Channel channel =
         new Bootstrap()
             .group(loops)

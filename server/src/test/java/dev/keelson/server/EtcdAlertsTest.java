@@ -85,7 +85,9 @@ class EtcdAlertsTest {
 
   @Test
   void theGuideNamesThoseToLeaveOut() throws IOException {
-    String guide = Files.readString(Path.of("..", "docs", "operate", "monitor.md"));
+    String guide =
+        Files.readString(
+            Path.of(System.getProperty("keelson.root"), "docs", "operate", "monitor.md"));
 
     assertThat(alerts().filter(Alert::isLeftOut).map(Alert::name))
         .isNotEmpty()

@@ -43,7 +43,8 @@ class ComposeFileTest {
 
   @Test
   void theComposeFileHasTheServicesAddressesAndVariables() throws IOException {
-    String yml = Files.readString(Path.of("..", "docker-compose.yml"));
+    String yml =
+        Files.readString(Path.of(System.getProperty("keelson.root"), "docker-compose.yml"));
     for (int member = 0; member < 3; member++) {
       String number = FILE.address(member).substring(FILE.network().length());
       assertThat(yml)

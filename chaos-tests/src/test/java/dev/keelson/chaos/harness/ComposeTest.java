@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIfSystemProperty(named = "keelson.compose", matches = "true")
 @Tag("full")
 class ComposeTest {
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration ASKS_FOR = Duration.ofSeconds(5);
   private static final Scenario CALM =

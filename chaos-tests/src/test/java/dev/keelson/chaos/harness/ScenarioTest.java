@@ -2,6 +2,7 @@ package dev.keelson.chaos.harness;
 
 import dev.keelson.chaos.checkers.Verdict;
 import dev.keelson.chaos.nemesis.FaultKind;
+import dev.keelson.member.testing.Members;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class CommandsPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
+  private static final Path PAGE =
+      Path.of(System.getProperty("keelson.root"), "docs", "reference", "commands.md");
   private static final String BEGIN =
       "<!-- commands: written by CommandsPageTest, run it with -Dkeelson.rewrite=true -->\n";
   private static final String END = "<!-- end of commands -->\n";

@@ -35,7 +35,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class DataDirectoryRestoreTest {
   /** A member of 915c460 that was killed with more in its WAL than in its store. */
   private static final Path RELEASED =
-      Path.of("../testkit/src/test/resources/dev/keelson/testkit/released-data.zip");
+      Path.of(
+          System.getProperty("keelson.root"),
+          "integrations/testkit/src/test/resources/dev/keelson/testkit/released-data.zip");
 
   @TempDir private Path folder;
 

@@ -20,7 +20,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The commands for snapshot files, on one of real etcd; the output is that of its own tool. */
 class EtcdutlTest {
   private static final Path SAMPLE =
-      Path.of("..", "etcd-files", "src", "test", "resources", "etcd", "full-3.7.1.db.gz");
+      Path.of(
+          System.getProperty("keelson.root"),
+          "common",
+          "etcd-files",
+          "src",
+          "test",
+          "resources",
+          "etcd",
+          "full-3.7.1.db.gz");
 
   @TempDir private Path folder;
   private Path file;

@@ -16,7 +16,15 @@ import org.junit.jupiter.api.io.TempDir;
 /** A file of real etcd is restored by the flags of its own tool. */
 class SnapshotRestoreCommandTest {
   private static final Path SAMPLE =
-      Path.of("..", "etcd-files", "src", "test", "resources", "etcd", "full-3.7.1.db.gz");
+      Path.of(
+          System.getProperty("keelson.root"),
+          "common",
+          "etcd-files",
+          "src",
+          "test",
+          "resources",
+          "etcd",
+          "full-3.7.1.db.gz");
 
   @TempDir private Path folder;
   private String file = "";

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 
 /** The recommended dependencies of other projects are those that this build uses. */
 class BomTest {
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Pattern VERSION = Pattern.compile("<([\\w-]+\\.version)>([^<]+)</\\1>");
   private static final Pattern OURS =
       Pattern.compile("keelson-bom(?::|</artifactId>\\s*<version>)([\\w.-]+)");
 
   @Test
   void theBomHasTheVersionsThatTheBuildUses() throws IOException {
-    Map<String, String> told = versions("bom/pom.xml");
+    Map<String, String> told = versions("integrations/bom/pom.xml");
 
     assertThat(told).containsOnlyKeys("grpc.version", "netty.version", "protobuf.version");
     assertThat(versions("pom.xml")).containsAllEntriesOf(told);
@@ -27,7 +27,7 @@ class BomTest {
 
   @Test
   void theProjectsOfTheGuidesAskForTheVersionThatIsBuilt() throws IOException {
-    String built = first(OURS, Files.readString(ROOT.resolve("bom/pom.xml")));
+    String built = first(OURS, Files.readString(ROOT.resolve("integrations/bom/pom.xml")));
     for (String project : new String[] {"service", "cluster"}) {
       for (String build : new String[] {"pom.xml", "build.gradle"}) {
         Path file = ROOT.resolve(Path.of("examples", "outside", project, build));

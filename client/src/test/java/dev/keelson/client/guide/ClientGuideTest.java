@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 class ClientGuideTest {
   private static final Guide GUIDE =
       new Guide(
-          Path.of("..", "docs", "start", "java-client.md"),
+          Path.of(System.getProperty("keelson.root"), "docs", "start", "java-client.md"),
           List.of(Path.of("src/test/java/dev/keelson/client/guide/GuideExamples.java")));
 
   @Test

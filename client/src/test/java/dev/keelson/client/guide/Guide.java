@@ -61,7 +61,7 @@ public record Guide(Path page, List<Path> examples) {
   /** Reads a file by its path from the repository's root. */
   private static String read(String path) {
     try {
-      return Files.readString(Path.of("..").resolve(path));
+      return Files.readString(Path.of(System.getProperty("keelson.root")).resolve(path));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Timeout;
 class KubernetesExampleTest {
   @Test
   void aDeploymentGrowsWhileTheLeaderIsKilled() throws Exception {
-    var folders = Programs.usualFolders(System.getenv().getOrDefault("PATH", ""), Path.of(".."));
+    var folders =
+        Programs.usualFolders(
+            System.getenv().getOrDefault("PATH", ""), Path.of(System.getProperty("keelson.root")));
     var programs = Programs.in(folders);
     assumeTrue(programs.isPresent(), "needs the programs of Kubernetes");
     var said = new CopyOnWriteArrayList<String>();

@@ -30,7 +30,7 @@ public record BuildVersion(String version, String commit, String committed) {
     return of(properties);
   }
 
-  /** Reads the properties that build-rules/write-version writes. */
+  /** Reads the properties that tools/build/write-version writes. */
   static BuildVersion of(Properties properties) {
     String commit = properties.getProperty("commit", UNKNOWN);
     return new BuildVersion(

@@ -18,7 +18,7 @@ import org.yaml.snakeyaml.Yaml;
  * What {@code docker-compose.tls.yml} lays over {@code docker-compose.yml} makes secure members.
  */
 class ComposeVariablesTest {
-  private static final Path ROOT = Path.of("..");
+  private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Path CERTIFICATES = Path.of("/certificates");
 
   @ParameterizedTest

@@ -10,7 +10,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class FlagsPageTest {
-  private static final Path PAGE = Path.of("..", "docs", "reference", "flags.md");
+  private static final Path PAGE =
+      Path.of(System.getProperty("keelson.root"), "docs", "reference", "flags.md");
   private static final String BEGIN =
       "<!-- flags: written by FlagsPageTest, run it with -Dkeelson.rewrite=true -->\n";
   private static final String END = "<!-- end of flags -->\n";

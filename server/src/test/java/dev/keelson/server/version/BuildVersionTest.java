@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the build's script in a source tree of the test. */
 class BuildVersionTest {
-  private static final Path RULES = Path.of("..", "build-rules").toAbsolutePath().normalize();
+  private static final Path RULES = Path.of(System.getProperty("keelson.root"), "tools", "build");
   private static final String COMMITTED = "2026-01-02T03:04:05Z";
 
   @TempDir private Path tree;
@@ -23,11 +23,11 @@ class BuildVersionTest {
 
   @BeforeEach
   void copyTheRules() throws IOException {
-    Path rules = Files.createDirectory(tree.resolve("build-rules"));
+    Path rules = Files.createDirectories(tree.resolve("tools/build"));
     Files.copy(RULES.resolve("write-version"), rules.resolve("write-version"));
     // As in a clone: in an archive, where this test may also run, git has replaced the text.
     Files.writeString(rules.resolve("commit"), "$Format:%H %ct$\n");
-    Files.copy(RULES.resolveSibling(".gitattributes"), tree.resolve(".gitattributes"));
+    Files.copy(RULES.resolve("../../.gitattributes"), tree.resolve(".gitattributes"));
     source = Files.writeString(tree.resolve("source"), "one");
   }
 
@@ -65,7 +65,7 @@ class BuildVersionTest {
   }
 
   private static BuildVersion version(Path sources) throws Exception {
-    run(sources, "build-rules/write-version", "1.2", "target/build.properties");
+    run(sources, "tools/build/write-version", "1.2", "target/build.properties");
     var properties = new Properties();
     try (var in = Files.newInputStream(sources.resolve("target/build.properties"))) {
       properties.load(in);
@@ -75,7 +75,7 @@ class BuildVersionTest {
 
   private static String run(Path directory, String... command) throws Exception {
     var line = new ArrayList<>(List.of(command));
-    if (line.getFirst().startsWith("build-rules/")) {
+    if (line.getFirst().startsWith("tools/build/")) {
       line.set(0, directory.resolve(line.getFirst()).toString());
     }
     var builder = new ProcessBuilder(line).directory(directory.toFile()).redirectErrorStream(true);

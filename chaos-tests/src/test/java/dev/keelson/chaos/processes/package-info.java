@@ -1,5 +1,0 @@
-/** Clusters of real processes under faults of machines and networks, used by real clients. */
-@NullMarked
-package dev.keelson.chaos.processes;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,377 @@
+package dev.keelson.checks;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.properties.HasName;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.lang.ArchRule;
+import java.io.File;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Random;
+import java.util.Timer;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+import java.util.stream.BaseStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+
+/** Rules about the direction of dependencies and the purity of the core. */
+@Tag("full")
+@Tag("TM-mono")
+@Tag("JV-files")
+@Tag("I13")
+class ArchitectureTest {
+  private static final String BASE = "dev.keelson.";
+
+  /**
+   * Exempt from some rules: writes RocksDB's native library to a file, before any store is open.
+   */
+  private static final DescribedPredicate<JavaClass> UNPACKS_ROCKSDB =
+      DescribedPredicate.describe(
+          "the one that unpacks RocksDB",
+          type -> type.getName().startsWith(BASE + "storage.mvcc.engine.RocksLibrary"));
+
+  private final JavaClasses classes =
+      new ClassFileImporter()
+          .withImportOption(location -> !location.contains("/test-classes/"))
+          .withImportOption(location -> !location.contains("-tests.jar"))
+          .importPackages("dev.keelson");
+
+  @TestFactory
+  Stream<DynamicTest> theHouseKeepsItsShape() {
+    return Stream.of(purity(), determinism(), files(), directions(), libraries(), state())
+        .flatMap(List::stream)
+        .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+  }
+
+  /** A rule about a renamed package would check nothing and pass. */
+  @TestFactory
+  Stream<DynamicTest> everyPackageThatARuleNamesHasClasses() {
+    return Stream.of(
+            "api",
+            "raft",
+            "storage",
+            "machine.disk",
+            "machine.time",
+            "member",
+            "storage.mvcc",
+            "lease",
+            "tls",
+            "etcd",
+            "server",
+            "client",
+            "client.cache",
+            "client.recipe",
+            "bench",
+            "cli",
+            "conformance",
+            "embedded",
+            "testkit",
+            "examples",
+            "server.apply",
+            "server.auth",
+            "server.call",
+            "server.gateway",
+            "server.grpc",
+            "server.port",
+            "server.service",
+            "server.http",
+            "server.transport")
+        .map(
+            name ->
+                DynamicTest.dynamicTest(
+                    name,
+                    () ->
+                        assertThat(classes.that(resideInAPackage(BASE + name + "..")))
+                            .isNotEmpty()));
+  }
+
+  private static List<ArchRule> purity() {
+    return List.of(
+        classes()
+            .that(resideInAPackage(BASE + "raft.."))
+            .should()
+            .onlyDependOnClassesThat(
+                resideInAnyPackage(
+                    BASE + "raft..",
+                    "java.lang",
+                    "java.lang.runtime",
+                    "java.lang.invoke",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream",
+                    "org.jspecify.."))
+            .because("a whole cluster must run in one thread, from a seed"),
+        classes()
+            .that(resideInAPackage(BASE + "lease.."))
+            .should()
+            .onlyDependOnClassesThat(
+                resideInAnyPackage(
+                    BASE + "lease..",
+                    "java.lang",
+                    "java.lang.runtime",
+                    "java.lang.invoke",
+                    "java.util",
+                    "java.util.function",
+                    "java.util.stream",
+                    "org.jspecify.."))
+            .because("leases must expire on virtual time too"),
+        noClasses()
+            .that(resideInAnyPackage(BASE + "raft..", BASE + "lease.."))
+            .should()
+            .dependOnClassesThat(belongToAnyOf(Thread.class, Random.class, UUID.class, Timer.class))
+            .because("java.lang and java.util let these in, determinism does not"),
+        noClasses()
+            .that(
+                resideInAnyPackage(
+                        BASE + "api..",
+                        BASE + "raft..",
+                        BASE + "machine..",
+                        BASE + "storage..",
+                        BASE + "lease..",
+                        BASE + "server..")
+                    .and(not(resideInAPackage(BASE + "machine.time.."))))
+            .should()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(Thread.class, "sleep", long.class)
+            .because("time is handed in (TM-mono)"));
+  }
+
+  /** Packages that compute state from the log: every member must get the same. */
+  private static List<ArchRule> determinism() {
+    var makesState =
+        resideInAnyPackage(BASE + "server.apply..", BASE + "server.auth..", BASE + "storage.mvcc..")
+            .and(not(UNPACKS_ROCKSDB));
+    return List.of(
+        noClasses()
+            .that(makesState)
+            .should()
+            .dependOnClassesThat(
+                assignableTo(RandomGenerator.class)
+                    .or(belongToAnyOf(UUID.class, Instant.class, Clock.class)))
+            .orShould()
+            .callMethod(Math.class, "random")
+            .as("state is made without dice and clocks")
+            .because("members that apply the same log must come to the same state"),
+        noClasses()
+            .that(makesState)
+            .should()
+            .accessTargetWhere(calls(BaseStream.class, "parallel"))
+            .orShould()
+            .accessTargetWhere(calls(Collection.class, "parallelStream"))
+            .orShould()
+            .accessTargetWhere(calls(Arrays.class, "parallel.*"))
+            .as("state is made in one order")
+            .because("members that apply the same log must come to the same state"));
+  }
+
+  private static List<ArchRule> files() {
+    return List.of(
+        noClasses()
+            .should()
+            .accessTargetWhere(calls(FileChannel.class, "map"))
+            .as("no file is mapped into memory")
+            .because("a disk that fails would end the process by a signal, not by an exception"),
+        noClasses()
+            .should()
+            .accessTargetWhere(calls(File.class, "deleteOnExit"))
+            .as("no file is deleted at the exit")
+            .because("what waits for the exit is never let go of, and a kill leaves the file"),
+        noClasses()
+            .that(
+                resideInAnyPackage(
+                        BASE + "raft..", BASE + "lease..", BASE + "storage..", BASE + "server..")
+                    .and(not(UNPACKS_ROCKSDB))
+                    // A Unix socket holds no data.
+                    .and(not(HasName.Predicates.nameEndingWith(".port.SocketFiles"))))
+            .should()
+            .accessTargetWhere(
+                calls(Files.class, "(move|copy|delete|create|write|new(Out|Byte|.*Writer)).*"))
+            .orShould()
+            .accessTargetWhere(calls(File.class, "(renameTo|delete|create|mkdir).*"))
+            .as("a member changes files through the disk alone")
+            .because("there a rename is atomic and durable, and the simulator can break it"));
+  }
+
+  private static DescribedPredicate<JavaAccess<?>> calls(Class<?> owner, String methods) {
+    return DescribedPredicate.describe(
+        owner.getSimpleName() + "." + methods,
+        access ->
+            access.getTargetOwner().isAssignableTo(owner)
+                && access.getTarget().getName().matches(methods));
+  }
+
+  private static List<ArchRule> directions() {
+    return List.of(
+        knowsOnly("api", "api"),
+        knowsOnly("raft", "raft"),
+        knowsOnly("machine.disk", "machine.disk"),
+        knowsOnly("machine.limits", "machine.limits"),
+        knowsOnly("machine.net", "machine.net"),
+        knowsOnly("machine.time", "machine.time"),
+        knowsOnly("machine.work", "machine.work"),
+        knowsOnly("machine.testing", "machine", "raft"),
+        knowsOnly("member", "member", "machine"),
+        knowsOnly("storage", "storage", "machine", "raft"),
+        knowsOnly("lease", "lease"),
+        knowsOnly("tls", "tls"),
+        knowsOnly("etcd", "etcd", "api"),
+        knowsOnly("server", "server", "api", "raft", "machine", "storage", "lease", "tls", "etcd"),
+        knowsOnly("client", "client", "api", "tls"),
+        knowsOnly("bench", "bench", "api", "tls"),
+        knowsOnly("conformance", "conformance", "api", "tls"),
+        knowsOnly(
+            "cli",
+            "cli",
+            "server",
+            "client",
+            "bench",
+            "conformance",
+            "api",
+            "raft",
+            "machine",
+            "storage",
+            "tls",
+            "etcd"),
+        knowsOnly("embedded", "embedded", "server", "api", "raft", "machine", "storage", "tls"),
+        knowsOnly("testkit", "testkit", "embedded", "client"),
+        knowsOnly("examples", "examples", "embedded", "client", "machine", "tls"),
+        noClasses()
+            .that(resideInAPackage(BASE + "client"))
+            .should()
+            .dependOnClassesThat(
+                resideInAPackage(BASE + "client..").and(not(resideInAPackage(BASE + "client"))))
+            .as("the client knows nothing of what is built on it")
+            .because("caches and recipes are made of what users have too"),
+        slices()
+            .matching(BASE + "server.(*)..")
+            .should()
+            .beFreeOfCycles()
+            .as("packages of the server form no cycle")
+            .because("each must be understood without the others"));
+  }
+
+  private static ArchRule knowsOnly(String module, String... known) {
+    var allowed = Stream.of(known).map(name -> BASE + name + "..").toArray(String[]::new);
+    return classes()
+        .that(resideInAPackage(BASE + module + ".."))
+        .should()
+        .onlyDependOnClassesThat(
+            resideInAnyPackage(allowed).or(not(resideInAPackage("dev.keelson.."))))
+        .as(module + " knows only " + String.join(", ", known))
+        .because("dependencies point one way");
+  }
+
+  private static List<ArchRule> libraries() {
+    return List.of(
+        noClasses()
+            .that(not(resideInAPackage(BASE + "storage..")))
+            .should()
+            .dependOnClassesThat(resideInAPackage("org.rocksdb.."))
+            .as("RocksDB stays behind the store")
+            .because("the simulator runs on another engine"),
+        noClasses()
+            .that(
+                not(
+                    resideInAnyPackage(
+                        BASE + "server.transport..",
+                        BASE + "server.http..",
+                        BASE + "server.port..",
+                        BASE + "server.grpc..",
+                        BASE + "server.gateway..",
+                        BASE + "server.call..",
+                        BASE + "server.discovery..",
+                        BASE + "tls",
+                        BASE + "client",
+                        BASE + "bench..",
+                        BASE + "conformance..")))
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.netty.."))
+            .as("Netty stays at the edges")
+            .because("what decides must run without sockets"),
+        noClasses()
+            .that(
+                not(
+                    resideInAnyPackage(
+                        BASE + "api..",
+                        BASE + "server.port..",
+                        BASE + "server.grpc..",
+                        BASE + "server.gateway..",
+                        BASE + "server.service..",
+                        BASE + "server.call..",
+                        BASE + "server.tracing..",
+                        BASE + "server.discovery..",
+                        BASE + "client",
+                        BASE + "client.socket..",
+                        BASE + "bench..",
+                        BASE + "conformance..",
+                        BASE + "chaos.workload..",
+                        BASE + "chaos.simulated..",
+                        BASE + "simulation..",
+                        BASE + "cli..")))
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.grpc.."))
+            .as("gRPC stays at the edges")
+            .because("the transport under the handlers can then be exchanged"),
+        noClasses()
+            .that(not(resideInAPackage(BASE + "server.backup.s3..")))
+            .should()
+            .dependOnClassesThat(resideInAPackage("software.amazon.."))
+            .as("the AWS SDK stays in a package of its own")
+            .because("its classes are optional, and cost nothing without a bucket"),
+        noClasses()
+            .that(not(resideInAnyPackage(BASE + "server.tracing..", BASE + "client.observe..")))
+            .should()
+            .dependOnClassesThat(resideInAPackage("io.opentelemetry.."))
+            .as("OpenTelemetry stays in packages of its own")
+            .because("its classes are optional, and cost nothing while tracing is off"));
+  }
+
+  private static List<ArchRule> state() {
+    return List.of(
+        fields()
+            .that()
+            .areStatic()
+            .and()
+            .areDeclaredInClassesThat(
+                resideInAnyPackage(
+                    BASE + "raft..",
+                    BASE + "storage..",
+                    BASE + "etcd..",
+                    BASE + "server..",
+                    BASE + "client..",
+                    BASE + "cli..",
+                    BASE + "bench..",
+                    BASE + "conformance..",
+                    BASE + "embedded..",
+                    BASE + "testkit..",
+                    BASE + "examples.."))
+            .should()
+            .beFinal()
+            .because("there is no static mutable state"));
+  }
+}

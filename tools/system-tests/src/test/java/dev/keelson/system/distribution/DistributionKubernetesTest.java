@@ -1,0 +1,18 @@
+package dev.keelson.system.distribution;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The API server of Kubernetes keeps its objects in three members, with kubeadm's certificates. */
+@Tag("full")
+class DistributionKubernetesTest {
+  @TempDir private Path scratch;
+
+  @Test
+  void itServesWhileTheLeaderIsKilled() throws IOException, InterruptedException {
+    DeployScript.run(scratch, "tools/system-tests/scripts/kubernetes-test.sh").assertWorked();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.keelson.system.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.cli.KeelsonProcess;
+import dev.keelson.member.testing.External;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code keelson bench suite} with real members of both stores. */
+@Timeout(300)
+@Tag("full")
+class DistributionSuiteTest {
+  private static final String LAUNCHER =
+      Path.of(System.getProperty("keelson.root"), "keelson").toString();
+
+  @Test
+  void keelsonIsMeasuredBesideEtcd(@TempDir Path directory) throws Exception {
+    External.needsEtcd();
+    var java = Map.of("KEELSON_JAVA_HOME", System.getProperty("java.home"));
+    var command =
+        List.of(
+            LAUNCHER,
+            "bench",
+            "suite",
+            "--peer=" + External.ETCD,
+            "--loads=put,leader-killed",
+            "--rounds=1",
+            "--seconds=1",
+            "--out=found");
+
+    try (var suite = KeelsonProcess.start(directory, java, command)) {
+      assertThat(suite.awaitExit()).as(String.join("\n", suite.lines())).isZero();
+      assertThat(suite.lines())
+          .anyMatch(line -> line.matches("puts +etcd +[0-9,]+ .*"))
+          .anyMatch(line -> line.matches(" +Keelson +[0-9,]+ .*"))
+          .anyMatch(line -> line.matches("the same, p99 of 2 kills, ms: [0-9,]+ / [0-9,]+"));
+    }
+
+    assertThat(directory.resolve("found/results.json")).isNotEmptyFile();
+    assertThat(Files.readString(directory.resolve("found/results.html")))
+        .contains("Keelson beside etcd");
+  }
+}

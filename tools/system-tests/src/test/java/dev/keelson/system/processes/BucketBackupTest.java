@@ -1,0 +1,149 @@
+package dev.keelson.system.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.machine.net.ReservedPort;
+import dev.keelson.member.testing.ClusterLayout;
+import dev.keelson.member.testing.External;
+import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.MemberSpec;
+import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.TestProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Backups in a bucket of a real server that speaks the protocol of S3, on loopback. */
+@Tag("full")
+class BucketBackupTest {
+  private static final String KEY = "backup-tester";
+  private static final String SECRET = "a-secret-for-no-log";
+  private static final String PLACE = "s3://backups/of/this-test";
+
+  private final Program.Keelson program;
+
+  BucketBackupTest() {
+    Assumptions.assumeFalse(Programs.isEtcd(), "the commands are ours");
+    program = (Program.Keelson) Programs.underTest();
+  }
+
+  /** Credentials are named, so that nothing asks a cloud for any. */
+  private static Map<String, String> variables(ReservedPort port) {
+    return Map.of(
+        "AWS_ACCESS_KEY_ID", KEY,
+        "AWS_SECRET_ACCESS_KEY", SECRET,
+        "AWS_REGION", "us-east-1",
+        "AWS_EC2_METADATA_DISABLED", "true",
+        "AWS_CONFIG_FILE", "/dev/null",
+        "AWS_SHARED_CREDENTIALS_FILE", "/dev/null",
+        "AWS_ENDPOINT_URL_S3", "http://127.0.0.1:" + port.number());
+  }
+
+  @Test
+  void aMemberIsRestoredFromTheBucketIntoWhichItSaved() throws IOException {
+    Path minio = External.needsMinio();
+    try (var port = ReservedPort.any();
+        var layout = ClusterLayout.of(1, List.of("--backup-dir=" + PLACE, "--log-level=debug"));
+        var server = server(minio, port, layout.root())) {
+      server.start();
+      MemberSpec spec = layout.members().getFirst();
+      Path log = layout.root().resolve("member.log");
+      try (var member = new MemberProcess(program, spec, variables(port), log)) {
+        member.start();
+        member.awaitServing();
+        put(spec, "k", "1");
+        // The bucket has a backup before the log tells of it, and a kill loses queued lines.
+        await()
+            .atMost(Clusters.PATIENCE)
+            .untilAsserted(
+                () -> assertThat(member.logText()).contains("backup written place=" + PLACE));
+        await()
+            .atMost(Clusters.PATIENCE)
+            .untilAsserted(
+                () ->
+                    assertThat(command(layout, port, "status", "-w=json"))
+                        .contains("\"lastRevision\":2"));
+
+        member.kill();
+        member.respecify(spec.withDataDir(layout.root().resolve("empty")));
+        member.start();
+        assertThat(member.awaitExit()).isEqualTo(1);
+        assertThat(member.logText()).contains("would start a new cluster, but " + PLACE);
+
+        var lost = spec.withDataDir(layout.root().resolve("restored"));
+        var _ = command(layout, port, "restore", flags(lost));
+        member.respecify(lost);
+        member.start();
+        member.awaitServing();
+
+        try (var client = KeelsonClient.connect(spec.endpoint())) {
+          assertThat(client.kv().get("k").orElseThrow().text()).isEqualTo("1");
+        }
+        assertThat(member.logText()).doesNotContain(SECRET);
+        assertThat(Files.readString(Path.of("/proc/" + member.pid() + "/cmdline")))
+            .doesNotContain(SECRET);
+      }
+    }
+  }
+
+  /** A directory in its own is a bucket. */
+  private static TestProcess server(Path minio, ReservedPort port, Path root) throws IOException {
+    Path data = root.resolve("s3");
+    var _ = Files.createDirectories(data.resolve("backups"));
+    return new TestProcess(
+        List.of(
+            minio.toString(),
+            "server",
+            data.toString(),
+            "--address=127.0.0.1:" + port.number(),
+            "--console-address=127.0.0.1:0"),
+        Map.of(
+            "MINIO_ROOT_USER",
+            KEY,
+            "MINIO_ROOT_PASSWORD",
+            SECRET,
+            "MINIO_BROWSER",
+            "off",
+            "MINIO_UPDATE",
+            "off"),
+        root.resolve("s3.log"));
+  }
+
+  private static void put(MemberSpec spec, String key, String value) {
+    try (var client = KeelsonClient.connect(spec.endpoint())) {
+      assertThat(client.kv().put(key, value)).isEqualTo(2);
+    }
+  }
+
+  private static String[] flags(MemberSpec spec) {
+    return new String[] {
+      "--name=" + spec.name(),
+      "--data-dir=" + spec.dataDir(),
+      "--initial-cluster=" + spec.initialCluster(),
+      "--initial-cluster-token=" + spec.token(),
+      "--initial-advertise-peer-urls=" + spec.peerUrl()
+    };
+  }
+
+  /** Runs {@code keelson snapshot}, which must succeed, and returns what it has printed. */
+  private String command(ClusterLayout layout, ReservedPort port, String verb, String... flags)
+      throws IOException {
+    var command = new ArrayList<>(program.java());
+    command.addAll(List.of("snapshot", verb, PLACE));
+    command.addAll(List.of(flags));
+    Path log = Files.createTempFile(layout.root(), verb, ".log");
+    try (var process = new TestProcess(command, variables(port), log)) {
+      process.start();
+      assertThat(process.awaitExit()).as(process.logTail()).isZero();
+      return process.logText();
+    }
+  }
+}
