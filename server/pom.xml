@@ -227,7 +227,7 @@
               <executable>${maven.multiModuleProjectDirectory}/tools/build/write-version</executable>
               <arguments>
                 <argument>${project.version}</argument>
-                <argument>${project.build.outputDirectory}/dev/keelson/server/version/build.properties</argument>
+                <argument>${project.build.outputDirectory}/dev/keelson/server/cluster/version/build.properties</argument>
               </arguments>
             </configuration>
           </execution>

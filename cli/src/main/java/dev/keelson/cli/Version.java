@@ -1,7 +1,7 @@
 package dev.keelson.cli;
 
-import dev.keelson.server.http.ApiVersions;
-import dev.keelson.server.version.BuildVersion;
+import dev.keelson.server.api.http.ApiVersions;
+import dev.keelson.server.cluster.version.BuildVersion;
 
 /** The text of {@code keelson version}. */
 final class Version {

@@ -1,11 +1,11 @@
 package dev.keelson.server;
 
-import dev.keelson.server.apply.LiveStore;
-import dev.keelson.server.auth.PasswordWorker;
-import dev.keelson.server.auth.Passwords;
-import dev.keelson.server.auth.TokenSetting;
+import dev.keelson.server.api.service.AuthDependencies;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.service.AuthDependencies;
+import dev.keelson.server.state.apply.LiveStore;
+import dev.keelson.server.state.auth.PasswordWorker;
+import dev.keelson.server.state.auth.Passwords;
+import dev.keelson.server.state.auth.TokenSetting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,13 +1,13 @@
 package dev.keelson.server;
 
-import dev.keelson.server.compaction.AutoCompactor;
+import dev.keelson.server.cluster.version.DowngradeNotice;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.replica.MemberFailure;
-import dev.keelson.server.scrub.Scrub;
-import dev.keelson.server.space.DiskWatch;
-import dev.keelson.server.space.SpaceReclaimer;
-import dev.keelson.server.transport.NettyPeerTransport;
-import dev.keelson.server.version.DowngradeNotice;
+import dev.keelson.server.maintenance.compaction.AutoCompactor;
+import dev.keelson.server.maintenance.scrub.Scrub;
+import dev.keelson.server.maintenance.space.DiskWatch;
+import dev.keelson.server.maintenance.space.SpaceReclaimer;
+import dev.keelson.server.replication.replica.MemberFailure;
+import dev.keelson.server.replication.transport.NettyPeerTransport;
 
 /** Wires the periodic maintenance of a running member. */
 record BackgroundTasks(

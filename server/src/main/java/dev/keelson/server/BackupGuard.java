@@ -2,12 +2,12 @@ package dev.keelson.server;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.server.bootstrap.BackupSearch;
+import dev.keelson.server.bootstrap.rejoin.Loss;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.ServerConfig.InitialCluster;
-import dev.keelson.server.rejoin.Loss;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

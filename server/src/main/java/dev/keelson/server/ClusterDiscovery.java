@@ -1,6 +1,9 @@
 package dev.keelson.server;
 
 import dev.keelson.server.PeerAddresses.Likeness;
+import dev.keelson.server.bootstrap.discovery.ClusterRegistry;
+import dev.keelson.server.bootstrap.discovery.DiscoveryException;
+import dev.keelson.server.bootstrap.discovery.SrvRecords;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.Discovery;
@@ -8,9 +11,6 @@ import dev.keelson.server.config.InitialMembers;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.ServerConfig.InitialCluster;
-import dev.keelson.server.discovery.ClusterRegistry;
-import dev.keelson.server.discovery.DiscoveryException;
-import dev.keelson.server.discovery.SrvRecords;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

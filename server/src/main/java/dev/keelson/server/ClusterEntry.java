@@ -2,6 +2,7 @@ package dev.keelson.server;
 
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.PeerAddresses.Likeness;
+import dev.keelson.server.bootstrap.rejoin.Loss;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
@@ -10,7 +11,6 @@ import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.rejoin.Loss;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;

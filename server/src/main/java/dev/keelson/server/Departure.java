@@ -2,15 +2,15 @@ package dev.keelson.server;
 
 import dev.keelson.raft.LostEntries;
 import dev.keelson.raft.RaftStatus;
+import dev.keelson.server.bootstrap.rejoin.Exclusion;
+import dev.keelson.server.bootstrap.rejoin.Exclusion.State;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.rejoin.Exclusion;
-import dev.keelson.server.rejoin.Exclusion.State;
-import dev.keelson.server.replica.MemberFailure;
+import dev.keelson.server.replication.replica.MemberFailure;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;

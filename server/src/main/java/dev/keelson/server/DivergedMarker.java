@@ -2,7 +2,7 @@ package dev.keelson.server;
 
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.server.cluster.MemberDirectory;
-import dev.keelson.server.scrub.DamageFoundException;
+import dev.keelson.server.maintenance.scrub.DamageFoundException;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.wal.WalException;
 import java.io.IOException;

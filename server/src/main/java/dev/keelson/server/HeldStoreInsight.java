@@ -1,8 +1,8 @@
 package dev.keelson.server;
 
-import dev.keelson.server.apply.LiveStore;
-import dev.keelson.server.service.StoreInsight;
-import dev.keelson.server.space.SpaceReclaimer;
+import dev.keelson.server.api.service.StoreInsight;
+import dev.keelson.server.maintenance.space.SpaceReclaimer;
+import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.HashOutcome;
 import dev.keelson.storage.mvcc.StoreStats;
 import java.util.function.BooleanSupplier;

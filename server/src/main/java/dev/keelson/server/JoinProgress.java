@@ -1,9 +1,9 @@
 package dev.keelson.server;
 
 import dev.keelson.raft.RaftStatus;
-import dev.keelson.server.apply.LiveStore;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.state.apply.LiveStore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 

@@ -1,10 +1,10 @@
 package dev.keelson.server;
 
+import dev.keelson.server.bootstrap.restore.EtcdCompanions;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.restore.EtcdCompanions;
-import dev.keelson.server.transport.MemberQuery;
+import dev.keelson.server.replication.transport.MemberQuery;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

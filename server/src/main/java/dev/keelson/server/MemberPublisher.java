@@ -5,11 +5,11 @@ import dev.keelson.api.command.MemberAttributes;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
-import dev.keelson.server.apply.ApplyResult;
 import dev.keelson.server.cluster.Member;
-import dev.keelson.server.replica.MemberFailure;
-import dev.keelson.server.replica.Outcome;
-import dev.keelson.server.replica.Replica;
+import dev.keelson.server.replication.replica.MemberFailure;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.apply.ApplyResult;
 
 /**
  * Tells the cluster this member's name and client URLs, until it is known ("keelson-publish").

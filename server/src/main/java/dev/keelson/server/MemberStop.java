@@ -1,7 +1,7 @@
 package dev.keelson.server;
 
-import dev.keelson.server.apply.DivergedException;
-import dev.keelson.server.scrub.DamageFoundException;
+import dev.keelson.server.maintenance.scrub.DamageFoundException;
+import dev.keelson.server.state.apply.DivergedException;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 

@@ -2,7 +2,7 @@ package dev.keelson.server;
 
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.config.HeapShare;
-import dev.keelson.server.watch.WatchLimits;
+import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.wal.WalConfig;
 

@@ -1,12 +1,12 @@
 package dev.keelson.server;
 
+import dev.keelson.server.bootstrap.discovery.SrvRecords;
+import dev.keelson.server.bootstrap.restore.EtcdCompanions;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.discovery.SrvRecords;
-import dev.keelson.server.restore.EtcdCompanions;
-import dev.keelson.server.transport.FirstCaller;
-import dev.keelson.server.transport.MemberQuery;
+import dev.keelson.server.replication.transport.FirstCaller;
+import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.tls.TlsContexts;
 import java.io.IOException;
 import java.net.InetAddress;

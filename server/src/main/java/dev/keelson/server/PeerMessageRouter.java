@@ -4,11 +4,11 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftStatus;
+import dev.keelson.server.bootstrap.rejoin.ReturningMembers;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.lease.LeaseLoop;
-import dev.keelson.server.rejoin.ReturningMembers;
-import dev.keelson.server.replica.ReplicaInbox;
-import dev.keelson.server.transport.PeerListener;
+import dev.keelson.server.replication.replica.ReplicaInbox;
+import dev.keelson.server.replication.transport.PeerListener;
 import java.util.List;
 
 /** Hands messages of peers to the replica or the leases. */

@@ -1,5 +1,9 @@
 package dev.keelson.server;
 
+import dev.keelson.server.bootstrap.rejoin.Exclusion;
+import dev.keelson.server.bootstrap.rejoin.Exclusion.State;
+import dev.keelson.server.bootstrap.rejoin.FormerData;
+import dev.keelson.server.bootstrap.rejoin.Loss;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberDirectory;
@@ -7,10 +11,6 @@ import dev.keelson.server.cluster.MemberFile;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.rejoin.Exclusion;
-import dev.keelson.server.rejoin.Exclusion.State;
-import dev.keelson.server.rejoin.FormerData;
-import dev.keelson.server.rejoin.Loss;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,15 +1,15 @@
 package dev.keelson.server;
 
+import dev.keelson.server.bootstrap.rejoin.AddressProof;
+import dev.keelson.server.bootstrap.rejoin.Loss;
+import dev.keelson.server.bootstrap.rejoin.Rejoin;
+import dev.keelson.server.bootstrap.rejoin.ReturningMembers;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.rejoin.AddressProof;
-import dev.keelson.server.rejoin.Loss;
-import dev.keelson.server.rejoin.Rejoin;
-import dev.keelson.server.rejoin.ReturningMembers;
-import dev.keelson.server.replica.ReplicaInbox;
+import dev.keelson.server.replication.replica.ReplicaInbox;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,16 +1,16 @@
 package dev.keelson.server;
 
 import dev.keelson.machine.time.SystemClock;
+import dev.keelson.server.api.port.ListenAddress;
+import dev.keelson.server.api.port.PortSecurity;
+import dev.keelson.server.api.port.WaitingPort;
+import dev.keelson.server.bootstrap.restore.EtcdCompanions;
 import dev.keelson.server.cluster.EtcdData;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.port.ListenAddress;
-import dev.keelson.server.port.PortSecurity;
-import dev.keelson.server.port.WaitingPort;
-import dev.keelson.server.restore.EtcdCompanions;
-import dev.keelson.server.transport.MemberQuery;
-import dev.keelson.server.transport.QueryPort;
+import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.server.replication.transport.QueryPort;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.keelson.server;
 
 import dev.keelson.machine.time.Clock;
-import dev.keelson.server.replica.ReplicaInbox;
+import dev.keelson.server.replication.replica.ReplicaInbox;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

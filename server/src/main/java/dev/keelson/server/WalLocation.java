@@ -1,9 +1,9 @@
 package dev.keelson.server;
 
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.server.bootstrap.rejoin.SeparateLog;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.MemberFile;
-import dev.keelson.server.rejoin.SeparateLog;
 import dev.keelson.storage.wal.LogFiles;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.machine.testing.FixedRandom;
+import dev.keelson.server.bootstrap.rejoin.Loss;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.rejoin.Loss;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.machine.testing.SimulatedDisk;
-import dev.keelson.server.replica.RecordingReplica;
+import dev.keelson.server.replication.replica.RecordingReplica;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

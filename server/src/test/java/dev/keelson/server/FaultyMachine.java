@@ -2,11 +2,11 @@ package dev.keelson.server;
 
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.space.DiskSpace.Volume;
-import dev.keelson.server.transport.MemberTransport;
-import dev.keelson.server.transport.PeerFilter;
-import dev.keelson.server.transport.PeerListener;
-import dev.keelson.server.watch.WatchLimits;
+import dev.keelson.server.maintenance.space.DiskSpace.Volume;
+import dev.keelson.server.replication.transport.MemberTransport;
+import dev.keelson.server.replication.transport.PeerFilter;
+import dev.keelson.server.replication.transport.PeerListener;
+import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.mvcc.engine.EngineSnapshot;

@@ -21,7 +21,7 @@ import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3lockpb.LockGrpc;
-import dev.keelson.server.http.JsonStream;
+import dev.keelson.server.api.http.JsonStream;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServiceDescriptor;

@@ -7,7 +7,7 @@ import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ForwardingDisk;
 import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.transport.PeerFilter;
+import dev.keelson.server.replication.transport.PeerFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;

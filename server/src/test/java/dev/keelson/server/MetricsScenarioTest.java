@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmType;
-import dev.keelson.server.version.BuildVersion;
+import dev.keelson.server.cluster.version.BuildVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

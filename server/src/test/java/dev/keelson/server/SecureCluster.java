@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.transport.MemberQuery;
+import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.tls.CertificateAuthority;
 import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.CertificateProfile;

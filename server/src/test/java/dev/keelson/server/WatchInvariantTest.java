@@ -8,7 +8,7 @@ import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.server.ResumingWatcher.Protocol;
 import dev.keelson.server.ResumingWatcher.Seen;
-import dev.keelson.server.transport.PeerFilter;
+import dev.keelson.server.replication.transport.PeerFilter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.keelson.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.keelson.server.transport.PeerFilter;
+import dev.keelson.server.replication.transport.PeerFilter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -54,7 +54,7 @@ public final class SabotageAgent {
               false);
       case WATCH_DROPS_EVENTS ->
           new Change(
-              "dev/keelson/server/watch/WatcherIndex",
+              "dev/keelson/server/state/watch/WatcherIndex",
               method ->
                   method.methodName().equalsString("forEach")
                       && method.methodTypeSymbol().parameterCount() == 2,

@@ -2,12 +2,12 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.cli.ctl.print.Columns;
 import dev.keelson.server.Machine;
+import dev.keelson.server.bootstrap.recovery.StoppedMember;
+import dev.keelson.server.bootstrap.recovery.Survivors;
+import dev.keelson.server.bootstrap.restore.Tools;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.recovery.StoppedMember;
-import dev.keelson.server.recovery.Survivors;
-import dev.keelson.server.restore.Tools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,6 +1,6 @@
 package dev.keelson.cli.ctl;
 
-import dev.keelson.server.http.ApiVersions;
+import dev.keelson.server.api.http.ApiVersions;
 import java.util.List;
 
 /** {@code version} of etcdctl and etcdutl: the one whose commands these are. */

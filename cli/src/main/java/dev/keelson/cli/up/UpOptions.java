@@ -1,8 +1,8 @@
 package dev.keelson.cli.up;
 
+import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.config.FlagSuggestion;
 import dev.keelson.server.config.PathRefusal;
-import dev.keelson.server.http.HttpPolicy;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Iterator;

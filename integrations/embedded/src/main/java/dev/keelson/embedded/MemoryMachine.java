@@ -4,8 +4,8 @@ import dev.keelson.machine.disk.MemoryDisk;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.Machine;
 import dev.keelson.server.MemberTuning;
-import dev.keelson.server.space.DiskSpace;
-import dev.keelson.server.transport.PeerFilter;
+import dev.keelson.server.maintenance.space.DiskSpace;
+import dev.keelson.server.replication.transport.PeerFilter;
 import dev.keelson.storage.mvcc.engine.MemoryEngines;
 import java.util.List;
 

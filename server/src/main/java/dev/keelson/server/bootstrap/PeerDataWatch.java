@@ -5,7 +5,7 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
-import dev.keelson.server.replica.MemberFailure;
+import dev.keelson.server.replication.replica.MemberFailure;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;

@@ -1,8 +1,8 @@
 package dev.keelson.server.config;
 
-import dev.keelson.server.auth.TokenSetting;
+import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.config.ServerConfig.AutoCompaction;
-import dev.keelson.server.http.HttpPolicy;
+import dev.keelson.server.state.auth.TokenSetting;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.keelson.server.config;
 
-import dev.keelson.server.auth.TokenSetting;
+import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.cluster.MemberDirectory;
-import dev.keelson.server.http.HttpPolicy;
+import dev.keelson.server.state.auth.TokenSetting;
 import dev.keelson.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.keelson.server.lease;
 
-import dev.keelson.server.replica.Replica;
-import dev.keelson.server.transport.LeaseMessages;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.replication.transport.LeaseMessages;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;

@@ -5,8 +5,8 @@ import dev.keelson.api.command.LeaseCheckpoints;
 import dev.keelson.api.command.LeaseRevocation;
 import dev.keelson.lease.Decisions;
 import dev.keelson.lease.Lessor;
-import dev.keelson.server.apply.ApplyResult;
-import dev.keelson.server.replica.Outcome;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.state.apply.ApplyResult;
 
 /**
  * Proposes the revocations and checkpoints that the lessor decides. The pace leaves capacity for

@@ -1,6 +1,6 @@
 package dev.keelson.server.lease;
 
-import dev.keelson.server.replica.Completion;
+import dev.keelson.server.replication.replica.Completion;
 
 /** A client's request to renew a lease or to read its remaining time. */
 record LeaseQuestion(long leaseId, boolean renew, long deadlineNanos, Asker asker) {

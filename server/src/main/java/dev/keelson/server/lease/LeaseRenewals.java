@@ -10,7 +10,7 @@ import dev.keelson.lease.Lessor;
 import dev.keelson.lease.Remaining;
 import dev.keelson.lease.Renewal;
 import dev.keelson.server.lease.LeaseQuestion.Asker;
-import dev.keelson.server.replica.Outcome;
+import dev.keelson.server.replication.replica.Outcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

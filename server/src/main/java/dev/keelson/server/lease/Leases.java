@@ -1,6 +1,6 @@
 package dev.keelson.server.lease;
 
-import dev.keelson.server.replica.Completion;
+import dev.keelson.server.replication.replica.Completion;
 import java.util.List;
 
 /** Lease requests of the services. Thread-safe; no method blocks. */

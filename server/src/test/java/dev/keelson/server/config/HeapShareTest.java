@@ -2,7 +2,7 @@ package dev.keelson.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.keelson.server.call.CallBudget;
+import dev.keelson.server.api.call.CallBudget;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,8 +3,8 @@ package dev.keelson.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.config.ServerConfig.InitialCluster;
-import dev.keelson.server.http.HttpPolicy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

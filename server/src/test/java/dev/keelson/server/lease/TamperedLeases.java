@@ -1,6 +1,6 @@
 package dev.keelson.server.lease;
 
-import dev.keelson.server.replica.Replica;
+import dev.keelson.server.replication.replica.Replica;
 import java.lang.reflect.Field;
 import java.util.List;
 import java.util.function.UnaryOperator;

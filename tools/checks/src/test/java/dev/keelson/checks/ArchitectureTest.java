@@ -89,15 +89,15 @@ class ArchitectureTest {
             "embedded",
             "testkit",
             "examples",
-            "server.apply",
-            "server.auth",
-            "server.call",
-            "server.gateway",
-            "server.grpc",
-            "server.port",
-            "server.service",
-            "server.http",
-            "server.transport")
+            "server.state.apply",
+            "server.state.auth",
+            "server.api.call",
+            "server.api.gateway",
+            "server.api.grpc",
+            "server.api.port",
+            "server.api.service",
+            "server.api.http",
+            "server.replication.transport")
         .map(
             name ->
                 DynamicTest.dynamicTest(
@@ -164,7 +164,10 @@ class ArchitectureTest {
   /** Packages that compute state from the log: every member must get the same. */
   private static List<ArchRule> determinism() {
     var makesState =
-        resideInAnyPackage(BASE + "server.apply..", BASE + "server.auth..", BASE + "storage.mvcc..")
+        resideInAnyPackage(
+                BASE + "server.state.apply..",
+                BASE + "server.state.auth..",
+                BASE + "storage.mvcc..")
             .and(not(UNPACKS_ROCKSDB));
     return List.of(
         noClasses()
@@ -298,13 +301,13 @@ class ArchitectureTest {
             .that(
                 not(
                     resideInAnyPackage(
-                        BASE + "server.transport..",
-                        BASE + "server.http..",
-                        BASE + "server.port..",
-                        BASE + "server.grpc..",
-                        BASE + "server.gateway..",
-                        BASE + "server.call..",
-                        BASE + "server.discovery..",
+                        BASE + "server.replication.transport..",
+                        BASE + "server.api.http..",
+                        BASE + "server.api.port..",
+                        BASE + "server.api.grpc..",
+                        BASE + "server.api.gateway..",
+                        BASE + "server.api.call..",
+                        BASE + "server.bootstrap.discovery..",
                         BASE + "tls",
                         BASE + "client",
                         BASE + "bench..",
@@ -318,13 +321,13 @@ class ArchitectureTest {
                 not(
                     resideInAnyPackage(
                         BASE + "api..",
-                        BASE + "server.port..",
-                        BASE + "server.grpc..",
-                        BASE + "server.gateway..",
-                        BASE + "server.service..",
-                        BASE + "server.call..",
-                        BASE + "server.tracing..",
-                        BASE + "server.discovery..",
+                        BASE + "server.api.port..",
+                        BASE + "server.api.grpc..",
+                        BASE + "server.api.gateway..",
+                        BASE + "server.api.service..",
+                        BASE + "server.api.call..",
+                        BASE + "server.observability.tracing..",
+                        BASE + "server.bootstrap.discovery..",
                         BASE + "client",
                         BASE + "client.socket..",
                         BASE + "bench..",
@@ -344,7 +347,10 @@ class ArchitectureTest {
             .as("the AWS SDK stays in a package of its own")
             .because("its classes are optional, and cost nothing without a bucket"),
         noClasses()
-            .that(not(resideInAnyPackage(BASE + "server.tracing..", BASE + "client.observe..")))
+            .that(
+                not(
+                    resideInAnyPackage(
+                        BASE + "server.observability.tracing..", BASE + "client.observe..")))
             .should()
             .dependOnClassesThat(resideInAPackage("io.opentelemetry.."))
             .as("OpenTelemetry stays in packages of its own")

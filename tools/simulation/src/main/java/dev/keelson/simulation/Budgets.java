@@ -1,6 +1,6 @@
 package dev.keelson.simulation;
 
-import dev.keelson.server.replica.ReplicaLimits;
+import dev.keelson.server.replication.replica.ReplicaLimits;
 import java.util.ArrayList;
 import java.util.List;
 

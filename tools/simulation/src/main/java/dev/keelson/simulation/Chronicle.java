@@ -1,7 +1,7 @@
 package dev.keelson.simulation;
 
 import dev.keelson.raft.Bytes;
-import dev.keelson.server.watch.StoreHistory;
+import dev.keelson.server.state.watch.StoreHistory;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyValue;
 import java.nio.charset.StandardCharsets;

@@ -5,7 +5,7 @@ import dev.keelson.server.MemberTuning;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.ServerConfig.Resources;
-import dev.keelson.server.watch.WatchLimits;
+import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.wal.WalConfig;
 import java.util.ArrayList;

@@ -9,10 +9,10 @@ import dev.keelson.machine.testing.FaultPlan;
 import dev.keelson.raft.Consensus;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftNode;
-import dev.keelson.server.call.StreamHandler;
-import dev.keelson.server.recovery.StoppedMember;
-import dev.keelson.server.recovery.Survivors;
-import dev.keelson.server.service.ServiceDependencies;
+import dev.keelson.server.api.call.StreamHandler;
+import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.bootstrap.recovery.StoppedMember;
+import dev.keelson.server.bootstrap.recovery.Survivors;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 

@@ -3,7 +3,7 @@ package dev.keelson.simulation;
 import dev.keelson.api.etcdserverpb.AuthGrpc;
 import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.etcdserverpb.AuthenticateResponse;
-import dev.keelson.server.call.Credentials;
+import dev.keelson.server.api.call.Credentials;
 import dev.keelson.simulation.SimulatedCall.Reply;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.call.Answer;
-import dev.keelson.server.call.CallContext;
-import dev.keelson.server.call.Credentials;
+import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.Credentials;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.MethodDescriptor;
 import java.util.ArrayList;

@@ -4,11 +4,11 @@ import static java.util.Objects.requireNonNull;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.call.CallContext.Extent;
-import dev.keelson.server.call.Credentials;
-import dev.keelson.server.call.StreamHandler;
-import dev.keelson.server.call.StreamReceiver;
-import dev.keelson.server.call.StreamSink;
+import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.StreamHandler;
+import dev.keelson.server.api.call.StreamReceiver;
+import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;

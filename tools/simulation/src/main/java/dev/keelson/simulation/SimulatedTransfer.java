@@ -2,7 +2,7 @@ package dev.keelson.simulation;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Message;
-import dev.keelson.server.transport.TransferListener;
+import dev.keelson.server.replication.transport.TransferListener;
 import dev.keelson.storage.snapshot.Chunk;
 import dev.keelson.storage.snapshot.ChunkPosition;
 import dev.keelson.storage.snapshot.SnapshotSource;

@@ -2,8 +2,8 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.server.VersionAgreement;
-import dev.keelson.server.apply.VersionRegister;
-import dev.keelson.server.version.ClusterVersion;
+import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.state.apply.VersionRegister;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

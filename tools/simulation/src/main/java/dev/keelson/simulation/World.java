@@ -4,7 +4,7 @@ import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
-import dev.keelson.server.transport.MemberQuery;
+import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.storage.mvcc.Change;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.command.Command;
 import dev.keelson.raft.RaftStatus;
-import dev.keelson.server.apply.ApplyResult;
-import dev.keelson.server.replica.Completion;
-import dev.keelson.server.replica.Replica;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.apply.ApplyResult;
 
 /** A correct replica that gets other requests than the services made; subclasses alter them. */
 class AlteredReplica implements Replica {

@@ -2,11 +2,11 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.call.CallContext.Extent;
-import dev.keelson.server.call.Credentials;
-import dev.keelson.server.call.StreamHandler;
-import dev.keelson.server.call.StreamReceiver;
-import dev.keelson.server.call.StreamSink;
+import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.StreamHandler;
+import dev.keelson.server.api.call.StreamReceiver;
+import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -13,7 +13,7 @@ import dev.keelson.raft.Output;
 import dev.keelson.raft.PeerProgress;
 import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.RaftStatus;
-import dev.keelson.server.auth.Caller.User;
+import dev.keelson.server.state.auth.Caller.User;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;

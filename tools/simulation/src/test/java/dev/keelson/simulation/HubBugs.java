@@ -1,10 +1,10 @@
 package dev.keelson.simulation;
 
-import dev.keelson.server.apply.ChangeListener;
-import dev.keelson.server.service.ServiceDependencies;
-import dev.keelson.server.watch.StoreHistory;
-import dev.keelson.server.watch.WatchHistory;
-import dev.keelson.server.watch.WatchWorkers;
+import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.state.apply.ChangeListener;
+import dev.keelson.server.state.watch.StoreHistory;
+import dev.keelson.server.state.watch.WatchHistory;
+import dev.keelson.server.state.watch.WatchWorkers;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.ChangeLog;

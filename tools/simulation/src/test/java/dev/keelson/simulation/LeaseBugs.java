@@ -3,10 +3,10 @@ package dev.keelson.simulation;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
-import dev.keelson.server.apply.ApplyResult;
-import dev.keelson.server.replica.Completion;
-import dev.keelson.server.replica.Outcome;
-import dev.keelson.server.replica.Replica;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.apply.ApplyResult;
 
 /** Wrong lessors: mutants 51, 52, 54 and 55 of docs/internals/testing.md. */
 final class LeaseBugs {

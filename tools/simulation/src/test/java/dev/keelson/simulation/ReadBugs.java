@@ -1,11 +1,11 @@
 package dev.keelson.simulation;
 
-import dev.keelson.server.auth.AuthState;
-import dev.keelson.server.auth.PublishedAuthState;
-import dev.keelson.server.replica.Completion;
-import dev.keelson.server.replica.Replica;
-import dev.keelson.server.service.AuthDependencies;
-import dev.keelson.server.service.ServiceDependencies;
+import dev.keelson.server.api.service.AuthDependencies;
+import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.auth.AuthState;
+import dev.keelson.server.state.auth.PublishedAuthState;
 import dev.keelson.storage.mvcc.ForwardingView;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;

@@ -3,8 +3,8 @@ package dev.keelson.simulation;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
-import dev.keelson.server.call.StreamHandler;
-import dev.keelson.server.call.StreamSink;
+import dev.keelson.server.api.call.StreamHandler;
+import dev.keelson.server.api.call.StreamSink;
 
 /**
  * Wrong watches, made by altering a correct stream: mutants 43 to 49 of docs/internals/testing.md.

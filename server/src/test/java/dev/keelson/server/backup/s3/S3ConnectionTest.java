@@ -3,8 +3,8 @@ package dev.keelson.server.backup.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.server.api.port.TestCertificates;
 import dev.keelson.server.config.BackupLocation;
-import dev.keelson.server.port.TestCertificates;
 import dev.keelson.tls.CertificateAuthority;
 import dev.keelson.tls.CertificateProfile;
 import java.io.IOException;

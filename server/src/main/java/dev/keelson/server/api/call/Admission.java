@@ -1,0 +1,231 @@
+package dev.keelson.server.api.call;
+
+import io.grpc.Status;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The client memory budget (MEM-bound, OV-shed). Each connection charges everything that it holds
+ * to its {@link ClientAccount}, and the accounts add up here. Two shares slow clients down before
+ * the total is reached: one for requests in progress, and one for responses. Near the total, {@link
+ * Eviction} closes connections. Thread-safe.
+ */
+public final class Admission {
+  /** Between two looks whether there is room for another large answer. */
+  public static final long ROOM_LOOK_MILLIS = 50;
+
+  /** Between two calls of {@link #tick}. */
+  public static final long TICK_MILLIS = 250;
+
+  /** Calls are counted above the bytes, so that one atomic step judges both. */
+  private static final int BYTE_BITS = 40;
+
+  private static final long BYTE_MASK = (1L << BYTE_BITS) - 1;
+
+  /** Such a request on a light connection is admitted whatever large ones are in progress. */
+  private static final int SMALL_REQUEST_BYTES = 16 << 10;
+
+  // Levels of use, in sixteenths of the limit.
+  private static final int EVICT_DOWN_TO = 11;
+  private static final int PLENTY_BELOW = 12;
+  private static final int EVICT_ABOVE = 13;
+  private static final int REFUSE_LARGE_ABOVE = 15;
+
+  private final CallBudget budget;
+  private final Eviction eviction = new Eviction(this);
+  private final AtomicLong used = new AtomicLong();
+
+  /** The part of {@link #used} that closed connections are about to release. */
+  private final AtomicLong leaving = new AtomicLong();
+
+  private final AtomicLong inbound = new AtomicLong();
+  private final AtomicInteger streams = new AtomicInteger();
+  private final AtomicLong outboundBytes = new AtomicLong();
+
+  /** Whether a response found no room since the last tick. */
+  private volatile boolean outboundWanted;
+
+  public Admission(CallBudget budget) {
+    this.budget = budget;
+  }
+
+  /**
+   * Opens the account of a connection.
+   *
+   * @param client names the connection in the log
+   * @param disconnect closes the connection, later and on the connection's own thread
+   */
+  public ClientAccount open(Object client, Runnable disconnect) {
+    var account = new ClientAccount(this, eviction, client, disconnect);
+    eviction.add(account);
+    return account;
+  }
+
+  // The total
+
+  /** The bytes that all connections hold. */
+  public long usedBytes() {
+    return used.get();
+  }
+
+  public long limitBytes() {
+    return budget.maxBytes();
+  }
+
+  /** The number of connections that were closed to free memory. */
+  public long evictions() {
+    return eviction.count();
+  }
+
+  /** Ends a call for lack of memory. A write may have been applied; clients reconnect. */
+  public Status exhausted() {
+    return Status.UNAVAILABLE.withDescription(exhaustedMessage());
+  }
+
+  public String exhaustedMessage() {
+    return "etcdserver: client memory budget exhausted (limit %d MiB)"
+        .formatted(limitBytes() >> 20);
+  }
+
+  void charge(long bytes, boolean isLeaving) {
+    if (isLeaving) {
+      leaving.addAndGet(bytes);
+    }
+    if (used.addAndGet(bytes) > level(EVICT_ABOVE) && bytes > 0 && needsEviction()) {
+      eviction.freeMemory();
+    }
+  }
+
+  void leave(long bytes) {
+    leaving.addAndGet(bytes);
+  }
+
+  boolean needsEviction() {
+    return used.get() - leaving.get() > level(EVICT_ABOVE);
+  }
+
+  boolean hasEvictedEnough() {
+    return used.get() - leaving.get() <= level(EVICT_DOWN_TO);
+  }
+
+  boolean hasPlentyFor(long bytes) {
+    return used.get() + bytes <= level(PLENTY_BELOW);
+  }
+
+  /** False only while evicted connections have not released their memory yet. */
+  boolean admitsGrowth(boolean large) {
+    return used.get() <= (large ? level(REFUSE_LARGE_ABOVE) : budget.maxBytes());
+  }
+
+  private long level(int sixteenths) {
+    return (budget.maxBytes() >> 4) * sixteenths;
+  }
+
+  /** Advances the time by which stalls are measured; called by one thread. */
+  public void tick() {
+    eviction.tick();
+    if (outboundWanted) {
+      outboundWanted = false;
+      eviction.freeResponses(budget.maxOutboundBytes());
+    }
+  }
+
+  // The share of requests
+
+  /**
+   * False if this call is one too many, or its request too much on top of the others.
+   *
+   * @param light whether its connection holds little else, and so may use the reserve
+   */
+  boolean admitCall(long requestBytes, boolean light) {
+    long load = inbound.addAndGet(oneCall(requestBytes));
+    boolean exempt = light && requestBytes <= SMALL_REQUEST_BYTES;
+    if (load >>> BYTE_BITS > share(budget.maxCalls(), light)
+        || (!exempt && (load & BYTE_MASK) > share(budget.maxInboundBytes(), light))) {
+      releaseCall(requestBytes);
+      return false;
+    }
+    return true;
+  }
+
+  void releaseCall(long requestBytes) {
+    inbound.addAndGet(-oneCall(requestBytes));
+  }
+
+  /** False if there are as many streams already as there may be calls. */
+  boolean admitStream(boolean light) {
+    if (streams.incrementAndGet() > share(budget.maxCalls(), light)) {
+      streams.decrementAndGet();
+      return false;
+    }
+    return true;
+  }
+
+  void releaseStream() {
+    streams.decrementAndGet();
+  }
+
+  /** The most memory that the objects of one parsed request may take. */
+  public long maxParsedBytes() {
+    return budget.maxInboundBytes();
+  }
+
+  /** The reserve keeps one busy connection from locking out all others. */
+  private static long share(long limit, boolean withReserve) {
+    return withReserve ? limit + limit / 4 : limit;
+  }
+
+  private static long oneCall(long requestBytes) {
+    return (1L << BYTE_BITS) + requestBytes;
+  }
+
+  // The share of responses
+
+  /** Room for what one range read returns, until it is closed. */
+  public CallReadMemory readMemory() {
+    return new CallReadMemory(this, _ -> false);
+  }
+
+  /**
+   * Reserves memory for a response that is being read; false if there is none.
+   *
+   * @param beyondShare whether the share of responses may be exceeded
+   */
+  boolean admitAnswerPart(long bytes, boolean beyondShare) {
+    if (outboundBytes.addAndGet(bytes) > budget.maxOutboundBytes() && !beyondShare) {
+      outboundWanted = true;
+    } else if (admitsGrowth(true)) {
+      charge(bytes, false);
+      return true;
+    }
+    outboundBytes.addAndGet(-bytes);
+    return false;
+  }
+
+  void releaseAnswerPart(long bytes) {
+    outboundBytes.addAndGet(-bytes);
+    charge(-bytes, false);
+  }
+
+  /** The size of the share, and so of the largest response. */
+  public long maxOutboundBytes() {
+    return budget.maxOutboundBytes();
+  }
+
+  /** How long a range read waits until there is room for its answer. */
+  public long roomPatienceMillis() {
+    return budget.roomPatienceMillis();
+  }
+
+  boolean hasOutboundMemory() {
+    if (outboundBytes.get() < budget.maxOutboundBytes()) {
+      return true;
+    }
+    outboundWanted = true;
+    return false;
+  }
+
+  void chargeOutbound(long bytes) {
+    outboundBytes.addAndGet(bytes);
+  }
+}

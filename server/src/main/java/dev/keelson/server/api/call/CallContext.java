@@ -1,0 +1,99 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.storage.mvcc.ReadView;
+import java.util.function.Consumer;
+
+/** A call under way, as its handler sees it. Thread-safe. */
+public interface CallContext {
+  /** How much a read may look at. */
+  enum Extent {
+    /** A few keys by name: read at once, on the connection's thread. */
+    POINT,
+    /** Anything else: read on a thread for long reads. */
+    RANGE,
+    /** All that is stored: one such read at a time. */
+    EVERYTHING,
+    /**
+     * All that is stored, as fast as the client takes it: a few at a time, each on a thread of its
+     * own, which may wait.
+     */
+    COPY
+  }
+
+  /** The client waits no longer: cancelled, past its deadline, or the connection is gone. */
+  boolean isCancelled();
+
+  /**
+   * Goes on with the call on its connection's thread; for callers on threads that others need. Does
+   * nothing for a cancelled call.
+   */
+  void resume(Runnable work);
+
+  /**
+   * Waits for a value, such as the result of a command: the call goes on with it on its
+   * connection's thread, or answers why there is none.
+   */
+  default <T> Completion<T> then(Answer<?> answer, Consumer<T> next) {
+    return onOutcome(
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Success<T>(var value) -> next.accept(value);
+            case Outcome.Failure<T>(var error) -> answer.fail(error);
+          }
+        });
+  }
+
+  /** As {@link #then}, for a call that deals with failures itself. */
+  default <T> Completion<T> onOutcome(Consumer<Outcome<T>> next) {
+    retainRequest();
+    return new CallCompletion<>(this, next);
+  }
+
+  /** A queue refers to the request: its memory stays charged even if the call ends. */
+  default void retainRequest() {}
+
+  /**
+   * Charges the result of a write, which waits for the connection's thread. False if there is no
+   * memory for it: the call has then ended with an error.
+   */
+  default boolean holdResult(long bytes) {
+    return true;
+  }
+
+  /** Ends one {@link #retainRequest}. */
+  default void releaseRequest() {}
+
+  /** As {@link #resume}, some time later. */
+  void resumeAfter(long millis, Runnable work);
+
+  /**
+   * Runs once the call has ended, however it did, on its connection's thread; at once if it has.
+   * For a handler that waits indefinitely and must take something back. Called on that thread, at
+   * most once.
+   */
+  void whenOver(Runnable work);
+
+  /**
+   * The same call for work that must be done even if its client has gone meanwhile. What waits with
+   * {@link #resumeAfter} is given up all the same: nothing else could end it.
+   */
+  CallContext detached();
+
+  /**
+   * Reads the newest state, on a thread that fits. Does nothing for a cancelled call; where reads
+   * have piled up, ends it with "too many requests".
+   *
+   * @param read uses the view only until it returns
+   */
+  void read(Extent extent, Consumer<ReadView> read);
+
+  /**
+   * Whether another large answer may be made: false while clients have not taken those they have.
+   */
+  boolean hasAnswerMemory();
+
+  /** What the client is known by; the same for all that is done for its call. */
+  Credentials credentials();
+}

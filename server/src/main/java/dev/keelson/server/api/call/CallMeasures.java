@@ -1,0 +1,86 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.machine.time.Clock;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.IntSupplier;
+
+/** What is counted of calls, by method. Thread-safe; made for many writers and a rare reader. */
+public final class CallMeasures {
+  private final ConcurrentSkipListMap<String, MethodMeasures> methods =
+      new ConcurrentSkipListMap<>();
+  private final LongAdder receivedBytes = new LongAdder();
+  private final LongAdder sentBytes = new LongAdder();
+
+  private final Optional<Clock> clock;
+  private volatile IntSupplier waiting = () -> 0;
+  private volatile Optional<Admission> budget = Optional.empty();
+
+  /** Counts alone. */
+  public CallMeasures() {
+    this(Optional.empty());
+  }
+
+  /**
+   * As above, and the duration of calls.
+   *
+   * @param clock empty to measure none, which costs nothing
+   */
+  public CallMeasures(Optional<Clock> clock) {
+    this.clock = clock;
+  }
+
+  Optional<Clock> clock() {
+    return clock;
+  }
+
+  /** Those of one method, which exist from the first time they are asked for. */
+  public MethodMeasures method(String fullName, String type) {
+    return methods.computeIfAbsent(fullName, name -> MethodMeasures.of(name, type, this));
+  }
+
+  /** The port is open: this tells how much waits for its threads. */
+  public void waitingIn(IntSupplier lanes) {
+    waiting = lanes;
+  }
+
+  /** The port is open, with this client memory budget. */
+  public void budgetIs(Admission admission) {
+    budget = Optional.of(admission);
+  }
+
+  /** Empty until the port is open. */
+  public Optional<Admission> budget() {
+    return budget;
+  }
+
+  void received(int bytes) {
+    receivedBytes.add(bytes);
+  }
+
+  void sent(int bytes) {
+    sentBytes.add(bytes);
+  }
+
+  /** Of every method that is served, in the order of their names. */
+  public Collection<MethodMeasures> methods() {
+    return methods.values();
+  }
+
+  /** Point reads and other steps of calls that wait for the threads of the connections. */
+  public int waiting() {
+    return waiting.getAsInt();
+  }
+
+  /** Bytes of the request messages that came. */
+  public long receivedBytes() {
+    return receivedBytes.sum();
+  }
+
+  /** Bytes of the messages that were answered. */
+  public long sentBytes() {
+    return sentBytes.sum();
+  }
+}

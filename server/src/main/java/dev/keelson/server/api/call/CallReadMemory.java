@@ -1,0 +1,65 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.state.apply.AnswerTooLargeException;
+import dev.keelson.storage.mvcc.ReadMemory;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+
+/**
+ * What one range read has taken of the memory for answers (MEM-bound). Belongs to the reading
+ * thread; closed, by any thread, when the answer has been handed on.
+ */
+public final class CallReadMemory implements ReadMemory, AutoCloseable {
+  /** Taken at once, so that threads seldom meet at the count. */
+  private static final long STEP_BYTES = 1 << 20;
+
+  private final Admission admission;
+  private final LongPredicate beyondShare;
+  private final AtomicLong unreleased = new AtomicLong();
+  private long admitted;
+  private long used;
+
+  /**
+   * Takes nothing yet.
+   *
+   * @param beyondShare whether a read of this size may exceed the share of responses
+   */
+  CallReadMemory(Admission admission, LongPredicate beyondShare) {
+    this.admission = admission;
+    this.beyondShare = beyondShare;
+  }
+
+  /**
+   * @throws AnswerTooLargeException if there is no room, for now or at all
+   */
+  @Override
+  public void take(long bytes) {
+    used += bytes;
+    while (used > admitted) {
+      long wanted = admitted + STEP_BYTES;
+      if (wanted > admission.maxOutboundBytes()) {
+        throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
+      }
+      if (!admission.admitAnswerPart(STEP_BYTES, beyondShare.test(wanted))) {
+        throw new AnswerTooLargeException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      }
+      admitted = wanted;
+      unreleased.addAndGet(STEP_BYTES);
+    }
+  }
+
+  @Override
+  public boolean couldTake(long bytes) {
+    long steps = (used + bytes + STEP_BYTES - 1) / STEP_BYTES;
+    return steps * STEP_BYTES <= admission.maxOutboundBytes();
+  }
+
+  @Override
+  public void close() {
+    long bytes = unreleased.getAndSet(0);
+    if (bytes > 0) {
+      admission.releaseAnswerPart(bytes);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.server.api.call.ClientAccount.Use;
+
+/** The memory of one owner, such as a buffer or a call, in a connection's account. Thread-safe. */
+public final class Holding {
+  private final ClientAccount account;
+  private final Use use;
+
+  // Guarded by this.
+  private long bytes;
+  private boolean closed;
+
+  Holding(ClientAccount account, Use use) {
+    this.account = account;
+    this.use = use;
+  }
+
+  /**
+   * Records how much the owner holds now, whatever the result. Has no effect after {@link #close}.
+   *
+   * @return false if the holding grew although the budget is exhausted or the connection evicted:
+   *     the owner should end its call instead of allocating more
+   */
+  public synchronized boolean set(long now) {
+    if (closed || now == bytes) {
+      return true;
+    }
+    long added = now - bytes;
+    bytes = now;
+    account.add(use, added);
+    return added < 0 || account.admits(now);
+  }
+
+  /** As {@link #set}, by the difference. */
+  public synchronized boolean add(long added) {
+    return set(bytes + added);
+  }
+
+  /** Releases everything, permanently. */
+  public synchronized void close() {
+    set(0);
+    closed = true;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.machine.work.LowPriority;
+import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.storage.mvcc.ReadView;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * The threads for reads that may take long ("keelson-read-N"), the one for those that read
+ * everything ("keelson-hash"), and those that copy everything to a client ("keelson-save-N"), so
+ * that they delay no others. Each read has a view of its own.
+ */
+public final class ReadPool implements AutoCloseable {
+  private static final long CLOSE_SECONDS = 5;
+
+  /** Reads of everything that wait for the one under way. */
+  private static final int MAX_QUEUED_OF_EVERYTHING = 4;
+
+  /** Each holds a view of the store, and so the space of what is compacted meanwhile. */
+  static final int MAX_COPIES = 4;
+
+  private final ThreadPoolExecutor threads;
+  private final ThreadPoolExecutor everything;
+  private final ThreadPoolExecutor copies;
+  private final Supplier<ReadView> views;
+
+  public ReadPool(
+      int threadCount, int maxQueued, Supplier<ReadView> views, UncaughtExceptionHandler bugs) {
+    this.views = views;
+    var named = Thread.ofPlatform().daemon().uncaughtExceptionHandler(bugs);
+    this.threads = threads(threadCount, maxQueued, named.name("keelson-read-", 1).factory());
+    this.everything = threads(1, MAX_QUEUED_OF_EVERYTHING, named.name("keelson-hash").factory());
+    this.copies =
+        new ThreadPoolExecutor(
+            0,
+            MAX_COPIES,
+            1,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(), // none waits for another, which may take hours
+            named.name("keelson-save-", 1).factory()) {
+          @Override
+          protected void beforeExecute(Thread thread, Runnable copy) {
+            LowPriority.ofThisThread(); // a copy takes all that it gets, for seconds or hours
+          }
+        };
+  }
+
+  private static ThreadPoolExecutor threads(int count, int maxQueued, ThreadFactory factory) {
+    return new ThreadPoolExecutor(
+        count, count, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(maxQueued), factory);
+  }
+
+  /**
+   * Runs a read where those of its extent are done; false if too many wait already, or the pool is
+   * closed.
+   */
+  boolean offer(Extent extent, ViewRead read) {
+    var pool =
+        switch (extent) {
+          case POINT, RANGE -> threads;
+          case EVERYTHING -> everything;
+          case COPY -> copies;
+        };
+    try {
+      pool.execute(() -> ViewRead.runAll(List.of(read), views));
+      return true;
+    } catch (RejectedExecutionException e) {
+      return false;
+    }
+  }
+
+  /** Ends the reads under way, so that the store may be closed after. */
+  @Override
+  public void close() {
+    var pools = List.of(threads, everything, copies);
+    pools.forEach(ThreadPoolExecutor::shutdownNow);
+    try {
+      for (var pool : pools) {
+        pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,491 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
+import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.server.api.call.ServiceBinder.UnaryCalls;
+import dev.keelson.server.state.apply.AnswerTooLargeException;
+import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.storage.mvcc.ReadView;
+import io.grpc.KnownLength;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One unary call, between the gRPC library and its handler. What the library tells of it comes on
+ * its connection's thread; its answer may come from any.
+ */
+final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
+    implements CallContext, Answer<R> {
+  /** What a stored value is assumed to take while its size is not known. */
+  private static final int LARGE_VALUE_BYTES = 2 << 20;
+
+  private static final byte[] NO_MESSAGE = {};
+
+  @SuppressWarnings("rawtypes") // there is no class literal of a parameterized type
+  private static final AtomicIntegerFieldUpdater<UnaryCall> ANSWERED =
+      AtomicIntegerFieldUpdater.newUpdater(UnaryCall.class, "answered");
+
+  private final ServerCall<InputStream, R> call;
+  private final Metadata headers;
+  private final UnaryMethod<Q, R> method;
+  private final UnaryCalls<Q, R> all;
+  private final CallEnvironment environment;
+  private final CallLane lane;
+  private final ClientAccount account;
+
+  /** The message, from its last byte until the client ends the stream. */
+  private final Holding unstarted;
+
+  private final RequestMemory requestMemory;
+
+  /** A large response, until it is encoded. */
+  private final Holding building;
+
+  /** The response, until the client has read it. */
+  private final Holding unread;
+
+  private final long startedNanos;
+  private final long begunNanos;
+
+  /** What the end of the client's messages sets off; what it is depends on what they were. */
+  private Runnable begin = this::refuseMissingRequest;
+
+  private boolean received;
+  private boolean over;
+
+  /** What a handler wants done in the end. */
+  private Runnable atEnd = () -> {};
+
+  private byte[] message = NO_MESSAGE;
+
+  /** It reads few keys, whose values count only once they are answered. */
+  private boolean readsPoints;
+
+  /** The request, once it is read. */
+  private Object asked = "";
+
+  private volatile int answered;
+
+  /** The memory of the latest range read, which its response takes over. */
+  private volatile @Nullable CallReadMemory reading;
+
+  UnaryCall(
+      ServerCall<InputStream, R> call, Metadata headers, UnaryCalls<Q, R> all, CallLane lane) {
+    this.call = call;
+    this.headers = headers;
+    this.method = all.method();
+    this.all = all;
+    this.environment = all.environment();
+    this.lane = lane;
+    this.account = ServiceBinder.accountOf(call);
+    this.unstarted = account.holding(Use.INPUT);
+    this.requestMemory = new RequestMemory(account);
+    this.building = account.holding(Use.BUILDING);
+    this.unread = account.holding(Use.OUTPUT);
+    this.startedNanos = all.measures().callStarted();
+    this.begunNanos = environment.slowCalls().begin();
+  }
+
+  @Override
+  public void onMessage(InputStream stream) {
+    if (received) {
+      begin = () -> fail(StatusCode.INTERNAL, "more than one request message for a unary call");
+      return;
+    }
+    received = true;
+    try {
+      receive(stream);
+    } catch (IOException e) {
+      begin = this::failUnreadable;
+    }
+  }
+
+  private void receive(InputStream stream) throws IOException {
+    int max = environment.maxMessageBytes();
+    int knownSize = stream instanceof KnownLength ? stream.available() : 0;
+    // A compressed message's size is known only when it is read.
+    byte[] bytes = stream.readNBytes(max + 1);
+    int size = Math.max(knownSize, bytes.length);
+    if (size > max) {
+      begin = () -> failTooLarge(size);
+    } else if (unstarted.set(size)) {
+      all.measures().messageReceived(size);
+      message = bytes;
+      begin = this::parse;
+    } else {
+      unstarted.close();
+      refuseForMemory();
+    }
+  }
+
+  @Override
+  public void onHalfClose() {
+    begin.run();
+  }
+
+  private void parse() {
+    byte[] bytes = message;
+    forgetMessage();
+    try {
+      long objectBytes = all.reader().objectBytes(bytes);
+      if (objectBytes > environment.admission().maxParsedBytes()) {
+        fail(EtcdError.REQUEST_TOO_LARGE);
+      } else if (requestMemory.admit(bytes.length + objectBytes)) {
+        start(all.reader().parse(bytes));
+      } else {
+        refuseForMemory();
+      }
+    } catch (IOException e) {
+      failUnreadable();
+    }
+  }
+
+  private void forgetMessage() {
+    message = NO_MESSAGE;
+    unstarted.close();
+  }
+
+  private void refuseForMemory() {
+    boolean isLogin = method.right() == Right.NONE;
+    fail(isLogin ? EtcdError.BUSY : EtcdError.REQUEST_TOO_MANY_REQUESTS);
+  }
+
+  private void start(Q request) {
+    asked = request;
+    var refusal = environment.gate().refuse(headers, method.allowedOnLearner().test(request));
+    if (refusal.isPresent()) {
+      fail(refusal.get());
+      return;
+    }
+    try {
+      switch (method.right()) {
+        case USER -> require(AuthSession::anonymousRefusal, request);
+        case ADMIN -> require(AuthSession::adminRefusal, request);
+        case NONE, KEYS, COMMAND, ACCOUNT, PARTS -> handle(request);
+      }
+    } catch (RuntimeException e) {
+      failUnexpectedly(e);
+    }
+  }
+
+  private void require(Function<AuthSession, Optional<EtcdError>> check, Q request) {
+    environment.access().require(check, this, this, _ -> handle(request));
+  }
+
+  private void handle(Q request) {
+    method.handler().handle(request, this, this);
+  }
+
+  @Override
+  public void onComplete() {
+    release();
+  }
+
+  @Override
+  public void onCancel() {
+    settle(Status.Code.CANCELLED);
+    release();
+  }
+
+  private void release() {
+    over = true;
+    atEnd.run();
+    forgetMessage();
+    building.close();
+    unread.close();
+    requestMemory.release();
+  }
+
+  @Override
+  public void retainRequest() {
+    requestMemory.retain();
+  }
+
+  @Override
+  public void releaseRequest() {
+    requestMemory.release();
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return call.isCancelled();
+  }
+
+  @Override
+  public void resume(Runnable work) {
+    if (!isCancelled()) {
+      lane.execute(() -> runUnlessCancelled(work));
+    }
+  }
+
+  @Override
+  public void resumeAfter(long millis, Runnable work) {
+    lane.schedule(millis, () -> runUnlessCancelled(work));
+  }
+
+  @Override
+  public void whenOver(Runnable work) {
+    if (over) {
+      work.run();
+    } else {
+      atEnd = work;
+      requestMemory.park();
+    }
+  }
+
+  @Override
+  public CallContext detached() {
+    return new Detached();
+  }
+
+  @Override
+  public boolean hasAnswerMemory() {
+    return account.hasResponseMemory(LARGE_VALUE_BYTES);
+  }
+
+  @Override
+  public Credentials credentials() {
+    return new Credentials.OfCall(headers, call.getAttributes());
+  }
+
+  private void runUnlessCancelled(Runnable work) {
+    if (!isCancelled()) {
+      run(work);
+    }
+  }
+
+  private void run(Runnable work) {
+    try {
+      work.run();
+    } catch (RuntimeException e) {
+      failUnexpectedly(e);
+    }
+  }
+
+  @Override
+  public void read(Extent extent, Consumer<ReadView> read) {
+    switch (extent) {
+      case POINT -> {
+        readsPoints = true;
+        retainRequest();
+        lane.read(new CallRead(read));
+      }
+      case RANGE -> readRange(read, environment.admission().roomPatienceMillis());
+      case EVERYTHING, COPY -> readBounded(extent, read, this::fail);
+    }
+  }
+
+  /**
+   * Reads once the answers of others leave room. To be refused costs a client more than to wait: it
+   * asks for the same again.
+   */
+  private void readRange(Consumer<ReadView> read, long patienceMillis) {
+    readBounded(
+        Extent.RANGE,
+        read,
+        error -> {
+          if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS && patienceMillis > 0) {
+            long wait = Admission.ROOM_LOOK_MILLIS;
+            resumeAfter(wait, () -> readRange(read, patienceMillis - wait));
+          } else {
+            fail(error);
+          }
+        });
+  }
+
+  /** The answer is in the connection's buffers, and counted there, when the read returns. */
+  private void readBounded(Extent extent, Consumer<ReadView> read, Consumer<EtcdError> refused) {
+    var bounded =
+        new CallRead(
+            view -> {
+              try (var memory = account.readMemory()) {
+                reading = memory;
+                read.accept(new BoundedView(view, memory));
+              } catch (AnswerTooLargeException e) {
+                refused.accept(e.error());
+              }
+            });
+    retainRequest();
+    if (!hasAnswerMemory() || !environment.readPool().offer(extent, bounded)) {
+      releaseRequest();
+      refused.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  @Override
+  public void success(R response) {
+    int size = EncodedAnswer.sizeOf(response);
+    boolean large = size > ClientAccount.SMALL_BYTES;
+    if (large && readsPoints && !account.hasResponseMemory(size)) {
+      fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      return;
+    }
+    var read = reading;
+    if (read != null) {
+      read.close();
+    }
+    if ((large && !holdResult(size)) || !settle(Status.Code.OK)) {
+      return;
+    }
+    all.measures().messageSent(response);
+    call.sendHeaders(new Metadata());
+    var status = send(response);
+    building.close();
+    unread.set(size);
+    call.close(status, new Metadata());
+  }
+
+  @Override
+  public boolean holdResult(long bytes) {
+    if (building.set(bytes) && !account.isClosed()) {
+      return true;
+    }
+    building.close();
+    close(environment.admission().exhausted()); // not "too many requests": a write is applied
+    return false;
+  }
+
+  /** A list reads its values while it is encoded, and may meet a damaged file only then. */
+  private Status send(R response) {
+    try {
+      call.sendMessage(response);
+      return Status.OK;
+    } catch (RuntimeException e) {
+      environment.failures().callFailed(method.name(), e);
+      return Status.INTERNAL.withDescription(EtcdError.INTERNAL_ERROR.message());
+    }
+  }
+
+  @Override
+  public void fail(StatusCode code, String message) {
+    close(Status.fromCodeValue(code.number()).withDescription(message));
+  }
+
+  private void close(Status status) {
+    if (settle(status.getCode())) {
+      call.close(status, new Metadata());
+    }
+  }
+
+  /** True once, and only while the client waits. */
+  private boolean settle(Status.Code code) {
+    if (answered != 0 || !ANSWERED.compareAndSet(this, 0, 1)) {
+      return false;
+    }
+    boolean listened = !call.isCancelled();
+    var end = listened ? code : Status.Code.CANCELLED;
+    all.measures().callEnded(end, startedNanos);
+    environment.slowCalls().ended(method.name(), begunNanos, asked, call.getAttributes(), end);
+    return listened;
+  }
+
+  private void failUnexpectedly(RuntimeException cause) {
+    environment.failures().callFailed(method.name(), cause);
+    fail(EtcdError.INTERNAL_ERROR);
+  }
+
+  private void failTooLarge(int size) {
+    fail(
+        StatusCode.RESOURCE_EXHAUSTED,
+        RequestChecks.messageTooLarge(size, environment.maxMessageBytes()));
+  }
+
+  private void failUnreadable() {
+    fail(StatusCode.INTERNAL, "grpc: error unmarshalling request");
+  }
+
+  private void refuseMissingRequest() {
+    fail(StatusCode.INTERNAL, "no request message for a unary call");
+  }
+
+  /** The call, but that its end changes nothing. */
+  private final class Detached implements CallContext {
+    @Override
+    public boolean isCancelled() {
+      return false;
+    }
+
+    @Override
+    public void resume(Runnable work) {
+      lane.execute(() -> UnaryCall.this.run(work));
+    }
+
+    @Override
+    public void resumeAfter(long millis, Runnable work) {
+      lane.schedule(
+          millis,
+          () -> {
+            if (!over) {
+              UnaryCall.this.run(work);
+            }
+          });
+    }
+
+    @Override
+    public void whenOver(Runnable work) {
+      UnaryCall.this.whenOver(work);
+    }
+
+    @Override
+    public void retainRequest() {
+      UnaryCall.this.retainRequest();
+    }
+
+    @Override
+    public void releaseRequest() {
+      UnaryCall.this.releaseRequest();
+    }
+
+    @Override
+    public CallContext detached() {
+      return this;
+    }
+
+    @Override
+    public boolean hasAnswerMemory() {
+      return UnaryCall.this.hasAnswerMemory();
+    }
+
+    @Override
+    public Credentials credentials() {
+      return UnaryCall.this.credentials();
+    }
+
+    @Override
+    public void read(Extent extent, Consumer<ReadView> read) {
+      UnaryCall.this.read(extent, read);
+    }
+  }
+
+  /** A read of this call; one whose client has gone costs nothing more. */
+  private final class CallRead implements ViewRead {
+    private final Consumer<ReadView> read;
+
+    CallRead(Consumer<ReadView> read) {
+      this.read = read;
+    }
+
+    @Override
+    public void run(ReadView view) {
+      if (!isCancelled()) {
+        read.accept(view);
+      }
+      releaseRequest(); // after an exception, failed() does
+    }
+
+    @Override
+    public void failed(RuntimeException cause) {
+      releaseRequest();
+      failUnexpectedly(cause);
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.keelson.server.api.grpc;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.MessageLite;
+import dev.keelson.server.api.call.EncodedAnswer;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/** Writes answers as gRPC sends them: a flag, the length, and the message, copied once. */
+final class AnswerBytes {
+  static final int PREFIX_BYTES = 5;
+
+  /** A second answer is often followed by more. */
+  private static final int ROOM_FOR_MORE_BYTES = 8 << 10;
+
+  private AnswerBytes() {}
+
+  static int sizeOf(Object message) {
+    return switch (message) {
+      case MessageLite protobuf -> protobuf.getSerializedSize(); // kept in the message
+      case EncodedAnswer encoded -> encoded.size();
+      default -> throw new IllegalArgumentException("no answer: " + message.getClass());
+    };
+  }
+
+  /** Writes a message of that size, in a buffer that has the room. */
+  static void write(Object message, int size, ByteBuf target) {
+    target.writeByte(0).writeInt(size);
+    int start = target.writerIndex();
+    var room = target.internalNioBuffer(start, size);
+    switch (message) {
+      case MessageLite protobuf -> write(protobuf, CodedOutputStream.newInstance(room));
+      case EncodedAnswer encoded -> encoded.writeTo(room);
+      default -> throw new IllegalArgumentException("no answer: " + message.getClass());
+    }
+    target.writerIndex(start + size);
+  }
+
+  private static void write(MessageLite message, CodedOutputStream target) {
+    try {
+      message.writeTo(target);
+      target.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException("a buffer of the message's own size is too small", e);
+    }
+  }
+
+  /**
+   * Adds a message to others, perhaps in a new buffer; the old one is this method's then.
+   *
+   * @param expectedBytes of all messages that will share the buffer
+   */
+  static ByteBuf append(
+      Object message, ByteBuf others, int expectedBytes, ByteBufAllocator allocator) {
+    int size = sizeOf(message);
+    int needed = PREFIX_BYTES + size;
+    var target = others;
+    if (others.writableBytes() < needed) {
+      int held = others.readableBytes();
+      int more = Math.max(expectedBytes, ROOM_FOR_MORE_BYTES);
+      int room = held == 0 ? needed : Math.max(2 * held, more) + needed;
+      target = allocator.directBuffer(room);
+      target.writeBytes(others);
+      others.release();
+    }
+    write(message, size, target);
+    return target;
+  }
+}

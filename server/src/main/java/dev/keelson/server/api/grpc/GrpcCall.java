@@ -1,0 +1,357 @@
+package dev.keelson.server.api.grpc;
+
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MessageBytes;
+import dev.keelson.server.api.call.RequestChecks;
+import io.grpc.Attributes;
+import io.grpc.Codec;
+import io.grpc.Decompressor;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+
+/**
+ * One gRPC call on its stream. What comes from the client is handled on the connection's thread;
+ * what goes to it is written there, all that is ready at once.
+ */
+abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements ChannelFutureListener {
+  /** The HTTP/2 stream with its flow control state, and this call. */
+  private static final int STREAM_BYTES = 1 << 10;
+
+  final GrpcConnection connection;
+  final ChannelHandlerContext context;
+  final Http2Stream stream;
+  private final MethodDescriptor<InputStream, R> method;
+  private final Decompressor decompressor;
+
+  /** The call's own; what happens before it is known has nobody to tell. */
+  private Listener<InputStream> listener = new Listener<>() {};
+
+  private final MessageReader reader = new MessageReader();
+
+  /** The stream and its headers. */
+  private final Holding state;
+
+  /** The buffers of {@link #reader} and {@link #unread}. */
+  private final Holding input;
+
+  /** What came before anybody asked for it; the stream's window bounds it. */
+  private ByteBuf unread = Unpooled.EMPTY_BUFFER;
+
+  /** How many messages the call has asked for. */
+  private int requested;
+
+  private boolean reading;
+  private boolean inputEnded;
+  private boolean halfClosed;
+
+  /** The last frame is on its way to the client: how that goes decides how the call has ended. */
+  private boolean ending;
+
+  private boolean over;
+  private long deadlineNanos = Deadlines.NEVER;
+  private volatile boolean cancelled;
+
+  GrpcCall(
+      GrpcConnection connection,
+      ChannelHandlerContext context,
+      Http2Stream stream,
+      MethodDescriptor<InputStream, R> method,
+      Decompressor decompressor) {
+    this.connection = connection;
+    this.context = context;
+    this.stream = stream;
+    this.method = method;
+    this.decompressor = decompressor;
+    this.state = connection.account().holding(Use.STATE);
+    this.input = connection.account().holding(Use.INPUT);
+  }
+
+  /** Charges the stream to the budget; false if there is no memory for it. */
+  final boolean admit(int headerBytes) {
+    return state.set(STREAM_BYTES + headerBytes);
+  }
+
+  final void open(Listener<InputStream> opened) {
+    listener = opened;
+  }
+
+  // From the client
+
+  /** Takes a DATA frame; returns how many of its bytes the client may send anew. */
+  final int receive(ByteBuf data, boolean last) {
+    inputEnded |= last;
+    int size = data.readableBytes();
+    if (!unread.isReadable()) {
+      readFrom(data);
+    }
+    if (isOver() || !data.isReadable()) {
+      chargeInput();
+      return size;
+    }
+    int kept = data.readableBytes();
+    if (!unread.isReadable()) {
+      unread = Unpooled.buffer(kept);
+    }
+    unread.discardSomeReadBytes();
+    unread.writeBytes(data); // a copy: a slice would keep all that was read of the socket with it
+    chargeInput();
+    return size - kept;
+  }
+
+  private void chargeInput() {
+    if (!input.set((long) reader.allocatedBytes() + unread.capacity()) && !isOver()) {
+      refuse(outOfMemory());
+    }
+  }
+
+  /** A unary call has not begun, and its client may safely retry. A stream's client reconnects. */
+  final Status outOfMemory() {
+    var error =
+        method.getType() == MethodDescriptor.MethodType.UNARY
+            ? EtcdError.REQUEST_TOO_MANY_REQUESTS
+            : EtcdError.BUSY;
+    return Status.fromCodeValue(error.code().number()).withDescription(error.message());
+  }
+
+  final void inputEnded() {
+    inputEnded = true;
+    readFrom(unread);
+  }
+
+  @Override
+  public final void request(int count) {
+    requested += count;
+    if (reading || !unread.isReadable()) {
+      return; // the reader sees it
+    }
+    int before = unread.readableBytes();
+    readFrom(unread);
+    if (!isOver()) {
+      connection.allow(context, stream, before - unread.readableBytes());
+    }
+    if (isOver() || !unread.isReadable()) {
+      forgetUnread();
+    }
+    chargeInput();
+  }
+
+  private void forgetUnread() {
+    unread.release();
+    unread = Unpooled.EMPTY_BUFFER;
+  }
+
+  /** Tells the call the messages that it has asked for, and then of their end. */
+  private void readFrom(ByteBuf source) {
+    reading = true;
+    try {
+      while (requested > 0 && source.isReadable() && !isOver()) {
+        readMessage(source);
+      }
+    } finally {
+      reading = false;
+    }
+    if (inputEnded && !source.isReadable() && !isOver() && !halfClosed) {
+      halfClosed = true;
+      if (reader.heldBytes() > 0) {
+        refuse(Status.INTERNAL.withDescription("unexpected EOF"));
+      } else {
+        listener.onHalfClose();
+      }
+    }
+  }
+
+  private void readMessage(ByteBuf data) {
+    if (reader.read(data, connection.maxMessageBytes())) {
+      input.set(unread.capacity()); // the listener charges the message
+      tell(reader.isCompressed(), reader.take());
+    } else if (reader.announcedBytes() > connection.maxMessageBytes()) {
+      var text =
+          RequestChecks.messageTooLarge(reader.announcedBytes(), connection.maxMessageBytes());
+      refuse(Status.RESOURCE_EXHAUSTED.withDescription(text));
+    }
+  }
+
+  private void tell(boolean compressed, byte[] message) {
+    if (compressed && decompressor.equals(Codec.Identity.NONE)) {
+      var text = "grpc: compressed flag set with identity or empty encoding";
+      refuse(Status.INTERNAL.withDescription(text));
+      return;
+    }
+    requested--;
+    // Closing frees the native memory of a decompressor.
+    try (var bytes = compressed ? decompressed(message) : new MessageBytes(message)) {
+      listener.onMessage(bytes);
+    } catch (IOException e) {
+      throw new UncheckedIOException("a message in memory cannot be closed", e);
+    }
+  }
+
+  private InputStream decompressed(byte[] bytes) {
+    try {
+      return decompressor.decompress(new ByteArrayInputStream(bytes));
+    } catch (IOException e) {
+      return new BrokenMessage(e);
+    }
+  }
+
+  /** Ends the call and gives up what it has of the message. */
+  final void refuse(Status status) {
+    reader.forget();
+    breakOff(status);
+  }
+
+  // To the client
+
+  /** Writes what is ready; on the connection's thread. */
+  abstract void write();
+
+  /** Sends the status in place of any answer that is not on its way yet. */
+  abstract void end(Status status);
+
+  /** Nothing may be written any more. */
+  final boolean isOver() {
+    return ending || over;
+  }
+
+  /** Writes the end of the stream. */
+  final void writeEnd(Http2Headers trailers) {
+    ending = true;
+    var sent =
+        connection
+            .encoder()
+            .writeHeaders(context, stream.id(), trailers, 0, true, context.newPromise());
+    sent.addListener(this);
+  }
+
+  /** The end of the stream is written by somebody else, who tells this call. */
+  final void ending() {
+    ending = true;
+  }
+
+  @Override
+  public final void operationComplete(ChannelFuture sent) {
+    if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
+      // What the client still sends is of no use (RFC 9113, section 8.1).
+      var _ =
+          connection
+              .encoder()
+              .writeRstStream(
+                  context, stream.id(), Http2Error.NO_ERROR.code(), context.newPromise());
+      context.flush();
+    }
+    if (sent.isSuccess()) {
+      finish();
+    } else {
+      cancelled();
+    }
+  }
+
+  private void finish() {
+    if (!over) {
+      over = true;
+      listener.onComplete();
+    }
+  }
+
+  final void tellReady() {
+    listener.onReady();
+  }
+
+  // The end
+
+  /** The stream is gone: after its end was written, or because the client or connection is. */
+  final void streamClosed() {
+    state.close();
+    input.close();
+    reader.forget();
+    if (!reading) {
+      forgetUnread();
+    }
+    if (!ending) {
+      cancelled();
+    }
+  }
+
+  /** Answers in place of the call, which is told first: nothing of it may follow. */
+  private void breakOff(Status status) {
+    cancelled();
+    end(status);
+  }
+
+  private void cancelled() {
+    if (!over) {
+      over = true;
+      cancelled = true;
+      listener.onCancel();
+    }
+  }
+
+  final void expiresAt(long nanos) {
+    deadlineNanos = nanos;
+  }
+
+  final long deadlineNanos() {
+    return over ? Deadlines.NEVER : deadlineNanos;
+  }
+
+  /** The client waits no longer. */
+  final void expire() {
+    if (!isOver()) {
+      breakOff(Status.DEADLINE_EXCEEDED.withDescription("context deadline exceeded"));
+    }
+  }
+
+  @Override
+  public final boolean isCancelled() {
+    return cancelled;
+  }
+
+  @Override
+  public final Attributes getAttributes() {
+    return connection.client();
+  }
+
+  @Override
+  public final MethodDescriptor<InputStream, R> getMethodDescriptor() {
+    return method;
+  }
+
+  /** Calls send no metadata of their own before their answers. */
+  @Override
+  public void sendHeaders(Metadata headers) {}
+
+  /** A compressed message whose first bytes already make no sense. */
+  private static final class BrokenMessage extends InputStream {
+    private final IOException cause;
+
+    BrokenMessage(IOException cause) {
+      this.cause = cause;
+    }
+
+    @Override
+    public int read() throws IOException {
+      throw cause;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+      throw cause;
+    }
+  }
+}

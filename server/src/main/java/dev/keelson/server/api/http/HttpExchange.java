@@ -1,0 +1,31 @@
+package dev.keelson.server.api.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.EventLoop;
+import java.util.Map;
+
+/**
+ * Sends the answer of one request. Confined to the connection's thread; ignores calls once the
+ * request is over.
+ */
+public interface HttpExchange {
+  EventLoop loop();
+
+  /** Sends a complete answer. */
+  void reply(HttpReply reply);
+
+  /** Begins an answer of unknown length. */
+  void start(String contentType, Map<String, String> headers);
+
+  /** Sends a part of the answer that was begun. */
+  void send(ByteBuf part);
+
+  /** Ends the answer that was begun. */
+  void finish();
+
+  /** Resumes a request body that its receiver has paused. */
+  void readOn();
+
+  /** Whether the client keeps up; a sender pauses while it does not. */
+  boolean isWritable();
+}

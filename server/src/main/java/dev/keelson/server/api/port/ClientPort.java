@@ -1,0 +1,177 @@
+package dev.keelson.server.api.port;
+
+import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.CallEnvironment;
+import dev.keelson.server.api.call.CallGate;
+import dev.keelson.server.api.call.CallLanes;
+import dev.keelson.server.api.call.FailureLog;
+import dev.keelson.server.api.call.OpenStreams;
+import dev.keelson.server.api.call.ReadPool;
+import dev.keelson.server.api.call.ServiceBinder;
+import dev.keelson.server.api.call.SlowCalls;
+import dev.keelson.server.api.call.UnknownMethods;
+import dev.keelson.server.api.gateway.JsonGateway;
+import dev.keelson.server.api.grpc.GrpcMethods;
+import dev.keelson.server.api.service.ClientServices;
+import dev.keelson.server.api.service.ServiceDependencies;
+import java.io.IOException;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.net.SocketAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+
+/**
+ * Where clients are served: gRPC and HTTP on the same addresses, told apart by a connection's first
+ * bytes. A few event loops ("keelson-client-N") carry all connections; nothing that runs on them
+ * blocks.
+ */
+public final class ClientPort implements AutoCloseable {
+  private static final int LOOKS_IN_ELECTION_TIMEOUT = 4;
+
+  /** Calls under way get this long to finish. */
+  private static final long CLOSE_GRACE_MILLIS = 1_000;
+
+  /** The gRPC library's accounts of connections and streams that any client can end badly. */
+  private static final List<Logger> NOISE =
+      List.of(
+          Logger.getLogger("io.grpc.netty.NettyServerTransport.connections"),
+          Logger.getLogger("io.grpc.netty.NettyServerHandler"));
+
+  private final PortServers servers;
+  private final EventLoops loops;
+  private final ReadPool readPool;
+  private final OpenStreams streams;
+
+  private ClientPort(
+      PortServers servers, EventLoops loops, ReadPool readPool, OpenStreams streams) {
+    this.servers = servers;
+    this.loops = loops;
+    this.readPool = readPool;
+    this.streams = streams;
+  }
+
+  /**
+   * Listens on all addresses and serves from then on.
+   *
+   * @throws IOException if an address cannot be bound
+   */
+  public static ClientPort start(ClientPortConfig config, ServiceDependencies dependencies)
+      throws IOException {
+    NOISE.forEach(logger -> logger.setLevel(Level.OFF));
+    var budget = config.budget();
+    var failure = dependencies.failure();
+    UncaughtExceptionHandler bugs = (thread, bug) -> failure.memberFailed(thread.getName(), bug);
+    var loops = EventLoops.start(config.eventLoopThreads(), bugs);
+    var readPool =
+        new ReadPool(
+            config.readThreads(), budget.maxQueuedRangeReads(), dependencies.views(), bugs);
+    long electionTimeoutMillis = config.streams().electionTimeoutMillis();
+    var streams =
+        new OpenStreams(
+            dependencies.replica()::status, dependencies.clock(), electionTimeoutMillis);
+    var environment =
+        new CallEnvironment(
+            new CallGate(dependencies.replica()::status),
+            new Admission(budget),
+            readPool,
+            new FailureLog(dependencies.clock(), failure),
+            new SlowCalls(dependencies.clock(), config.callWarningNanos()),
+            streams,
+            dependencies.monitoring().calls(),
+            dependencies.access(),
+            config.limits().maxRequestBytes() + PortServers.MESSAGE_OVERHEAD_BYTES);
+    var servers = servers(config, dependencies, environment, loops);
+    var port = new ClientPort(servers, loops, readPool, streams);
+    try {
+      servers.listen(config.addresses());
+    } catch (IOException e) {
+      port.close();
+      throw e;
+    }
+    long lookMillis = Math.max(1, electionTimeoutMillis / LOOKS_IN_ELECTION_TIMEOUT);
+    loops.repeat(
+        lookMillis,
+        () -> {
+          streams.look();
+          if (dependencies.quota().isAside()) {
+            streams.endFollowers();
+          }
+        });
+    loops.repeat(Admission.TICK_MILLIS, environment.admission()::tick);
+    return port;
+  }
+
+  private static PortServers servers(
+      ClientPortConfig config,
+      ServiceDependencies dependencies,
+      CallEnvironment environment,
+      EventLoops loops) {
+    var api = new ClientServices(dependencies, config.limits(), environment.admission());
+    var services = new ServiceBinder(environment, config.decorator()).bind(api.methods());
+    var unknown = UnknownMethods.beside(services);
+    var lanes = new CallLanes(dependencies.views());
+    dependencies.monitoring().calls().waitingIn(lanes::depth);
+    dependencies.monitoring().calls().budgetIs(environment.admission());
+    var gateway = new JsonGateway(api.methods(), services, unknown, lanes, environment);
+    var routes = new PortRoutes(config, dependencies, gateway);
+    var tls =
+        config
+            .security()
+            .map(given -> new TlsHandshakes(given, config.patienceMillis(), dependencies.clock()));
+    return new PortServers(
+        config.limits(),
+        config.connections(),
+        loops,
+        kind ->
+            new ClientProtocols(
+                lanes,
+                environment,
+                kind.serves().hasGrpc() ? GrpcMethods.of(services, unknown) : GrpcMethods.none(),
+                routes.of(kind.serves()),
+                kind.tls() ? Optional.of(tls.orElseThrow()) : Optional.empty(),
+                config.patienceMillis(),
+                dependencies.joined(),
+                dependencies.clock()),
+        dependencies.clock());
+  }
+
+  /** Where it listens, with the ports that were taken; addresses of one kind stand together. */
+  public List<SocketAddress> addresses() {
+    return servers.addresses();
+  }
+
+  /** Runs something on each event loop; on how many. */
+  public int onEventLoops(Runnable task) {
+    int given = 0;
+    for (var loop : loops.group()) {
+      loop.execute(task);
+      given++;
+    }
+    return given;
+  }
+
+  /** Takes no more calls, and ends those under way; to be closed still. */
+  public void breakOff() {
+    servers.shutdownNow();
+  }
+
+  /** Takes no more calls, waits a moment for those under way, and closes every connection. */
+  @Override
+  public void close() {
+    servers.shutdown();
+    streams.endAll();
+    try {
+      if (!servers.awaitTermination(CLOSE_GRACE_MILLIS)) {
+        servers.shutdownNow();
+        servers.awaitTermination(CLOSE_GRACE_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      servers.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
+    readPool.close();
+    loops.close();
+  }
+}

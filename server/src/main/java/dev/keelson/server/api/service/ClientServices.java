@@ -1,0 +1,120 @@
+package dev.keelson.server.api.service;
+
+import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.ApiMethod;
+import dev.keelson.server.api.call.LinearizableReads;
+import dev.keelson.server.api.call.StreamHandler;
+import dev.keelson.server.api.call.StreamMethod;
+import dev.keelson.server.api.call.UnaryHandler;
+import dev.keelson.server.api.call.UnaryMethod;
+import dev.keelson.server.backup.ReadRate;
+import dev.keelson.server.config.ServerConfig;
+import io.grpc.MethodDescriptor;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The API of one member: the methods that its services declare. A port binds them to sockets; the
+ * simulator calls them without.
+ */
+public final class ClientServices {
+  /** What etcd adds to max-request-bytes where it decides to send a watch's answer in parts. */
+  private static final int FRAGMENT_BYTES = 512 << 10;
+
+  private final Map<String, ApiMethod<?, ?>> methods;
+
+  /**
+   * Assembles the services of a member.
+   *
+   * @param admission of the port that binds them: large answers count there
+   */
+  public ClientServices(
+      ServiceDependencies member, ServerConfig.Limits limits, Admission admission) {
+    var byName = new LinkedHashMap<String, ApiMethod<?, ?>>();
+    services(member, limits, admission)
+        .flatMap(List::stream)
+        .forEach(method -> byName.put(method.name(), method));
+    this.methods = Collections.unmodifiableMap(byName);
+  }
+
+  private static Stream<List<ApiMethod<?, ?>>> services(
+      ServiceDependencies member, ServerConfig.Limits limits, Admission admission) {
+    var replica = member.replica();
+    var access = member.access();
+    var auth = member.auth();
+    var headers = new ResponseHeaders(member.identity(), replica::status, member.revision());
+    var space = new OutOfSpace(member.quota());
+    var limit = new RequestLimit(limits.maxRequestBytes());
+    var proposals = new Proposals(replica, access, limit, member.alarms(), space);
+    var reads = new LinearizableReads(replica, access);
+    var kv =
+        new KvService(
+            proposals,
+            reads,
+            access,
+            space,
+            member.compaction(),
+            headers,
+            new TxnValidator(limits.maxTxnOps()),
+            new RangeStream(replica, headers, access, admission));
+    var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
+    var sessions = new SessionLeases(leases);
+    var queues = member.leases().watch();
+    var logins = new Logins(replica, auth, headers, new LoginLog(member.clock()));
+    int fragmentBytes = limits.maxRequestBytes() + FRAGMENT_BYTES;
+    return Stream.of(
+        kv.methods(),
+        leases.methods(),
+        new MigrationService(kv).methods(),
+        new LockService(kv, sessions, queues).methods(),
+        new ElectionService(kv, sessions, queues, reads, headers, access).methods(),
+        new ClusterService(replica, member.members(), member.reconfiguration(), headers, access)
+            .methods(),
+        new MaintenanceService(
+                replica,
+                proposals,
+                member.members(),
+                member.store(),
+                member.leadership(),
+                member.quota(),
+                member.alarms(),
+                member.version(),
+                headers,
+                new SnapshotStream(
+                    new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())))
+            .methods(),
+        new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
+        new WatchService(member.watch(), headers, fragmentBytes, access).methods(),
+        new HealthService().methods());
+  }
+
+  /** All of them, a service after the other. */
+  public Collection<ApiMethod<?, ?>> methods() {
+    return methods.values();
+  }
+
+  /** By its full name, such as {@code etcdserverpb.KV/Put}. */
+  public ApiMethod<?, ?> method(String name) {
+    var method = methods.get(name);
+    if (method == null) {
+      throw new IllegalArgumentException("no service has a method " + name);
+    }
+    return method;
+  }
+
+  /** The handler of a method with one request and one answer. */
+  @SuppressWarnings("unchecked") // a method has the types of its descriptor
+  public <Q, R> UnaryHandler<Q, R> unary(MethodDescriptor<Q, R> descriptor) {
+    return ((UnaryMethod<Q, R>) method(descriptor.getFullMethodName())).handler();
+  }
+
+  /** The handler of a method with streams. */
+  @SuppressWarnings("unchecked") // a method has the types of its descriptor
+  public <Q, R> StreamHandler<Q, R> stream(MethodDescriptor<Q, R> descriptor) {
+    return ((StreamMethod<Q, R>) method(descriptor.getFullMethodName())).handler();
+  }
+}

@@ -1,0 +1,238 @@
+package dev.keelson.server.api.service;
+
+import static dev.keelson.server.api.call.ApiMethod.stream;
+import static dev.keelson.server.api.call.ApiMethod.unary;
+import static dev.keelson.server.api.call.Right.PARTS;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.status.StatusCode;
+import dev.keelson.api.v3electionpb.CampaignRequest;
+import dev.keelson.api.v3electionpb.CampaignResponse;
+import dev.keelson.api.v3electionpb.ElectionGrpc;
+import dev.keelson.api.v3electionpb.LeaderKey;
+import dev.keelson.api.v3electionpb.LeaderRequest;
+import dev.keelson.api.v3electionpb.LeaderResponse;
+import dev.keelson.api.v3electionpb.ProclaimRequest;
+import dev.keelson.api.v3electionpb.ProclaimResponse;
+import dev.keelson.api.v3electionpb.ResignRequest;
+import dev.keelson.api.v3electionpb.ResignResponse;
+import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.ApiMethod;
+import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.LinearizableReads;
+import dev.keelson.server.api.call.StreamReceiver;
+import dev.keelson.server.api.call.StreamSink;
+import java.util.List;
+
+/** v3electionpb.Election: elections of keys, leases and watches (E1 to E8). */
+final class ElectionService {
+  private static final String LEADER_MISSING = "\"leader\" field must be provided";
+
+  private final KvService kv;
+  private final SessionLeases sessions;
+  private final KeyWatch watch;
+  private final LinearizableReads reads;
+  private final ResponseHeaders headers;
+  private final Access access;
+
+  ElectionService(
+      KvService kv,
+      SessionLeases sessions,
+      KeyWatch watch,
+      LinearizableReads reads,
+      ResponseHeaders headers,
+      Access access) {
+    this.kv = kv;
+    this.sessions = sessions;
+    this.watch = watch;
+    this.reads = reads;
+    this.headers = headers;
+    this.access = access;
+  }
+
+  List<ApiMethod<?, ?>> methods() {
+    return List.of(
+        unary(ElectionGrpc.getCampaignMethod(), this::campaign)
+            .path("election/campaign")
+            .needs(PARTS),
+        unary(ElectionGrpc.getProclaimMethod(), this::proclaim)
+            .path("election/proclaim")
+            .needs(PARTS),
+        unary(ElectionGrpc.getLeaderMethod(), this::leader).path("election/leader").needs(PARTS),
+        stream(ElectionGrpc.getObserveMethod(), this::observe)
+            .path("election/observe")
+            .needs(PARTS),
+        unary(ElectionGrpc.getResignMethod(), this::resign).path("election/resign").needs(PARTS));
+  }
+
+  void campaign(CampaignRequest request, CallContext call, Answer<CampaignResponse> answer) {
+    sessions.with(
+        request.getLease(),
+        call,
+        answer,
+        lease -> {
+          var candidacy = new Candidacy(request, lease, call, answer);
+          kv.txn(
+              QueueKeys.stand(candidacy.prefix(), candidacy.key(), request.getValue(), lease),
+              call.detached(), // E3: also a client that goes meanwhile leaves no key behind
+              new UnknownErrors<TxnResponse>(response -> stand(candidacy, response), answer));
+        });
+  }
+
+  /** A campaign under way. */
+  private record Candidacy(
+      CampaignRequest request, long lease, CallContext call, Answer<CampaignResponse> answer) {
+    ByteString prefix() {
+      return QueueKeys.prefix(request.getName());
+    }
+
+    ByteString key() {
+      return QueueKeys.key(request.getName(), lease);
+    }
+
+    /** E1, E2: the header is that of the first transaction. */
+    void won(QueueWaiter waiter, QueuePosition position, ResponseHeader header) {
+      waiter.hold();
+      var leader =
+          LeaderKey.newBuilder()
+              .setName(request.getName())
+              .setKey(key())
+              .setRev(position.createRevision())
+              .setLease(lease);
+      answer.success(CampaignResponse.newBuilder().setHeader(header).setLeader(leader).build());
+    }
+  }
+
+  private void stand(Candidacy candidacy, TxnResponse response) {
+    var position = QueuePosition.of(response);
+    var waiter =
+        new QueueWaiter(
+            kv,
+            watch,
+            candidacy.call,
+            candidacy.prefix(),
+            candidacy.key(),
+            position.createRevision(),
+            reached -> candidacy.won(reached, position, response.getHeader()),
+            candidacy.answer);
+    if (!position.isFirst() || SessionLeases.isOfCall(candidacy.request.getLease())) {
+      waiter.guard();
+    }
+    Runnable wait =
+        () -> {
+          if (position.isFirst()) {
+            candidacy.won(waiter, position, response.getHeader());
+          } else {
+            waiter.await();
+          }
+        };
+    var value = candidacy.request.getValue();
+    if (position.found().isEmpty() || position.found().get().getValue().equals(value)) {
+      wait.run();
+    } else {
+      proclaim(candidacy, position, wait);
+    }
+  }
+
+  /** E2: the same lease with another value. */
+  private void proclaim(Candidacy candidacy, QueuePosition position, Runnable next) {
+    kv.txn(
+        QueueKeys.proclaim(
+            candidacy.key(),
+            position.createRevision(),
+            candidacy.request.getValue(),
+            candidacy.lease),
+        candidacy.call,
+        new UnknownErrors<TxnResponse>(
+            response -> {
+              if (response.getSucceeded()) {
+                next.run();
+              } else {
+                failNotLeader(candidacy.answer);
+              }
+            },
+            candidacy.answer));
+  }
+
+  private static void failNotLeader(Answer<?> answer) {
+    answer.fail(StatusCode.UNKNOWN, "election: not leader");
+  }
+
+  /** E4: only the key that won may speak; E8: without a lease it gets one. */
+  void proclaim(ProclaimRequest request, CallContext call, Answer<ProclaimResponse> answer) {
+    if (!request.hasLeader()) {
+      answer.fail(StatusCode.UNKNOWN, LEADER_MISSING);
+      return;
+    }
+    var leader = request.getLeader();
+    sessions.with(
+        leader.getLease(),
+        call,
+        answer,
+        lease ->
+            kv.txn(
+                QueueKeys.proclaim(leader.getKey(), leader.getRev(), request.getValue(), lease),
+                call,
+                new UnknownErrors<TxnResponse>(
+                    response -> {
+                      if (response.getSucceeded()) {
+                        answer.success(
+                            ProclaimResponse.newBuilder().setHeader(response.getHeader()).build());
+                      } else {
+                        failNotLeader(answer);
+                      }
+                    },
+                    answer)));
+  }
+
+  /** E5: deletes the key that won, if it is still that one. */
+  void resign(ResignRequest request, CallContext call, Answer<ResignResponse> answer) {
+    if (!request.hasLeader()) {
+      answer.fail(StatusCode.UNKNOWN, LEADER_MISSING);
+      return;
+    }
+    var leader = request.getLeader();
+    sessions.with(
+        leader.getLease(),
+        call,
+        answer,
+        _ ->
+            kv.txn(
+                QueueKeys.leave(leader.getKey(), leader.getRev()),
+                call,
+                new UnknownErrors<TxnResponse>(
+                    response ->
+                        answer.success(
+                            ResignResponse.newBuilder().setHeader(response.getHeader()).build()),
+                    answer)));
+  }
+
+  /** E6: the oldest key under the name leads. */
+  void leader(LeaderRequest request, CallContext call, Answer<LeaderResponse> answer) {
+    kv.range(
+        QueueKeys.first(QueueKeys.prefix(request.getName())),
+        call,
+        new UnknownErrors<RangeResponse>(
+            found -> {
+              if (found.getKvsCount() == 0) {
+                answer.fail(StatusCode.UNKNOWN, "election: no leader");
+              } else {
+                answer.success(
+                    LeaderResponse.newBuilder()
+                        .setHeader(found.getHeader())
+                        .setKv(found.getKvs(0))
+                        .build());
+              }
+            },
+            answer));
+  }
+
+  /** E7: the leader, all that it proclaims, and then the next. */
+  StreamReceiver<LeaderRequest> observe(StreamSink<LeaderResponse> sink) {
+    return new ObserveStream(sink, watch, access, reads, headers);
+  }
+}

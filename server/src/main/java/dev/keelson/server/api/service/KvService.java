@@ -1,0 +1,285 @@
+package dev.keelson.server.api.service;
+
+import static dev.keelson.server.api.call.ApiMethod.stream;
+import static dev.keelson.server.api.call.ApiMethod.unary;
+import static dev.keelson.server.api.call.Right.COMMAND;
+import static dev.keelson.server.api.call.Right.KEYS;
+
+import dev.keelson.api.command.Command;
+import dev.keelson.api.etcdserverpb.CompactionRequest;
+import dev.keelson.api.etcdserverpb.CompactionResponse;
+import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
+import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.PutResponse;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.ApiMethod;
+import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.LinearizableReads;
+import dev.keelson.server.api.call.RequestChecks;
+import dev.keelson.server.state.apply.ApplyResult;
+import dev.keelson.server.state.apply.Charge;
+import dev.keelson.server.state.apply.CommandAccess;
+import dev.keelson.server.state.apply.TxnEvaluator;
+import dev.keelson.server.state.apply.WireBytes;
+import dev.keelson.server.state.apply.WireKeyValues;
+import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.storage.mvcc.EncodedRange;
+import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.RangeQuery;
+import dev.keelson.storage.mvcc.ReadMemory;
+import dev.keelson.storage.mvcc.ReadView;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** etcdserverpb.KV: reads from the local store behind the read index, writes through the log. */
+final class KvService {
+  private final Proposals proposals;
+  private final LinearizableReads reads;
+  private final Access access;
+  private final OutOfSpace space;
+  private final PhysicalCompaction compaction;
+  private final ResponseHeaders headers;
+  private final TxnValidator txnValidator;
+  private final RangeStream rangeStream;
+
+  KvService(
+      Proposals proposals,
+      LinearizableReads reads,
+      Access access,
+      OutOfSpace space,
+      PhysicalCompaction compaction,
+      ResponseHeaders headers,
+      TxnValidator txnValidator,
+      RangeStream rangeStream) {
+    this.proposals = proposals;
+    this.reads = reads;
+    this.access = access;
+    this.space = space;
+    this.compaction = compaction;
+    this.headers = headers;
+    this.txnValidator = txnValidator;
+    this.rangeStream = rangeStream;
+  }
+
+  List<ApiMethod<?, ?>> methods() {
+    return List.of(
+        unary(
+                KVGrpc.getRangeMethod(),
+                RangeRequest::getSerializable,
+                this::range,
+                RangeAnswer.MARSHALLER,
+                this::encodedRange)
+            .path("kv/range")
+            .needs(KEYS),
+        stream(
+                KVGrpc.getRangeStreamMethod(),
+                sink -> rangeStream.open(sink, RangeStreamAnswer::message),
+                RangeStreamAnswer.MARSHALLER,
+                sink -> rangeStream.open(sink, Function.identity()))
+            .needs(KEYS),
+        unary(KVGrpc.getPutMethod(), this::put).path("kv/put").needs(COMMAND),
+        unary(KVGrpc.getDeleteRangeMethod(), this::deleteRange)
+            .path("kv/deleterange")
+            .needs(COMMAND),
+        unary(KVGrpc.getTxnMethod(), this::txn).path("kv/txn").needs(COMMAND),
+        unary(KVGrpc.getCompactMethod(), this::compact).path("kv/compaction").needs(COMMAND));
+  }
+
+  void range(RangeRequest request, CallContext call, Answer<RangeResponse> answer) {
+    BiFunction<RangeOutcome.Found, ResponseHeader, RangeResponse> form =
+        (found, header) -> WireKeyValues.responseOf(found).setHeader(header).build();
+    range(request, call, answer, view -> range(WireKeyValues.queryOf(request), view, answer, form));
+  }
+
+  private void encodedRange(RangeRequest request, CallContext call, Answer<RangeAnswer> answer) {
+    range(
+        request, call, answer, view -> encodedRange(WireKeyValues.queryOf(request), view, answer));
+  }
+
+  /** The answer is encoded before {@link Answer#success} returns, so while the view is open. */
+  private void encodedRange(RangeQuery query, ReadView view, Answer<RangeAnswer> answer) {
+    var located = view.locate(query, ReadMemory.UNBOUNDED);
+    if (located.isPresent()) {
+      answer.success(RangeAnswer.of(located.get(), headers.at(view.revision())));
+    } else {
+      range(query, view, answer, (found, header) -> RangeAnswer.of(EncodedRange.of(found), header));
+    }
+  }
+
+  private void range(
+      RangeRequest request, CallContext call, Answer<?> answer, Consumer<ReadView> read) {
+    var error = RequestChecks.ofRange(request);
+    if (error.isPresent()) {
+      answer.fail(error.get());
+      return;
+    }
+    var extent = request.getRangeEnd().isEmpty() ? Extent.POINT : Extent.RANGE;
+    read(
+        request.getSerializable(),
+        extent,
+        session -> mayRead(request, session),
+        call,
+        answer,
+        read);
+  }
+
+  private static Optional<EtcdError> mayRead(RangeRequest request, AuthSession session) {
+    return session
+        .keyPermissions()
+        .mayRead(WireBytes.of(request.getKey()), WireBytes.of(request.getRangeEnd()));
+  }
+
+  private <A> void range(
+      RangeQuery query,
+      ReadView view,
+      Answer<A> answer,
+      BiFunction<RangeOutcome.Found, ResponseHeader, A> form) {
+    switch (view.range(query)) {
+      case RangeOutcome.Found found ->
+          answer.success(form.apply(found, headers.at(view.revision())));
+      case RangeOutcome.Compacted _ -> answer.fail(EtcdError.COMPACTED);
+      case RangeOutcome.Future _ -> answer.fail(EtcdError.FUTURE_REV);
+    }
+  }
+
+  /** R16, R17; P4: the caller's rights are checked last. */
+  private void read(
+      boolean serializable,
+      Extent extent,
+      Function<AuthSession, Optional<EtcdError>> check,
+      CallContext call,
+      Answer<?> answer,
+      Consumer<ReadView> read) {
+    Runnable begin =
+        () -> access.requireToRead(check, call, answer, guard -> call.read(extent, guard.of(read)));
+    if (serializable) {
+      begin.run();
+    } else {
+      reads.begin(call, answer, begin);
+    }
+  }
+
+  void put(PutRequest request, CallContext call, Answer<PutResponse> answer) {
+    if (space.refuses(Charge.of(request), call, answer)) { // before all else (P3)
+      return;
+    }
+    if (request.getPrevKv() && !call.hasAnswerMemory()) { // once it is done it must be answered
+      answer.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      return;
+    }
+    var error = RequestChecks.ofPut(request);
+    if (error.isPresent()) {
+      answer.fail(error.get());
+      return;
+    }
+    proposals.propose(
+        Command.newBuilder().setPut(request),
+        call,
+        answer,
+        ApplyResult.PutDone.class,
+        done -> {
+          var response = PutResponse.newBuilder().setHeader(headers.at(done.revision()));
+          done.previous().forEach(kv -> response.setPrevKv(WireKeyValues.of(kv)));
+          answer.success(response.build());
+        });
+  }
+
+  void deleteRange(
+      DeleteRangeRequest request, CallContext call, Answer<DeleteRangeResponse> answer) {
+    var error = RequestChecks.ofDeleteRange(request);
+    if (error.isPresent()) {
+      answer.fail(error.get());
+      return;
+    }
+    proposals.propose(
+        Command.newBuilder().setDeleteRange(request),
+        call,
+        answer,
+        ApplyResult.DeleteDone.class,
+        done ->
+            answer.success(
+                WireKeyValues.responseOf(done.deleted(), done.previous())
+                    .setHeader(headers.at(done.revision()))
+                    .build()));
+  }
+
+  void txn(TxnRequest request, CallContext call, Answer<TxnResponse> answer) {
+    if (space.refuses(Charge.of(request), call, answer)) {
+      return;
+    }
+    var error = txnValidator.firstError(request);
+    if (error.isPresent()) {
+      answer.fail(error.get());
+    } else if (TxnShape.isReadOnly(request)) {
+      read(
+          TxnShape.isSerializable(request),
+          TxnShape.extentOf(request),
+          session -> CommandAccess.ofReadOnly(request, session.state(), session.caller()),
+          call,
+          answer,
+          view -> evaluate(request, view, answer));
+    } else {
+      proposals.propose(
+          Command.newBuilder().setTxn(request),
+          call,
+          answer,
+          ApplyResult.TxnDone.class,
+          done -> answer.success(responseOf(done)));
+    }
+  }
+
+  private void evaluate(TxnRequest request, ReadView view, Answer<TxnResponse> answer) {
+    var result = TxnEvaluator.evaluateReadOnly(view, request);
+    if (result instanceof ApplyResult.Refused(var error)) {
+      answer.fail(error);
+    } else {
+      answer.success(responseOf(Proposals.expect(ApplyResult.TxnDone.class, result)));
+    }
+  }
+
+  private TxnResponse responseOf(ApplyResult.TxnDone done) {
+    return done.response().toBuilder().setHeader(headers.at(done.revision())).build();
+  }
+
+  void compact(CompactionRequest request, CallContext call, Answer<CompactionResponse> answer) {
+    proposals.propose(
+        Command.newBuilder().setCompaction(request),
+        call,
+        answer,
+        result -> {
+          if (request.getPhysical() && waitsForRemoval(result)) {
+            compaction.await(
+                request.getRevision(), () -> call.resume(() -> answerCompaction(result, answer)));
+          } else {
+            answerCompaction(result, answer);
+          }
+        });
+  }
+
+  /** C4: also one that comes too late waits for the removal under way, and is refused then. */
+  private static boolean waitsForRemoval(ApplyResult result) {
+    return !(result instanceof ApplyResult.Refused(var error)) || error == EtcdError.COMPACTED;
+  }
+
+  private void answerCompaction(ApplyResult result, Answer<CompactionResponse> answer) {
+    if (result instanceof ApplyResult.Refused(var error)) {
+      answer.fail(error);
+      return;
+    }
+    var done = Proposals.expect(ApplyResult.CompactionDone.class, result);
+    answer.success(CompactionResponse.newBuilder().setHeader(headers.at(done.revision())).build());
+  }
+}

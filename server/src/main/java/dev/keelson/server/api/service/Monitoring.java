@@ -1,0 +1,25 @@
+package dev.keelson.server.api.service;
+
+import dev.keelson.server.api.call.CallMeasures;
+import dev.keelson.server.api.http.HealthMeasures;
+import dev.keelson.server.api.http.HttpEndpoint;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What a client port counts, and where it is told.
+ *
+ * @param endpoint answers GET /metrics
+ * @param standstill why this member cannot serve though it lives; empty if it can
+ */
+public record Monitoring(
+    CallMeasures calls,
+    HealthMeasures health,
+    HttpEndpoint endpoint,
+    Supplier<Optional<String>> standstill) {
+
+  /** Of a member without a watchdog. */
+  public Monitoring(CallMeasures calls, HealthMeasures health, HttpEndpoint endpoint) {
+    this(calls, health, endpoint, Optional::empty);
+  }
+}

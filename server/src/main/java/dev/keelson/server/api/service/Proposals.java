@@ -1,0 +1,89 @@
+package dev.keelson.server.api.service;
+
+import dev.keelson.api.command.Command;
+import dev.keelson.api.etcdserverpb.AlarmMember;
+import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.apply.AlarmGate;
+import dev.keelson.server.state.apply.ApplyResult;
+import dev.keelson.server.state.auth.AuthSession;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Proposes the commands of clients, signed with their callers. What is too large, or forbidden by
+ * an alarm, is refused before it is in the log.
+ *
+ * @param alarms as of the last applied entry
+ */
+record Proposals(
+    Replica replica,
+    Access access,
+    RequestLimit limit,
+    Supplier<List<AlarmMember>> alarms,
+    OutOfSpace space) {
+  /** Goes on with the result of a command; answers why it was refused. */
+  <T extends ApplyResult> void propose(
+      Command.Builder command,
+      CallContext call,
+      Answer<?> answer,
+      Class<T> kind,
+      Consumer<T> applied) {
+    propose(
+        command,
+        call,
+        answer,
+        result -> {
+          if (result instanceof ApplyResult.Refused(var error)) {
+            space.refuse(error, call, answer);
+          } else {
+            applied.accept(expect(kind, result));
+          }
+        });
+  }
+
+  /** As above, for a call to which a refusal by the state machine is a result, too. */
+  void propose(
+      Command.Builder command, CallContext call, Answer<?> answer, Consumer<ApplyResult> result) {
+    access.identify(call, answer, session -> propose(command, session, call, answer, result));
+  }
+
+  private void propose(
+      Command.Builder unsigned,
+      AuthSession session,
+      CallContext call,
+      Answer<?> answer,
+      Consumer<ApplyResult> result) {
+    var command = Access.sign(unsigned, session).build();
+    var tooLarge = limit.refusal(command);
+    if (tooLarge.isPresent()) {
+      answer.fail(tooLarge.get());
+    } else if (AlarmGate.refusal(command, alarms.get()).isPresent()) {
+      replica.awaitReadIndex(call.then(answer, _ -> confirmAlarm(command, call, answer, result)));
+    } else {
+      replica.propose(command, call.then(answer, result));
+    }
+  }
+
+  /**
+   * The log would refuse it, too, but would have grown by it, with the disk perhaps full already.
+   * Behind a read index it is certain whether the alarm still stands.
+   */
+  private void confirmAlarm(
+      Command command, CallContext call, Answer<?> answer, Consumer<ApplyResult> result) {
+    AlarmGate.refusal(command, alarms.get())
+        .ifPresentOrElse(
+            error -> result.accept(new ApplyResult.Refused(error)),
+            () -> replica.propose(command, call.then(answer, result)));
+  }
+
+  static <T extends ApplyResult> T expect(Class<T> kind, ApplyResult result) {
+    if (!kind.isInstance(result)) {
+      throw new IllegalStateException("expected " + kind.getSimpleName() + ", got " + result);
+    }
+    return kind.cast(result);
+  }
+}

@@ -1,0 +1,405 @@
+package dev.keelson.server.api.service;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
+import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.RequestChecks;
+import dev.keelson.server.api.call.StreamReceiver;
+import dev.keelson.server.api.call.StreamSink;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.apply.AnswerTooLargeException;
+import dev.keelson.server.state.apply.WireBytes;
+import dev.keelson.server.state.apply.WireKeyValues;
+import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.storage.mvcc.EncodedRange;
+import dev.keelson.storage.mvcc.KeyValue;
+import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.RangeQuery;
+import dev.keelson.storage.mvcc.RangeQuery.RevisionFilters;
+import dev.keelson.storage.mvcc.RangeQuery.SortOrder;
+import dev.keelson.storage.mvcc.RangeQuery.SortTarget;
+import dev.keelson.storage.mvcc.ReadMemory;
+import dev.keelson.storage.mvcc.ReadView;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * KV.RangeStream: a range in pieces, all of one revision (R19 to R26). A piece is read when the
+ * client has taken the one before, each on a view of its own: a slow client holds back neither
+ * memory nor a compaction, which may end its stream (R22). A range that is sorted by something else
+ * than its keys is read at once instead, as far as there is room for answers.
+ */
+final class RangeStream {
+  private static final int FIRST_CHUNK_KEYS = 10;
+  private static final int MAX_CHUNK_KEYS = 1 << 20;
+
+  /** A piece goes beyond it by one key at most. */
+  private static final long CHUNK_BYTES = 512 << 10;
+
+  private final Replica replica;
+  private final ResponseHeaders headers;
+  private final Access access;
+  private final Admission admission;
+
+  RangeStream(Replica replica, ResponseHeaders headers, Access access, Admission admission) {
+    this.replica = replica;
+    this.headers = headers;
+    this.access = access;
+    this.admission = admission;
+  }
+
+  /** Begins a call, whose answers are sent in this form. */
+  <R> StreamReceiver<RangeRequest> open(StreamSink<R> sink, Function<RangeStreamAnswer, R> form) {
+    return new Call<>(sink, form);
+  }
+
+  /** R19: no other order than that of keys, and no filters. */
+  private static Optional<EtcdError> firstError(RangeRequest request) {
+    Optional<EtcdError> error = RequestChecks.ofRange(request);
+    if (error.isPresent()) {
+      return error;
+    }
+    boolean inKeyOrder =
+        switch (request.getSortOrder()) {
+          case NONE -> true;
+          case ASCEND -> request.getSortTarget() == RangeRequest.SortTarget.KEY;
+          case DESCEND, UNRECOGNIZED -> false;
+        };
+    if (!inKeyOrder) {
+      return Optional.of(EtcdError.RANGE_STREAM_SORT);
+    }
+    return WireKeyValues.queryOf(request).filters().isActive()
+        ? Optional.of(EtcdError.RANGE_STREAM_FILTER)
+        : Optional.empty();
+  }
+
+  /**
+   * Where a stream stands between two pieces.
+   *
+   * @param request what is still asked for: from the first key not sent on
+   * @param pinned the revision of all pieces; 0 before the first (R21)
+   * @param headerRevision R when the first piece was read
+   * @param sent keys sent
+   * @param chunkKeys most keys of the next piece
+   */
+  private record Position(
+      RangeRequest request, long pinned, long headerRevision, long sent, int chunkKeys) {
+
+    static Position before(RangeRequest request) {
+      return new Position(request, Math.max(0, request.getRevision()), 0, 0, FIRST_CHUNK_KEYS);
+    }
+
+    boolean isFirst() {
+      return headerRevision == 0;
+    }
+
+    /** The next piece in key order. */
+    RangeQuery query() {
+      var asked = WireKeyValues.queryOf(request);
+      return new RangeQuery(
+          asked.range(),
+          pinned,
+          Math.min(chunkKeys, request.getLimit() > 0 ? request.getLimit() - sent : chunkKeys),
+          SortOrder.NONE,
+          SortTarget.KEY,
+          asked.projection(),
+          RevisionFilters.NONE);
+    }
+
+    Position pinnedTo(ReadView view) {
+      return new Position(
+          request, pinned > 0 ? pinned : view.revision(), view.revision(), sent, chunkKeys);
+    }
+
+    Position after(ByteString lastKey, int keys) {
+      var rest =
+          request.toBuilder().setKey(lastKey.concat(ByteString.copyFrom(new byte[1]))).build();
+      return new Position(
+          rest, pinned, headerRevision, sent + keys, Math.min(2 * chunkKeys, MAX_CHUNK_KEYS));
+    }
+
+    boolean hasReachedItsLimit() {
+      return request.getLimit() > 0 && sent >= request.getLimit();
+    }
+  }
+
+  /** What one read has come to. */
+  private sealed interface Piece {
+    record Kvs(RangeAnswer message, Position next) implements Piece {}
+
+    record Last(RangeAnswer message) implements Piece {}
+
+    /** The whole answer, to be sent as the client takes it. */
+    record Sorted(List<RangeAnswer> messages) implements Piece {}
+
+    record Refused(EtcdError error) implements Piece {}
+  }
+
+  private Piece read(Position before, ReadView view) {
+    var position = before.isFirst() ? before.pinnedTo(view) : before;
+    if (position.request().getCountOnly()) {
+      return switch (view.range(position.query())) {
+        case RangeOutcome.Found found -> last(List.of(), position, false, found.count());
+        case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
+        case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
+      };
+    }
+    if (position.request().getSortTarget() != RangeRequest.SortTarget.KEY) {
+      return sorted(position.request(), view);
+    }
+    return switch (view.page(position.query(), CHUNK_BYTES)) {
+      case RangeOutcome.Found found -> piece(found, position, view);
+      case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
+      case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
+    };
+  }
+
+  private Piece piece(RangeOutcome.Found found, Position position, ReadView view) {
+    int keys = found.kvs().size();
+    if (!found.more()) {
+      return last(found.kvs(), position, false, position.sent() + keys);
+    }
+    var next = position.after(WireBytes.of(found.kvs().getLast().key()), keys);
+    if (next.hasReachedItsLimit()) {
+      var rest = next.query().withProjection(RangeQuery.Projection.COUNT_ONLY);
+      return view.range(rest) instanceof RangeOutcome.Found uncounted
+          ? last(found.kvs(), next, true, next.sent() + uncounted.count())
+          : new Piece.Refused(EtcdError.COMPACTED);
+    }
+    return new Piece.Kvs(RangeAnswer.ofKeyValues(EncodedRange.of(found)), next);
+  }
+
+  /** R26: etcd sorts each of its pieces by itself; only one that is the whole answer is right. */
+  private Piece sorted(RangeRequest request, ReadView view) {
+    try (var memory = admission.readMemory()) {
+      return switch (view.range(WireKeyValues.queryOf(request), memory)) {
+        case RangeOutcome.Found found -> new Piece.Sorted(cut(found, view.revision()));
+        case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
+        case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
+      };
+    } catch (AnswerTooLargeException e) {
+      return new Piece.Refused(e.error());
+    }
+  }
+
+  private List<RangeAnswer> cut(RangeOutcome.Found found, long revision) {
+    var messages = new ArrayList<RangeAnswer>();
+    var kvs = new ArrayList<KeyValue>();
+    long bytes = 0;
+    for (var kv : found.kvs()) {
+      if (bytes >= CHUNK_BYTES) {
+        messages.add(RangeAnswer.ofKeyValues(encoded(kvs, true, kvs.size())));
+        kvs.clear();
+        bytes = 0;
+      }
+      kvs.add(kv);
+      bytes += ReadMemory.footprint(kv);
+    }
+    messages.add(RangeAnswer.of(encoded(kvs, found.more(), found.count()), headers.at(revision)));
+    return List.copyOf(messages);
+  }
+
+  /** R20: only the last message tells of the whole. */
+  private Piece.Last last(List<KeyValue> kvs, Position position, boolean more, long count) {
+    return new Piece.Last(
+        RangeAnswer.of(encoded(kvs, more, count), headers.at(position.headerRevision())));
+  }
+
+  private static EncodedRange encoded(List<KeyValue> kvs, boolean more, long count) {
+    return EncodedRange.of(new RangeOutcome.Found(kvs, more, count));
+  }
+
+  /** One call; all on its connection's thread but for {@link #ended} as others ask it. */
+  private final class Call<R> implements StreamReceiver<RangeRequest>, Completion<Long> {
+    private final StreamSink<R> sink;
+    private final Function<RangeStreamAnswer, R> form;
+    private final ArrayDeque<RangeAnswer> sorted = new ArrayDeque<>();
+    private Optional<Position> waiting = Optional.empty();
+    private @Nullable AuthSession session;
+
+    /** The client has not taken what was sent. */
+    private boolean paused;
+
+    private boolean asked;
+    private volatile boolean ended;
+
+    Call(StreamSink<R> sink, Function<RangeStreamAnswer, R> form) {
+      this.sink = sink;
+      this.form = form;
+    }
+
+    @Override
+    public void message(RangeRequest request) {
+      asked = true;
+      var error = firstError(request);
+      if (error.isPresent()) {
+        sink.fail(error.get());
+        return;
+      }
+      waiting = Optional.of(Position.before(request));
+      if (request.getSerializable()) {
+        judge();
+      } else {
+        replica.awaitReadIndex(this);
+      }
+    }
+
+    /** Once, before the first piece. */
+    private void judge() {
+      access.identify(sink.credentials(), sink::executeAfter, sink::fail, this::judge);
+    }
+
+    private void judge(AuthSession judged) {
+      session = judged;
+      var request = waiting.orElseThrow().request();
+      judged
+          .keyPermissions()
+          .mayRead(WireBytes.of(request.getKey()), WireBytes.of(request.getRangeEnd()))
+          .ifPresentOrElse(sink::fail, this::readOn);
+    }
+
+    /** I21 for the first piece, R27 for the last; in between the revision is the same. */
+    private boolean stillHolds() {
+      return session == null || access.stillHolds(session);
+    }
+
+    @Override
+    public void complete(Outcome<Long> outcome) {
+      sink.execute(
+          () -> {
+            switch (outcome) {
+              case Outcome.Success<Long> _ -> judge();
+              case Outcome.Failure<Long>(var error) -> sink.fail(error);
+            }
+          });
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return ended;
+    }
+
+    @Override
+    public void halfClosed() {
+      if (!asked) {
+        sink.fail(StatusCode.INTERNAL, "no request message for a server stream");
+      }
+    }
+
+    @Override
+    public void writable() {
+      if (!paused || !sink.isWritable()) {
+        return;
+      }
+      paused = false;
+      if (sorted.isEmpty()) {
+        readOn();
+      } else {
+        sendSorted();
+      }
+    }
+
+    private void readOn() {
+      readOn(admission.roomPatienceMillis());
+    }
+
+    /** Once the answers of others leave room: it holds none meanwhile. */
+    private void readOn(long patienceMillis) {
+      if (sink.hasResponseMemory()) {
+        var position = waiting.orElseThrow();
+        waiting = Optional.empty();
+        sink.read(view -> pieceAt(position, view), this::deliver, sink::fail);
+      } else if (patienceMillis > 0) {
+        long wait = Admission.ROOM_LOOK_MILLIS;
+        sink.executeAfter(wait, () -> readOn(patienceMillis - wait));
+      } else {
+        sink.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      }
+    }
+
+    private Piece pieceAt(Position position, ReadView view) {
+      if (position.isFirst() && !stillHolds()) {
+        return new Piece.Refused(EtcdError.AUTH_OLD_REVISION);
+      }
+      var piece = read(position, view);
+      sink.holdResponses(bytesOf(piece)); // it may wait for the connection's thread
+      return piece;
+    }
+
+    private static long bytesOf(Piece piece) {
+      return switch (piece) {
+        case Piece.Kvs(var message, _) -> message.size();
+        case Piece.Last(var message) -> message.size();
+        case Piece.Sorted(var messages) -> bytesOf(messages);
+        case Piece.Refused _ -> 0;
+      };
+    }
+
+    private static long bytesOf(Collection<RangeAnswer> messages) {
+      return messages.stream().mapToLong(RangeAnswer::size).sum();
+    }
+
+    private void deliver(Piece piece) {
+      sink.holdResponses(0); // what is sent is charged by the connection
+      switch (piece) {
+        case Piece.Kvs(var message, var next) -> {
+          send(message);
+          waiting = Optional.of(next);
+          if (sink.isWritable()) {
+            readOn();
+          } else {
+            paused = true;
+          }
+        }
+        case Piece.Last(var message) -> {
+          send(message);
+          finish();
+        }
+        case Piece.Sorted(var messages) -> {
+          sorted.addAll(messages);
+          sendSorted();
+        }
+        case Piece.Refused(var error) -> sink.fail(error);
+      }
+    }
+
+    private void send(RangeAnswer message) {
+      sink.send(form.apply(new RangeStreamAnswer(message)));
+    }
+
+    private void sendSorted() {
+      do {
+        send(sorted.remove());
+      } while (!sorted.isEmpty() && sink.isWritable());
+      sink.holdResponses(bytesOf(sorted));
+      paused = true;
+      if (sorted.isEmpty()) {
+        finish();
+      }
+    }
+
+    private void finish() {
+      if (stillHolds()) {
+        sink.complete();
+      } else {
+        sink.fail(EtcdError.AUTH_OLD_REVISION);
+      }
+    }
+
+    @Override
+    public void ended() {
+      ended = true;
+      sorted.clear();
+    }
+  }
+}

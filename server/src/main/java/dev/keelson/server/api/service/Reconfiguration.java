@@ -1,0 +1,13 @@
+package dev.keelson.server.api.service;
+
+import dev.keelson.server.cluster.ReconfigurationRules;
+import dev.keelson.server.replication.replica.MembershipLog;
+import java.util.function.LongSupplier;
+
+/**
+ * What changes of the members stand on.
+ *
+ * @param epochSeconds the wall clock: it enters ids, and decides nothing
+ */
+public record Reconfiguration(
+    ReconfigurationRules rules, MembershipLog log, LongSupplier epochSeconds) {}

@@ -1,0 +1,174 @@
+package dev.keelson.server.bootstrap.restore;
+
+import dev.keelson.api.command.Command;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.etcd.store.EtcdStore;
+import dev.keelson.etcd.wal.EntryConsumer;
+import dev.keelson.etcd.wal.EtcdLog;
+import dev.keelson.etcd.wal.EtcdRequest;
+import dev.keelson.machine.disk.DataDirectoryLock;
+import dev.keelson.machine.disk.Disk;
+import dev.keelson.raft.RandomSource;
+import dev.keelson.server.state.apply.StateImport;
+import dev.keelson.server.state.auth.Passwords;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+
+/** The directory of an etcd member that was stopped: its database, and what its log has beyond. */
+final class EtcdMember {
+  private static final String SNAPSHOTS = "snap";
+  private static final String DATABASE = "snap/db";
+
+  /** A database from the leader, named by its index, until etcd renames it. */
+  private static final String RECEIVED = ".snap.db";
+
+  private static final String LOG = "wal";
+  private static final String SEGMENT = ".wal";
+
+  private final Disk disk;
+  private final Path home;
+  private final EtcdLog log;
+  private final EtcdMembers.View members;
+
+  private record Salts(SplittableRandom random) implements RandomSource {
+    @Override
+    public int nextInt(int bound) {
+      return random.nextInt(bound);
+    }
+
+    @Override
+    public long nextLong() {
+      return random.nextLong();
+    }
+  }
+
+  private EtcdMember(Disk disk, Path home, EtcdLog log, EtcdMembers.View members) {
+    this.disk = disk;
+    this.home = home;
+    this.log = log;
+    this.members = members;
+  }
+
+  static boolean isAt(Disk disk, Path home) throws IOException {
+    return disk.exists(home.resolve(DATABASE));
+  }
+
+  /** The database that etcd would start from: its own, or one from the leader that replaces it. */
+  static Path database(Path home) throws IOException {
+    Path own = home.resolve(DATABASE);
+    Path snapshots = home.resolve(SNAPSHOTS);
+    try (var files = Files.list(snapshots)) {
+      if (files.noneMatch(file -> file.toString().endsWith(RECEIVED))
+          || !Files.isDirectory(home.resolve(LOG))) {
+        return own;
+      }
+    }
+    try (var database = EtcdStore.open(own)) {
+      long index = EtcdLog.open(home.resolve(LOG), database.consistentIndex()).snapshotIndex();
+      Path received = snapshots.resolve("%016x%s".formatted(index, RECEIVED));
+      return index > database.consistentIndex() && Files.exists(received) ? received : own;
+    }
+  }
+
+  /**
+   * Reads what the log holds.
+   *
+   * @param home {@code member} in a data directory
+   * @param database of the same member
+   * @throws Disk.DirectoryLockedException if etcd runs there
+   */
+  static EtcdMember open(Disk disk, Path home, EtcdStore database) throws IOException {
+    Path wal = home.resolve(LOG);
+    if (segments(disk, wal).isEmpty()) {
+      throw new RestoreException(
+          ("%s holds a database of etcd without its log: if that is in another directory, move it"
+                  + " to %s; if it is lost, restore the database: keelson snapshot restore %s"
+                  + " --skip-hash-check")
+              .formatted(home, wal, database(home)));
+    }
+    requireStopped(disk, home);
+    var log = EtcdLog.open(wal, database.consistentIndex());
+    if (log.snapshotIndex() > database.consistentIndex()) {
+      throw new RestoreException(
+          ("%s is older than etcd's log, which starts from a snapshot at index %d: replace this"
+                  + " member in etcd, or restore the cluster from a snapshot")
+              .formatted(database(home), log.snapshotIndex()));
+    }
+    log.requireComplete();
+    var members = EtcdMembers.read(database, log, home.resolve(SNAPSHOTS), wal);
+    return new EtcdMember(disk, home, log, members);
+  }
+
+  /** etcd holds locks on its log; those on its database are of a kind that Java cannot see. */
+  private static void requireStopped(Disk disk, Path home) throws IOException {
+    Path wal = home.resolve(LOG);
+    DataDirectoryLock.requireFree(disk, wal.resolve(segments(disk, wal).getLast()));
+  }
+
+  void requireStopped() throws IOException {
+    requireStopped(disk, home);
+  }
+
+  private static List<String> segments(Disk disk, Path wal) throws IOException {
+    return disk.list(wal).stream().filter(name -> name.endsWith(SEGMENT)).toList();
+  }
+
+  long id() {
+    return log.nodeId();
+  }
+
+  long clusterId() {
+    return log.clusterId();
+  }
+
+  long lastTerm() {
+    return log.lastTerm();
+  }
+
+  long lastIndex() {
+    return log.lastIndex();
+  }
+
+  /** Up to here the log is known to be committed. A later entry may be committed, too. */
+  long committed() {
+    return members.committed();
+  }
+
+  boolean isVoter() {
+    return members.table().find(id()).filter(member -> !member.learner()).isPresent();
+  }
+
+  EtcdMembers.View members() {
+    return members;
+  }
+
+  /** Runs the requests of the log up to this index on a copy of the database. */
+  void replay(StateImport copy, int bcryptCost, long last) throws IOException {
+    // Members that are made of the same data must come to the same hashes. A salt is no secret.
+    var salts = new Salts(new SplittableRandom(log.clusterId()));
+    var translation = new RequestTranslation(new Passwords(bcryptCost, salts));
+    EntryConsumer run =
+        entry -> {
+          var request = EtcdRequest.of(entry);
+          var command =
+              request.isPresent() ? translation.command(request.get()) : Optional.<Command>empty();
+          // Refused by etcd as well, but for a size that it does not bound.
+          if (command.flatMap(copy::run).filter(EtcdError.TOO_MANY_CHANGES::equals).isPresent()) {
+            throw new RestoreException(
+                ("entry %d of etcd's log changes too many keys at once: start etcd once more, and"
+                        + " stop it")
+                    .formatted(entry.index()));
+          }
+        };
+    log.forEach(
+        entry -> {
+          if (entry.index() <= last) {
+            run.entry(entry);
+          }
+        });
+  }
+}

@@ -1,0 +1,235 @@
+package dev.keelson.server.bootstrap.restore;
+
+import dev.keelson.etcd.store.EtcdStore;
+import dev.keelson.machine.disk.Disk;
+import dev.keelson.server.bootstrap.rejoin.Loss;
+import dev.keelson.server.bootstrap.rejoin.RejoinNote;
+import dev.keelson.server.cluster.EtcdData;
+import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberFile;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.config.ServerConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a member on the data directory of an etcd that was stopped: its data becomes a directory
+ * of ours. etcd's own stays beside it as it was, and is the way back.
+ */
+public final class EtcdTakeover {
+  private static final Logger log = LoggerFactory.getLogger(EtcdTakeover.class);
+
+  private final Tools tools;
+  private final Disk disk;
+  private final ServerConfig config;
+  private final Optional<EtcdCompanions> companions;
+  private final Path home;
+  private final Path original;
+
+  private EtcdTakeover(Tools tools, ServerConfig config, Optional<EtcdCompanions> companions) {
+    Path dataDir = config.identity().dataDir();
+    this.tools = tools;
+    this.disk = tools.disk();
+    this.config = config;
+    this.companions = companions;
+    this.home = dataDir.resolve(ServerConfig.Identity.HOME);
+    this.original = dataDir.resolve(ServerConfig.Identity.HOME + ".etcd");
+  }
+
+  /**
+   * Takes the data over if a member finds etcd's instead of its own; otherwise does nothing. One of
+   * several waits for the others, as long as it takes.
+   *
+   * @param companions empty if only a member alone can be taken over
+   * @throws IOException with one line for the operator; etcd's data was not changed
+   */
+  public static void runIfNeeded(
+      Tools tools, ServerConfig config, Optional<EtcdCompanions> companions) throws IOException {
+    var takeover = new EtcdTakeover(tools, config, companions);
+    takeover.requireWhole();
+    if (EtcdMember.isAt(takeover.disk, takeover.home)
+        && !MemberFile.exists(takeover.disk, takeover.home)) {
+      takeover.run();
+    }
+  }
+
+  /** A member without a directory begins anew: not where one was to come out of other data. */
+  private void requireWhole() throws IOException {
+    if (disk.exists(home)) {
+      return;
+    }
+    Path part = config.identity().dataDir().resolve(PartialDirectory.NAME);
+    boolean begun = disk.exists(part);
+    boolean takenOver = disk.exists(original);
+    if (begun && takenOver) {
+      // It was whole before etcd's directory made room for it.
+      disk.rename(part, home);
+      disk.syncDirectory(config.identity().dataDir());
+    } else if (begun) {
+      throw new RestoreException(
+          part + " is left of a restore that was broken off: restore again, or delete it");
+    } else if (takenOver) {
+      throw new RestoreException(
+          "%s holds the data of an etcd member, and %s is missing: rename the first, or delete it"
+              .formatted(original, home));
+    }
+  }
+
+  private void run() throws IOException {
+    if (disk.exists(original)) {
+      throw new RestoreException(
+          "%s holds the data of an etcd member, and so does %s from an earlier start: delete one"
+              .formatted(home, original));
+    }
+    Path database = EtcdMember.database(home);
+    try (var from = EtcdStore.open(database)) {
+      var etcd = EtcdMember.open(disk, home, from);
+      var members = etcd.members().table();
+      if (members.isRemoved(etcd.id())) {
+        throw new RestoreException(home + " belongs to a member that etcd's cluster has removed");
+      }
+      if (config.membership().forceNewCluster()) {
+        log.warn(
+            "--force-new-cluster: this member continues as the only one, and like etcd discards"
+                + " the entries not known to be committed: entries={}",
+            Math.max(0, etcd.lastIndex() - etcd.committed()));
+        begin(from, etcd, alone(etcd), etcd.committed());
+      } else if (members.members().size() == 1 && etcd.isVoter()) {
+        begin(from, etcd, alone(etcd), etcd.lastIndex());
+      } else {
+        withOthers(from, etcd);
+      }
+    }
+  }
+
+  private MemberTable alone(EtcdMember etcd) {
+    var advertised = config.listeners().advertisePeerUrls().stream().map(Object::toString).toList();
+    var urls = etcd.members().table().find(etcd.id()).map(Member::peerUrls).orElse(advertised);
+    return new MemberTable(
+        etcd.clusterId(), List.of(new Member(etcd.id(), "", urls, List.of(), false)));
+  }
+
+  /**
+   * Makes this member the first voter of the new cluster.
+   *
+   * @param last the index up to which etcd's log is applied
+   */
+  private void begin(EtcdStore from, EtcdMember etcd, MemberTable members, long last)
+      throws IOException {
+    log.info("taking over the data of etcd directory={}", home);
+    try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
+      long revision = write(directory.path(), from, etcd, members, last);
+      etcd.requireStopped();
+      directory.replace(original);
+      log.info(
+          "took over the data of etcd member={} revision={}: the original is in {}; delete it"
+              + " when you no longer want to go back",
+          Long.toHexString(etcd.id()),
+          revision,
+          original);
+    }
+  }
+
+  private void withOthers(EtcdStore from, EtcdMember etcd) throws IOException {
+    if (companions.isEmpty()) {
+      throw new RestoreException(home + " belongs to an etcd cluster of several members");
+    }
+    var others = companions.get();
+    var self = others.self(etcd.id(), !etcd.isVoter());
+    var members = etcd.members().table();
+    var own =
+        new EtcdData(etcd.clusterId(), self, etcd.lastTerm(), etcd.lastIndex(), members.removed());
+    var founding = new Founding(own, etcd.members());
+    try (var announcement = others.announce(own, members.members())) {
+      switch (awaitTurn(founding, others, announcement)) {
+        case Founding.Step.Found(var all, var cluster) -> {
+          log.info(
+              "this member founds the new cluster, since it has etcd's newest data: {}",
+              all.stream().map(EtcdTakeover::describe).collect(Collectors.joining(", ")));
+          // All of the log: as after an election, what the newest voter has is committed.
+          begin(from, etcd, cluster, etcd.lastIndex());
+        }
+        case Founding.Step.Join(var cluster) -> join(cluster, etcd);
+        case Founding.Step.Wait _ -> throw new IllegalStateException("it has waited");
+      }
+    }
+  }
+
+  private static Founding.Step awaitTurn(
+      Founding founding, EtcdCompanions others, EtcdCompanions.Announcement announcement) {
+    var urls =
+        founding.view().table().members().stream()
+            .filter(member -> member.id() != founding.own().self().id())
+            .flatMap(member -> member.peerUrls().stream())
+            .toList();
+    String told = "";
+    while (true) {
+      var step = founding.next(others.ask(urls));
+      if (!(step instanceof Founding.Step.Wait(var reason))) {
+        return step;
+      }
+      if (!reason.equals(told)) {
+        announcement.waitsFor(reason);
+        log.warn("this member does not serve yet: it waits for {}", reason);
+        told = reason;
+      }
+      others.rest();
+    }
+  }
+
+  private static String describe(EtcdData data) {
+    return "%s has term %d, index %d".formatted(data.self().name(), data.term(), data.index());
+  }
+
+  /** Begins without data, like a member that was added: the founder sends all. */
+  private void join(MemberTable cluster, EtcdMember etcd) throws IOException {
+    try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
+      Path part = directory.path();
+      MemberWriter.writeEmpty(tools, part, cluster.atBirth());
+      if (etcd.isVoter() || Founding.shallVote(cluster, etcd.id())) {
+        new RejoinNote(disk, part).write(new Loss(List.of(), true));
+      }
+      var identity =
+          new ServerIdentity(cluster.clusterId(), etcd.id(), tools.random().nextLong() | 1);
+      new MemberFile(identity, config.identity().name()).write(disk, part);
+      etcd.requireStopped();
+      directory.replace(original);
+    }
+    log.info(
+        "this member gets its data from {}, which has founded the new cluster: etcd's own is in {};"
+            + " delete it when you no longer want to go back",
+        founderOf(cluster, etcd.members().table().members()),
+        original);
+  }
+
+  private static String founderOf(MemberTable cluster, List<Member> known) {
+    var founder = cluster.atBirth().voters().getFirst();
+    return known.stream()
+        .filter(member -> member.id() == founder.id())
+        .findFirst()
+        .orElse(founder)
+        .nameOrId();
+  }
+
+  private long write(
+      Path directory, EtcdStore from, EtcdMember etcd, MemberTable members, long last)
+      throws IOException {
+    var identity = new ServerIdentity(etcd.clusterId(), etcd.id(), tools.random().nextLong() | 1);
+    var wal =
+        config.identity().walDir().orElseGet(() -> directory.resolve(ServerConfig.Identity.LOG));
+    return new MemberWriter(tools, directory, wal)
+        .write(
+            new MemberFile(identity, config.identity().name()),
+            store -> {
+              var copy = EtcdImport.run(EtcdMember.database(home), from, store, members);
+              etcd.replay(copy, config.auth().bcryptCost(), last);
+              return copy;
+            });
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * What every call has, whatever its method: admission, its caller and the caller's rights, the
- * thread that it goes on on, its answer and its measures.
- */
-@NullMarked
-package dev.keelson.server.call;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Automatic compaction, by age or by number of revisions. */
-@NullMarked
-package dev.keelson.server.compaction;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Where a member without data finds the others of its cluster, if its flags do not name them: in
- * SRV records, or in a cluster that runs already.
- */
-@NullMarked
-package dev.keelson.server.discovery;
-
-import org.jspecify.annotations.NullMarked;

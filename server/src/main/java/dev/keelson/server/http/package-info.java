@@ -1,5 +1,0 @@
-/** HTTP on the client port: routing, CORS, WebSockets, health and version. */
-@NullMarked
-package dev.keelson.server.http;
-
-import org.jspecify.annotations.NullMarked;

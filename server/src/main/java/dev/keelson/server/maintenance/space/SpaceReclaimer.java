@@ -1,0 +1,229 @@
+package dev.keelson.server.maintenance.space;
+
+import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.server.state.apply.LiveStore;
+import dev.keelson.storage.mvcc.MvccStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Returns the disk space of compacted versions to the file system ("keelson-reclaim"). The engine
+ * merges its files only while new ones arrive, so a store with few writes would keep that space.
+ */
+public final class SpaceReclaimer implements AutoCloseable {
+  public static final String WORKER = "keelson-reclaim";
+
+  private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
+  private static final long CHECK_NANOS = 10_000_000_000L;
+  private static final long AWAIT_REMOVAL_NANOS = 20_000_000;
+  private static final long MIN_INTERVAL_NANOS = 60_000_000_000L;
+  private static final long MIN_REMOVED_BYTES = 1 << 20;
+
+  /** An automatic rewrite copies at most this many bytes for each byte that it frees. */
+  private static final int MAX_WRITE_AMPLIFICATION = 5;
+
+  /** The engine rewrites a large store in parts, and deletes the input of each. */
+  private static final long MAX_TEMPORARY_BYTES = 768L << 20;
+
+  /** For the WAL and for flushes during the rewrite. */
+  private static final long SPARE_BYTES = 8 << 20;
+
+  private static final int MAX_REQUESTS = 64;
+
+  private final LiveStore live;
+  private final DiskSpace disk;
+  private final LongConsumer trimWal;
+  private final Clock clock;
+  private final BlockingQueue<Consumer<Result>> requests = new ArrayBlockingQueue<>(MAX_REQUESTS);
+  private volatile @Nullable Worker worker;
+  private boolean closed; // guarded by this, like the next one
+  private @Nullable MvccStore rewriting;
+
+  /** How a request for defragmentation ended. */
+  public sealed interface Result {
+    /** The space is free, except for what a running snapshot or backup still reads. */
+    record Done() implements Result {}
+
+    /** The files were not rewritten, for this reason. */
+    record Refused(String reason) implements Result {}
+  }
+
+  /**
+   * Creates a reclaimer, not started yet.
+   *
+   * @param trimWal is called on defragmentation with the index up to which the store is flushed
+   */
+  public SpaceReclaimer(LiveStore live, DiskSpace disk, LongConsumer trimWal, Clock clock) {
+    this.trimWal = trimWal;
+    this.live = live;
+    this.disk = disk;
+    this.clock = clock;
+  }
+
+  /**
+   * Starts the worker.
+   *
+   * @param failed is called with the cause if the worker ends before it was closed
+   */
+  public void start(Worker started, Consumer<Throwable> failed) {
+    worker = started;
+    started.start(new Rounds(failed));
+  }
+
+  /**
+   * Frees all space that compactions up to now have made unnecessary. Thread-safe.
+   *
+   * @param done must not block
+   */
+  public void defragment(Consumer<Result> done) {
+    var started = worker;
+    if (started != null && requests.offer(done)) {
+      started.wake();
+    } else {
+      done.accept(new Result.Refused("too many defragmentation requests are in progress"));
+    }
+  }
+
+  /** Cancels a rewrite in progress. */
+  @Override
+  public void close() {
+    synchronized (this) {
+      closed = true;
+      if (rewriting != null) {
+        rewriting.cancelRewrites();
+      }
+    }
+    var started = worker;
+    if (started != null) {
+      started.close();
+    }
+  }
+
+  /** Registers the store that {@link #close} must cancel; false if it was called already. */
+  private synchronized boolean setRewriting(@Nullable MvccStore store) {
+    rewriting = store;
+    return !closed;
+  }
+
+  private final class Rounds implements Round {
+    private final Consumer<Throwable> failed;
+
+    /** Requests that wait until the versions below {@link #awaitedRevision} are removed. */
+    private final List<Consumer<Result>> waiting = new ArrayList<>();
+
+    private long awaitedRevision;
+    private @Nullable MvccStore known;
+
+    /** How much of all that the compactor has ever removed is gone from the files. */
+    private long reclaimedBytes;
+
+    private long attemptNanos = clock.nanoTime() - MIN_INTERVAL_NANOS;
+
+    Rounds(Consumer<Throwable> failed) {
+      this.failed = failed;
+    }
+
+    @Override
+    public long run() {
+      try (var held = live.hold()) {
+        var store = held.store();
+        follow(store);
+        if (waiting.isEmpty()) {
+          requests.drainTo(waiting);
+          awaitedRevision = store.compactRevision();
+        }
+        if (store.compactor().finishedRevision() < awaitedRevision) {
+          return waiting.isEmpty() ? CHECK_NANOS : AWAIT_REMOVAL_NANOS;
+        }
+        if (!waiting.isEmpty() || isDue(store)) {
+          if (!waiting.isEmpty()) {
+            store.flush();
+            trimWal.accept(store.flushedIndex());
+          }
+          var result = rewrite(store);
+          waiting.forEach(request -> request.accept(result));
+          waiting.clear();
+        }
+        return CHECK_NANOS;
+      }
+    }
+
+    /** After a start or a snapshot from the leader, only the file sizes show what is left. */
+    @SuppressWarnings("ReferenceEquality")
+    private void follow(MvccStore store) {
+      if (store != known) {
+        known = store;
+        var stats = store.stats();
+        long removed = store.compactor().removedBytes();
+        reclaimedBytes = Math.max(0, removed - (stats.bytesOnDisk() - stats.bytesInUse()));
+      }
+    }
+
+    private boolean isDue(MvccStore store) {
+      long removed = store.compactor().removedBytes() - reclaimedBytes;
+      return removed >= Math.max(MIN_REMOVED_BYTES, store.storedBytes() / MAX_WRITE_AMPLIFICATION)
+          && clock.nanoTime() - attemptNanos >= MIN_INTERVAL_NANOS;
+    }
+
+    private Result rewrite(MvccStore store) {
+      attemptNanos = clock.nanoTime();
+      // A merge that runs out of disk space would stop the member (DK-stop).
+      long needed = Math.min(store.storedBytes(), MAX_TEMPORARY_BYTES) + SPARE_BYTES;
+      long usable = usableBytes();
+      if (usable < needed) {
+        String reason =
+            "not enough disk space to defragment: %d MiB are free, %d MiB are needed"
+                .formatted(usable >> 20, Math.ceilDiv(needed, 1 << 20));
+        log.warn("cannot free the disk space of compacted data: {}", reason);
+        return new Result.Refused(reason);
+      }
+      long removed = store.compactor().removedBytes();
+      long before = store.engineStats().bytesOnDisk();
+      try {
+        if (!setRewriting(store) || !store.rewriteFiles()) {
+          return new Result.Refused("the member is stopping");
+        }
+      } finally {
+        setRewriting(null);
+      }
+      reclaimedBytes = removed;
+      log.info(
+          "defragmented the store bytesBefore={} bytesAfter={} ms={}",
+          before,
+          store.engineStats().bytesOnDisk(),
+          (clock.nanoTime() - attemptNanos) / 1_000_000);
+      return new Result.Done();
+    }
+
+    /** A file system that does not report its size is assumed to have enough space. */
+    private long usableBytes() {
+      try {
+        var data = disk.volumes().getFirst();
+        return data.totalBytes() == 0 ? Long.MAX_VALUE : data.usableBytes();
+      } catch (IOException e) {
+        log.warn("failed to read the free disk space: {}", e.toString());
+        return 0;
+      }
+    }
+
+    @Override
+    public boolean hasWork() {
+      return waiting.isEmpty() && !requests.isEmpty();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      failed.accept(cause);
+    }
+  }
+}

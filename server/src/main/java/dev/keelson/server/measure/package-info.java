@@ -1,5 +1,0 @@
-/** Measurements that the stages keep, cheap to record and readable by any thread. */
-@NullMarked
-package dev.keelson.server.measure;
-
-import org.jspecify.annotations.NullMarked;

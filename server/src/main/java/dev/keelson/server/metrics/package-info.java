@@ -1,8 +1,0 @@
-/**
- * The metrics of a member at GET /metrics: one class for each area, which reads the numbers that
- * the stages keep. Nothing here runs between scrapes.
- */
-@NullMarked
-package dev.keelson.server.metrics;
-
-import org.jspecify.annotations.NullMarked;

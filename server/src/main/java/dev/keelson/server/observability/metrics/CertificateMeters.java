@@ -1,0 +1,34 @@
+package dev.keelson.server.observability.metrics;
+
+import dev.keelson.server.maintenance.certificates.CertificateWatch;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** {@code keelson_certificate_*}: certificates and their files; nothing without TLS. */
+record CertificateMeters(CertificateWatch certificates, LongSupplier epochSeconds) {
+  private static final double SECONDS_PER_DAY = 86_400;
+
+  void register(MetricFamilies families) {
+    families.gauges(
+        "keelson_certificate_days_left",
+        "Days until a certificate in use ends",
+        List.of("for", "file"),
+        sink -> {
+          long now = epochSeconds.getAsLong();
+          for (var side : certificates.sides()) {
+            for (var one : side.certificates()) {
+              double days = (double) (one.endEpochSeconds() - now) / SECONDS_PER_DAY;
+              sink.value(days, side.name(), one.file().toString());
+            }
+          }
+        });
+    families.gauges(
+        "keelson_certificate_problem",
+        "1 while a file cannot be used or a certificate has ended",
+        List.of("for"),
+        sink ->
+            certificates
+                .sides()
+                .forEach(side -> sink.value(side.problem().isPresent() ? 1 : 0, side.name())));
+  }
+}

@@ -1,0 +1,56 @@
+package dev.keelson.server.observability.metrics;
+
+import dev.keelson.server.api.call.CallMeasures;
+import dev.keelson.server.api.http.HealthMeasures;
+import dev.keelson.server.backup.Backups;
+import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.lease.LeaseStats;
+import dev.keelson.server.maintenance.certificates.CertificateWatch;
+import dev.keelson.server.maintenance.scrub.Scrub;
+import dev.keelson.server.observability.watchdog.Stall;
+import dev.keelson.server.replication.replica.ApplyStage;
+import dev.keelson.server.replication.replica.PendingProposals;
+import dev.keelson.server.replication.replica.ReplicaInbox;
+import dev.keelson.server.replication.replica.ReplicaLoop;
+import dev.keelson.server.replication.replica.WalStage;
+import dev.keelson.server.replication.transport.PeerStats;
+import dev.keelson.server.state.apply.FlushLoop;
+import dev.keelson.server.state.apply.LiveStore;
+import dev.keelson.server.state.apply.Quota;
+import dev.keelson.server.state.watch.WatchStats;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The sources of all metrics. Any thread may read them while the member runs.
+ *
+ * @param memoryBytes what the member may take
+ */
+public record MetricSources(
+    ServerIdentity identity,
+    Stages stages,
+    LiveStore store,
+    Quota quota,
+    Supplier<LeaseStats> leases,
+    Supplier<WatchStats> watches,
+    Supplier<List<PeerStats>> peers,
+    LongSupplier replacements,
+    CallMeasures calls,
+    HealthMeasures health,
+    Supplier<List<Stall>> stalls,
+    Scrub scrub,
+    Optional<Backups> backups,
+    CertificateWatch certificates,
+    LongSupplier epochSeconds,
+    long memoryBytes) {
+  /** The stages of a write. */
+  public record Stages(
+      ReplicaInbox inbox,
+      PendingProposals pending,
+      ReplicaLoop replica,
+      WalStage wal,
+      ApplyStage apply,
+      FlushLoop flushLoop) {}
+}

@@ -1,0 +1,116 @@
+package dev.keelson.server.observability.metrics;
+
+import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.CallMeasures;
+import dev.keelson.server.api.call.MethodMeasures;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToDoubleFunction;
+
+/** {@code grpc_server_*}: every method with every code, from the start on. */
+record RpcMeters(CallMeasures calls) {
+  private static final List<String> LABELS = List.of("grpc_type", "grpc_service", "grpc_method");
+
+  /** The codes by number, in Go's spelling, which dashboards filter by. */
+  private static final List<String> CODES =
+      List.of(
+          "OK",
+          "Canceled",
+          "Unknown",
+          "InvalidArgument",
+          "DeadlineExceeded",
+          "NotFound",
+          "AlreadyExists",
+          "PermissionDenied",
+          "ResourceExhausted",
+          "FailedPrecondition",
+          "Aborted",
+          "OutOfRange",
+          "Unimplemented",
+          "Internal",
+          "Unavailable",
+          "DataLoss",
+          "Unauthenticated");
+
+  void register(MetricFamilies families) {
+    registerDurations(families);
+    registerBudget(families);
+    families.counters(
+        "grpc_server_started_total", "Calls begun", LABELS, each(MethodMeasures::started));
+    families.counters(
+        "grpc_server_msg_received_total",
+        "Messages of clients",
+        LABELS,
+        each(MethodMeasures::received));
+    families.counters(
+        "grpc_server_msg_sent_total", "Messages to clients", LABELS, each(MethodMeasures::sent));
+    families.counters(
+        "grpc_server_handled_total",
+        "Calls ended, by status",
+        List.of("grpc_type", "grpc_service", "grpc_method", "grpc_code"),
+        sink ->
+            calls
+                .methods()
+                .forEach(
+                    method -> {
+                      for (int code = 0; code < CODES.size(); code++) {
+                        sink.value(
+                            (double) method.handled(code),
+                            method.type(),
+                            method.service(),
+                            method.name(),
+                            CODES.get(code));
+                      }
+                    }));
+  }
+
+  private void registerBudget(MetricFamilies families) {
+    families.gauge(
+        "keelson_client_memory_bytes",
+        "Memory that client connections hold",
+        () -> calls.budget().map(Admission::usedBytes).orElse(0L));
+    families.gauge(
+        "keelson_client_memory_limit_bytes",
+        "Size of the client memory budget",
+        () -> calls.budget().map(Admission::limitBytes).orElse(0L));
+    families.counter(
+        "keelson_client_memory_evictions_total",
+        "Client connections closed to free memory",
+        () -> calls.budget().map(Admission::evictions).orElse(0L));
+  }
+
+  /** Those of a member with {@code --metrics=extensive}. */
+  private void registerDurations(MetricFamilies families) {
+    if (calls.methods().stream().noneMatch(method -> method.durations().isPresent())) {
+      return;
+    }
+    families.histograms(
+        "grpc_server_handling_seconds",
+        "Time from the begin of a call to its end",
+        LABELS,
+        sink ->
+            calls
+                .methods()
+                .forEach(
+                    method ->
+                        method
+                            .durations()
+                            .ifPresent(
+                                times ->
+                                    sink.distribution(
+                                        times, method.type(), method.service(), method.name()))));
+  }
+
+  private Consumer<MetricFamilies.Sink> each(ToDoubleFunction<MethodMeasures> number) {
+    return sink ->
+        calls
+            .methods()
+            .forEach(
+                method ->
+                    sink.value(
+                        number.applyAsDouble(method),
+                        method.type(),
+                        method.service(),
+                        method.name()));
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * Where clients connect: the sockets, what a connection speaks, and the limits that hold before
- * there is a call. Leads to {@code gateway} and to the services.
- */
-@NullMarked
-package dev.keelson.server.port;
-
-import org.jspecify.annotations.NullMarked;

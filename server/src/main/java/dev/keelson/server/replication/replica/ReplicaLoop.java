@@ -1,0 +1,423 @@
+package dev.keelson.server.replication.replica;
+
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.Round;
+import dev.keelson.raft.Consensus;
+import dev.keelson.raft.Effect;
+import dev.keelson.raft.Input;
+import dev.keelson.raft.Message;
+import dev.keelson.raft.Output;
+import dev.keelson.raft.Proposal;
+import dev.keelson.raft.RaftStatus;
+import dev.keelson.raft.Role;
+import dev.keelson.raft.membership.MembershipChange;
+import dev.keelson.server.replication.transport.PeerTransport;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The one worker around the Raft node ("keelson-replica"): it gathers inputs, steps the node and
+ * hands its effects on. It decides nothing about Raft. In a server its thread is the event loop of
+ * the peer connections (ADR 14).
+ */
+public final class ReplicaLoop implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaLoop.class);
+  private static final int MAX_DRAIN = 1024;
+
+  /** As in one append of the node. */
+  private static final long MAX_APPEND_BYTES = 1L << 20;
+
+  /** Election timeouts that a leader may go on without applying anything. */
+  private static final int APPLY_PATIENCE = 10;
+
+  private final Consensus node;
+  private final ReplicaInbox inbox;
+  private final ReplicaLimits limits;
+  private final ReplicaLog log;
+  private final StateMachine stateMachine;
+  private final SnapshotShipper snapshots;
+  private final OutgoingMessages outgoing;
+  private final PendingProposals pending;
+  private final DurabilityGate gate;
+  private final Clock clock;
+  private final MemberFailure failure;
+  private final Rounds rounds = new Rounds();
+
+  // Owned by the replica thread.
+  private final ReplicaMeasures measures = new ReplicaMeasures();
+  private final PendingReads reads = new PendingReads(measures);
+  private final HeldProposals held;
+  private final LogStall stall;
+  private final ApplyStall applyStall;
+  private final LeaderlessLog leaderless;
+  private final TickSource ticks;
+  private final LogRelease logRelease;
+  private List<Proposal> offering = List.of();
+  private RaftStatus status;
+  private long persistedSeen;
+  private long appliedSeen;
+  private long handedToApply;
+
+  /** A loop around this node, not started yet. */
+  public ReplicaLoop(
+      Consensus node,
+      ReplicaInbox inbox,
+      ReplicaLog log,
+      StateMachine stateMachine,
+      SnapshotShipper snapshots,
+      PeerTransport transport,
+      LogRetention retention,
+      MemberFailure failure) {
+    this.node = node;
+    this.inbox = inbox;
+    this.limits = inbox.limits;
+    this.log = log;
+    this.stateMachine = stateMachine;
+    this.snapshots = snapshots;
+    this.outgoing = new OutgoingMessages(transport, MAX_APPEND_BYTES);
+    this.pending = inbox.pending;
+    this.gate = inbox.gate;
+    this.clock = inbox.clock;
+    this.failure = failure;
+    this.status = node.status();
+    this.appliedSeen = status.appliedIndex();
+    this.handedToApply = appliedSeen;
+    this.held = new HeldProposals(pending, 2 * limits.electionNanos(), 3 * limits.electionNanos());
+    this.stall = new LogStall(limits.electionNanos());
+    this.applyStall = new ApplyStall(APPLY_PATIENCE * limits.electionTicks());
+    this.leaderless = new LeaderlessLog(limits.electionNanos(), transport::isAside);
+    this.ticks = new TickSource(limits, clock.nanoTime());
+    this.logRelease = new LogRelease(log, retention);
+  }
+
+  public ReplicaMeasures measures() {
+    return measures;
+  }
+
+  public void start() {
+    inbox.worker.start(rounds);
+  }
+
+  /** Ends the worker; clients that still wait are answered "server stopped". */
+  @Override
+  public void close() {
+    inbox.shut();
+    inbox.worker.close();
+    reads.failAll(EtcdError.STOPPED);
+    inbox.failReaders();
+    pending.failAll(EtcdError.STOPPED);
+  }
+
+  private final class Rounds implements Round {
+    private final Work work = new Work();
+
+    @Override
+    public long run() {
+      if (inbox.isOpen()) {
+        work.gather();
+        measures.gathered(work.size());
+        stepAll(work);
+        outgoing.flush();
+        inbox.await(awaited());
+      }
+      return ticks.nanosUntilNext(clock.nanoTime());
+    }
+
+    @Override
+    public boolean gathersLoad() {
+      return work.size() >= BUSY_BATCH;
+    }
+
+    @Override
+    public boolean hasWork() {
+      return ReplicaLoop.this.hasWork();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      inbox.shut();
+      failure.memberFailed("keelson-replica", cause);
+    }
+  }
+
+  /**
+   * A leader counts itself once durable, and a candidate its own vote; a follower's promises leave
+   * through the gate. Entries that are committed and not handed on wait for one or the other.
+   */
+  private ReplicaInbox.Awaited awaited() {
+    boolean entriesWait = status.commitIndex() > handedToApply;
+    boolean follows = status.role() == Role.FOLLOWER || status.role() == Role.LEARNER;
+    return new ReplicaInbox.Awaited(!follows || entriesWait, entriesWait || reads.waitForStore());
+  }
+
+  private boolean hasWork() {
+    var awaited = awaited();
+    return !inbox.isOpen()
+        || !inbox.messages.isEmpty()
+        || !inbox.proposals.isEmpty()
+        || !inbox.readers.isEmpty()
+        || !inbox.changes.isEmpty()
+        || !inbox.controls.isEmpty()
+        || !inbox.transfers.isEmpty()
+        || !inbox.unreachable.isEmpty()
+        || !inbox.gone.isEmpty()
+        || (awaited.persisted() && inbox.persisted.get() != persistedSeen)
+        || (awaited.applied() && inbox.applied.get() != appliedSeen);
+  }
+
+  /**
+   * Messages of peers and reports of durable entries come first: client work never delays them
+   * (OV-shed).
+   */
+  private void stepAll(Work work) {
+    long nowNanos = clock.nanoTime();
+    if (ticks.wasAway(nowNanos)) {
+      comeBack(nowNanos);
+    }
+    for (var message : work.messages) {
+      step(new Input.Receive(message));
+    }
+    for (var control : work.controls) {
+      if (control instanceof Input.SnapshotInstalled(var snapshot)) {
+        log.resetTo(snapshot.position());
+        handedToApply = snapshot.position().index();
+      }
+      var output = step(control);
+      if (control instanceof Input.Receive(Message.SnapshotArrived _) && !installs(output)) {
+        stateMachine.decline();
+      }
+    }
+    for (var peer : List.copyOf(inbox.unreachable)) {
+      inbox.unreachable.remove(peer);
+      step(new Input.PeerUnreachable(peer));
+    }
+    for (var peer : List.copyOf(inbox.gone)) {
+      inbox.gone.remove(peer);
+      step(new Input.PeerGone(peer));
+    }
+    reportPersisted();
+    reportApplied();
+    for (int due = ticks.due(nowNanos); due > 0; due--) {
+      tick(nowNanos);
+    }
+    propose(work.proposals);
+    work.readers.removeIf(PendingReads::dropIfCancelled);
+    for (var change : work.changes) {
+      pending.handedOver(change.id(), status.term());
+      step(new Input.ChangeMembership(change));
+    }
+    if (!work.readers.isEmpty()) {
+      long id = reads.add(work.readers, nowNanos + limits.requestTimeoutNanos());
+      step(new Input.ReadRequest(id));
+    }
+  }
+
+  /** The node orders the installation in the step that takes the arrival, or never. */
+  private static boolean installs(Output output) {
+    return output.effects().stream().anyMatch(Effect.InstallSnapshot.class::isInstance);
+  }
+
+  /**
+   * TM-pause: the process stood still for longer than an election takes, and another member may
+   * lead. No call is answered by what was known before: a leader steps down, and a follower asks
+   * for its reads anew. Calls past their deadline time out.
+   */
+  private void comeBack(long nowNanos) {
+    if (status.isLeader() && status.configuration().voters().size() == 1) {
+      return; // nobody else can lead
+    }
+    LOG.warn(
+        "this member stood still for longer than an election takes role={} term={}: a leader"
+            + " leaves office, and reads begin anew",
+        status.role(),
+        status.term());
+    pending.expire(nowNanos);
+    reads.expire(nowNanos);
+    boolean led = status.isLeader();
+    step(new Input.StepDown());
+    if (led) {
+      reads.failAll(EtcdError.LEADER_CHANGED);
+    } else {
+      reads.beginAnew().forEach(id -> step(new Input.ReadRequest(id)));
+    }
+  }
+
+  private void reportPersisted() {
+    long sequence = inbox.persisted.get();
+    if (sequence != persistedSeen) {
+      persistedSeen = sequence;
+      step(new Input.Persisted(sequence));
+    }
+  }
+
+  private void reportApplied() {
+    long index = inbox.applied.get();
+    if (index != appliedSeen) {
+      appliedSeen = index;
+      step(new Input.Applied(index));
+      reads.applied(index);
+    }
+  }
+
+  private void tick(long nowNanos) {
+    boolean cannotWrite = stall.isStalled(log.busyNanos());
+    // Alone it would only elect itself again, at each tick.
+    boolean cannotApply =
+        applyStall.isStalled(handedToApply, appliedSeen)
+            && status.configuration().voters().size() > 1;
+    if ((cannotWrite || cannotApply) && status.isLeader()) {
+      // A leader that cannot write or answer must not go on by its heartbeats (DK-hang).
+      step(new Input.StepDown());
+    }
+    step(new Input.Tick());
+    leaderless.tick(status, nowNanos);
+    held.tick(nowNanos, status.hasLeader());
+    pending.expire(nowNanos);
+    reads.expire(nowNanos);
+    offerHeld();
+    logRelease.release(inbox.flushed.get(), status.lastIndex(), node.progress());
+  }
+
+  private void propose(List<Proposal> gathered) {
+    gathered.removeIf(proposal -> pending.dropIfCancelled(proposal.id()));
+    if (gathered.isEmpty()) {
+      return;
+    }
+    for (var proposal : gathered) {
+      pending.handedOver(proposal.id(), status.term());
+    }
+    if (!status.isLeader()) {
+      held.forwarded(gathered, status.term());
+    }
+    offering = gathered;
+    step(new Input.Propose(gathered));
+    offering = List.of();
+  }
+
+  private void offerHeld() {
+    if (!held.isEmpty() && status.hasLeader()) {
+      propose(held.take(status.term()));
+    }
+  }
+
+  private Output step(Input input) {
+    var output = node.step(input);
+    var before = status;
+    status = output.status();
+    inbox.publish(status);
+    execute(output);
+    StatusLog.changed(before, status);
+    measures.changed(before, status);
+    boolean sameLeader = before.leaderId() == status.leaderId() && before.term() == status.term();
+    if (!sameLeader && status.hasLeader()) {
+      offerHeld();
+    }
+    return output;
+  }
+
+  private void execute(Output output) {
+    for (var effect : output.effects()) {
+      switch (effect) {
+        case Effect.Append append ->
+            log.append(append.sequence(), append.entries(), append.hardState(), append.mustSync());
+        case Effect.Send(var message) -> outgoing.send(message);
+        case Effect.SendAfterDurable(var message, var sequence) -> gate.send(message, sequence);
+        case Effect.Apply(var entries) -> {
+          handedToApply = entries.getLast().index();
+          stateMachine.apply(entries);
+        }
+        case Effect.ServeRead(var readId, var index) -> {
+          reads.indexFound(readId, index);
+          reads.applied(appliedSeen);
+        }
+        case Effect.FailRead(var readId, var reason) -> reads.fail(readId, errorOf(reason));
+        case Effect.RejectProposals rejected -> reject(rejected);
+        case Effect.ShipSnapshot(var peer, var atLeastIndex) ->
+            snapshots.ship(peer, atLeastIndex, status.term());
+        case Effect.InstallSnapshot(var snapshot) -> stateMachine.install(snapshot);
+      }
+    }
+  }
+
+  /**
+   * A proposal that the node rejects in the step that offers it never left this process. Without a
+   * leader it is held, and offered again once there is one, until its time is over. So is a
+   * proposal that a leader returns because it transfers its leadership. Any other rejection goes to
+   * the client: nothing is ever proposed twice.
+   */
+  private void reject(Effect.RejectProposals rejected) {
+    var refused = new HashSet<>(rejected.proposalIds());
+    if (mayBeHeld(rejected.reason())) {
+      for (var proposal : offering) {
+        if (refused.remove(proposal.id())) {
+          held.hold(proposal);
+        }
+      }
+    }
+    switch (rejected.reason()) {
+      case TRANSFERRING -> refused.removeIf(id -> held.takeBack(id, clock.nanoTime()));
+      // Of one that is not offered now, by the transport: no member says so.
+      case NO_LEADER -> refused.removeIf(id -> held.holdUnsent(id, clock.nanoTime()));
+      case NOT_LEADER, OVERLOADED, CONFIGURATION_CHANGED, CHANGE_UNDER_WAY, LEARNER_NOT_READY -> {}
+    }
+    for (var id : refused) {
+      pending.fail(id, errorOf(rejected.reason()));
+    }
+  }
+
+  private static boolean mayBeHeld(Effect.ProposalRejection reason) {
+    return switch (reason) {
+      case NO_LEADER, TRANSFERRING -> true;
+      case NOT_LEADER, OVERLOADED, CONFIGURATION_CHANGED, CHANGE_UNDER_WAY, LEARNER_NOT_READY ->
+          false;
+    };
+  }
+
+  private static EtcdError errorOf(Effect.ReadFailure reason) {
+    return switch (reason) {
+      case LEADER_CHANGED -> EtcdError.LEADER_CHANGED;
+      case LEADER_SILENT -> EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST;
+      case OVERLOADED -> EtcdError.REQUEST_TOO_MANY_REQUESTS;
+    };
+  }
+
+  private static EtcdError errorOf(Effect.ProposalRejection reason) {
+    return switch (reason) {
+      case NO_LEADER, TRANSFERRING, NOT_LEADER, CONFIGURATION_CHANGED, CHANGE_UNDER_WAY ->
+          EtcdError.LEADER_CHANGED;
+      case LEARNER_NOT_READY -> EtcdError.LEARNER_NOT_READY;
+      case OVERLOADED -> EtcdError.REQUEST_TOO_MANY_REQUESTS;
+    };
+  }
+
+  /** All that has gathered since the last round; reused. */
+  private final class Work {
+    private final List<Message> messages = new ArrayList<>();
+    private final List<Input> controls = new ArrayList<>();
+    private final List<Proposal> proposals = new ArrayList<>();
+    private final List<MembershipChange> changes = new ArrayList<>();
+    private final List<Completion<Long>> readers = new ArrayList<>();
+
+    int size() {
+      return messages.size() + controls.size() + proposals.size() + readers.size();
+    }
+
+    void gather() {
+      messages.clear();
+      controls.clear();
+      proposals.clear();
+      changes.clear();
+      readers.clear();
+      inbox.messages.drainTo(messages, MAX_DRAIN);
+      inbox.controls.drainTo(controls, MAX_DRAIN);
+      inbox.transfers.drainTo(controls, MAX_DRAIN);
+      inbox.proposals.drainTo(proposals, MAX_DRAIN);
+      inbox.changes.drainTo(changes, MAX_DRAIN);
+      inbox.readers.drainTo(readers, Integer.MAX_VALUE);
+    }
+  }
+}

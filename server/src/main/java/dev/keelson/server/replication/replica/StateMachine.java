@@ -1,0 +1,19 @@
+package dev.keelson.server.replication.replica;
+
+import dev.keelson.raft.Entry;
+import dev.keelson.raft.SnapshotDescriptor;
+import java.util.List;
+
+/**
+ * The state machine as the replica thread uses it; its own thread answers with {@link
+ * ReplicaInbox#applied}. No method blocks for long.
+ */
+public interface StateMachine {
+  void apply(List<Entry> committed);
+
+  /** Answered with {@link ReplicaInbox#snapshotInstalled}. */
+  void install(SnapshotDescriptor snapshot);
+
+  /** The snapshot that has arrived last will not be installed: another one may come. */
+  void decline();
+}

@@ -1,0 +1,184 @@
+package dev.keelson.server.replication.snapshot;
+
+import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.raft.membership.Configuration;
+import dev.keelson.server.replication.replica.MemberFailure;
+import dev.keelson.server.replication.replica.ReplicaInbox;
+import dev.keelson.server.replication.replica.SnapshotShipper;
+import dev.keelson.server.replication.transport.MemberTransport;
+import dev.keelson.server.replication.transport.TransferListener;
+import dev.keelson.server.state.apply.LiveStore;
+import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.mvcc.engine.EngineFactory;
+import dev.keelson.storage.snapshot.Checkpoint;
+import dev.keelson.storage.snapshot.StateDirectory;
+import java.io.IOException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a checkpoint for each member that is too far behind and ships it. Checkpoints are taken one
+ * after the other ("keelson-checkpoint"), while the store goes on.
+ */
+public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(OutgoingSnapshots.class);
+
+  private final LiveStore store;
+  private final Disk disk;
+  private final StateDirectory state;
+  private final EngineFactory engines;
+  private final Function<MvccStore, Configuration> configuration;
+  private final MemberTransport transport;
+  private final ReplicaInbox inbox;
+  private final MemberFailure failure;
+  private final Worker worker;
+
+  /** At most one for a peer: the core orders the next one when the last has ended. */
+  private final ConcurrentLinkedQueue<Wanted> wanted = new ConcurrentLinkedQueue<>();
+
+  /** Peers that a snapshot travels to, perhaps since an earlier term. */
+  private final Set<Long> travelling = ConcurrentHashMap.newKeySet();
+
+  /** The term is that of the order: only its leader may have sent what it ships. */
+  private record Wanted(long peer, long atLeastIndex, long term) {}
+
+  /**
+   * Starts the worker.
+   *
+   * @param state where checkpoints are made
+   * @param configuration reads the members from a checkpoint
+   */
+  public OutgoingSnapshots(
+      LiveStore store,
+      Disk disk,
+      StateDirectory state,
+      EngineFactory engines,
+      Function<MvccStore, Configuration> configuration,
+      MemberTransport transport,
+      ReplicaInbox inbox,
+      MemberFailure failure,
+      Worker worker) {
+    this.store = store;
+    this.disk = disk;
+    this.state = state;
+    this.engines = engines;
+    this.configuration = configuration;
+    this.transport = transport;
+    this.inbox = inbox;
+    this.failure = failure;
+    this.worker = worker;
+    worker.start(new Rounds());
+  }
+
+  @Override
+  public void ship(long peer, long atLeastIndex, long term) {
+    wanted.add(new Wanted(peer, atLeastIndex, term));
+    worker.wake();
+  }
+
+  private final class Rounds implements Round {
+    @Override
+    public long run() {
+      var next = wanted.poll();
+      // How the one on its way ends is the answer to this order too: a second one to the same peer
+      // would be refused, after all the work for its checkpoint.
+      if (next != null && stillLeads(next.term) && !travelling.contains(next.peer)) {
+        takeAndShip(next);
+      }
+      return wanted.isEmpty() ? WHEN_WOKEN : 0;
+    }
+
+    @Override
+    public boolean hasWork() {
+      return !wanted.isEmpty();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      failure.memberFailed("keelson-checkpoint", cause);
+    }
+  }
+
+  /** A leader of a later term orders its own snapshots. */
+  private boolean stillLeads(long term) {
+    var status = inbox.status();
+    return status.isLeader() && status.term() == term;
+  }
+
+  private void takeAndShip(Wanted order) {
+    long peer = order.peer;
+    try {
+      var checkpoint = take();
+      if (!stillLeads(order.term)) {
+        checkpoint.close(); // it took its time
+        return;
+      }
+      SnapshotDescriptor descriptor = checkpoint.manifest().descriptor();
+      long index = descriptor.position().index();
+      if (index < order.atLeastIndex) {
+        checkpoint.close();
+        inbox.snapshotShipped(peer, index, false);
+        return;
+      }
+      log.info(
+          "shipping snapshot peer={} index={} bytes={}",
+          Long.toHexString(peer),
+          index,
+          checkpoint.manifest().totalBytes());
+      travelling.add(peer);
+      transport.shipSnapshot(peer, order.term, checkpoint, new Shipped(peer, index));
+    } catch (IOException | EngineException e) {
+      log.error("cannot take a snapshot for peer={}", Long.toHexString(peer), e);
+      // If the store itself has failed, so does this, and the member stops. Otherwise a leader
+      // whose commit waits for this peer would keep leading and try for ever.
+      store.flush();
+      inbox.snapshotShipped(peer, order.atLeastIndex, false);
+    }
+  }
+
+  private Checkpoint take() throws IOException {
+    try (var held = store.hold()) {
+      return Checkpoint.take(held.store(), disk, state.newCheckpoint(), engines, configuration);
+    }
+  }
+
+  private final class Shipped implements TransferListener {
+    private final long peer;
+    private final long index;
+
+    Shipped(long peer, long index) {
+      this.peer = peer;
+      this.index = index;
+    }
+
+    @Override
+    public void delivered() {
+      ended(true);
+    }
+
+    @Override
+    public void failed(String reason) {
+      log.warn("snapshot not shipped peer={} reason=\"{}\"", Long.toHexString(peer), reason);
+      ended(false);
+    }
+
+    private void ended(boolean delivered) {
+      travelling.remove(peer); // first: the core may order the next one at once
+      inbox.snapshotShipped(peer, index, delivered);
+    }
+  }
+
+  /** Waits for the checkpoint that is being taken. */
+  @Override
+  public void close() {
+    worker.close();
+  }
+}

@@ -1,0 +1,237 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.api.peer.FrameKind;
+import dev.keelson.api.peer.Hello;
+import dev.keelson.api.peer.LeaseAnswers;
+import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.api.peer.MembersAnswer;
+import dev.keelson.api.peer.MembersRequest;
+import dev.keelson.api.peer.Ping;
+import dev.keelson.server.cluster.MemberTableCodec;
+import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.replication.transport.DisconnectReason.Cause;
+import io.netty.buffer.ByteBuf;
+import java.io.IOException;
+
+/**
+ * A connection that another process dialled: unknown first, then a peer that sends us messages.
+ * Belongs to the event loop.
+ */
+final class InboundPeer implements FrameHandler {
+  private final TransportContext context;
+  private final Acceptor acceptor;
+  private final SnapshotReceptions snapshots;
+  private final FirstContacts firstContacts;
+  private State state = new State.Unknown();
+  private int ticks;
+
+  private sealed interface State {
+    record Unknown() implements State {}
+
+    /** Its disk is being remembered. */
+    record FirstContact() implements State {}
+
+    record Peer(long id, PeerCounters counters) implements State {}
+
+    record Sender(long id, SnapshotReceptions.Reception reception) implements State {}
+  }
+
+  InboundPeer(
+      TransportContext context,
+      Acceptor acceptor,
+      SnapshotReceptions snapshots,
+      FirstContacts firstContacts) {
+    this.context = context;
+    this.acceptor = acceptor;
+    this.snapshots = snapshots;
+    this.firstContacts = firstContacts;
+  }
+
+  /** Whether this is a connection of that peer. */
+  boolean isFrom(long peer) {
+    return switch (state) {
+      case State.Unknown _, State.FirstContact _ -> false;
+      case State.Peer(var id, _) -> id == peer;
+      case State.Sender(var id, _) -> id == peer;
+    };
+  }
+
+  /** Whether a connection of the peer for this purpose takes the place of this one. */
+  boolean isFrom(long peer, Hello.Purpose purpose) {
+    boolean forSnapshots = state instanceof State.Sender;
+    return isFrom(peer) && forSnapshots == (purpose == Hello.Purpose.SNAPSHOT);
+  }
+
+  @Override
+  public void onOpen(FrameConnection connection) {
+    acceptor.opened(this, connection);
+  }
+
+  void tick(FrameConnection connection) {
+    ticks++;
+    var timing = context.config().timing();
+    switch (state) {
+      case State.Unknown _, State.FirstContact _ -> {
+        if (ticks > timing.handshakeTicks()) {
+          connection.close(Cause.SILENT, "no hello");
+        }
+      }
+      case State.Peer _ -> closeIfSilent(connection);
+      case State.Sender(_, var reception) -> {
+        reception.tick();
+        closeIfSilent(connection);
+      }
+    }
+  }
+
+  private void closeIfSilent(FrameConnection connection) {
+    if (connection.isSilent(context.config().timing().silentTicks())) {
+      connection.close(Cause.SILENT, "no pings");
+    }
+  }
+
+  @Override
+  public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body) throws IOException {
+    switch (state) {
+      case State.Unknown _ -> {
+        if (kind == FrameKind.MEMBERS_REQUEST) {
+          onMembersRequest(connection, Frames.parse(body, MembersRequest::parseFrom));
+          return;
+        }
+        if (kind != FrameKind.HELLO) {
+          throw new FrameException("the first frame is " + kind + ", not HELLO");
+        }
+        onHello(connection, Frames.parse(body, Hello::parseFrom));
+      }
+      case State.FirstContact _ -> {
+        if (kind != FrameKind.PING) {
+          throw new FrameException("frame " + kind + " before the welcome");
+        }
+      }
+      case State.Peer(var peer, var counters) -> {
+        if (kind == FrameKind.PING) {
+          var ping = Frames.parse(body, Ping::parseFrom).toBuilder();
+          connection.send(
+              FrameKind.PONG, ping.setCondition(context.presence().condition()).build());
+        } else {
+          counters.received(1, Frames.HEADER_BYTES + Frames.KIND_BYTES + body.readableBytes());
+          onPeerFrame(peer, kind, body);
+        }
+      }
+      case State.Sender(_, var reception) -> reception.onFrame(kind, body);
+    }
+  }
+
+  private void onPeerFrame(long peer, FrameKind kind, ByteBuf body) throws FrameException {
+    var listener = context.listener();
+    if (kind == FrameKind.LEASE_QUESTIONS) {
+      listener.onLeaseQuestions(peer, Frames.parse(body, LeaseQuestions::parseFrom));
+    } else if (kind == FrameKind.LEASE_ANSWERS) {
+      listener.onLeaseAnswers(peer, Frames.parse(body, LeaseAnswers::parseFrom));
+    } else {
+      listener.onMessage(MessageCodec.read(kind, body, peer, context.self().memberId()));
+    }
+  }
+
+  /** From a process that wants to join, or to know whether it has been a member before. */
+  private void onMembersRequest(FrameConnection connection, MembersRequest request)
+      throws FrameException {
+    if (request.getMagic() != Handshake.MAGIC) {
+      throw new FrameException("the magic is " + Integer.toHexString(request.getMagic()));
+    }
+    String waitsFor = request.hasReturning() ? onReturning(connection, request) : "";
+    var members = firstContacts.disks().membersAsMet();
+    connection.send(
+        FrameKind.MEMBERS_ANSWER,
+        MembersAnswer.newBuilder()
+            .setMember(context.self().memberId())
+            .setTable(MemberTableCodec.encode(members))
+            .setVersion(members.version())
+            .setWaitsFor(waitsFor)
+            .build());
+    connection.close(Cause.STRANGER, "answered");
+  }
+
+  private String onReturning(FrameConnection connection, MembersRequest request)
+      throws FrameException {
+    var process =
+        new Returning(MemberTableCodec.decode(request.getReturning()), request.getLostList());
+    if (!process.isWhole()) {
+      throw new FrameException("a member without an id, a disk, a name or an address");
+    }
+    return new CallerCheck(context, connection.certificate())
+        .faultAsFormer(process, context.members().get())
+        .map(
+            fault ->
+                "an operator: " + fault + "; if the member has moved, run keelson member update")
+        .orElseGet(() -> context.listener().onReturning(process));
+  }
+
+  private void onHello(FrameConnection connection, Hello hello) throws FrameException {
+    if (isRefused(connection, hello)) {
+      return;
+    }
+    if (context.presence().isAside()) {
+      connection.close(Cause.SHUT_DOWN, "this member stands aside"); // no refusal: try again soon
+      return;
+    }
+    if (context.handshake().isFirst(hello)) {
+      state = new State.FirstContact();
+      firstContacts.make(hello, () -> onRemembered(connection, hello));
+    } else {
+      welcome(connection, hello);
+    }
+  }
+
+  /** Of two disks that called at once, one has come too late; or there was no room for it. */
+  private void onRemembered(FrameConnection connection, Hello hello) {
+    if (!connection.isOpen()) {
+      return;
+    }
+    try {
+      if (context.handshake().isFirst(hello)) {
+        connection.close(Cause.STRANGER, "it cannot be remembered");
+      } else if (!isRefused(connection, hello)) {
+        welcome(connection, hello);
+      }
+    } catch (FrameException e) {
+      connection.close(Cause.BAD_FRAME, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private boolean isRefused(FrameConnection connection, Hello hello) throws FrameException {
+    var members = context.members().get();
+    var caller = new CallerCheck(context, connection.certificate());
+    var refusal = context.handshake().judge(hello, members).or(() -> caller.judge(hello, members));
+    if (refusal.isEmpty()) {
+      return false;
+    }
+    connection.send(FrameKind.REFUSAL, refusal.get());
+    acceptor.refused(connection, hello, refusal.get());
+    connection.close(Cause.STRANGER, refusal.get().getDetail());
+    return true;
+  }
+
+  private void welcome(FrameConnection connection, Hello hello) throws FrameException {
+    long peer = hello.getFromMember();
+    acceptor.supersede(peer, hello.getPurpose());
+    state =
+        switch (hello.getPurpose()) {
+          case RAFT -> new State.Peer(peer, acceptor.countersOf(peer));
+          case SNAPSHOT -> new State.Sender(peer, snapshots.new Reception(connection, peer));
+          case PURPOSE_UNSPECIFIED, UNRECOGNIZED ->
+              throw new FrameException("a connection without a known purpose");
+        };
+    connection.allowFrames(context.config().maxFrameBytes());
+    connection.send(FrameKind.WELCOME, context.handshake().welcome());
+    acceptor.welcomed(hello);
+  }
+
+  @Override
+  public void onWritable(FrameConnection connection) {}
+
+  @Override
+  public void onClosed(FrameConnection connection, DisconnectReason reason) {
+    acceptor.closed(this, connection, reason);
+  }
+}

@@ -1,0 +1,121 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.api.peer.FrameKind;
+import dev.keelson.api.peer.MembersAnswer;
+import dev.keelson.api.peer.MembersRequest;
+import dev.keelson.server.cluster.EtcdData;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.MemberTableCodec;
+import dev.keelson.server.cluster.PeerUrl;
+import dev.keelson.server.cluster.Returning;
+import dev.keelson.tls.TlsContexts;
+import io.netty.buffer.Unpooled;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Asks a peer for the members, before this process is one. Blocks; for the start only. */
+public final class MemberQuery {
+  private static final int MAX_ANSWER_BYTES = 16 << 20;
+
+  private MemberQuery() {}
+
+  /**
+   * What a member says to a process that is none.
+   *
+   * @param by its id
+   * @param waitsFor why the process is no member again; empty if only the leader could tell
+   * @param etcd of one that is no member yet itself, and was started on etcd's data
+   */
+  public record Answer(long by, MemberTable members, String waitsFor, Optional<EtcdData> etcd) {
+    /** Of a member. */
+    public Answer(long by, MemberTable members, String waitsFor) {
+      this(by, members, waitsFor, Optional.empty());
+    }
+  }
+
+  /**
+   * The members as the peer at this URL knows them; empty if it does not answer in time.
+   *
+   * @param tls for a URL with https
+   */
+  public static Optional<MemberTable> ask(
+      String peerUrl, Duration timeout, Optional<TlsContexts> tls) {
+    return ask(peerUrl, Optional.empty(), timeout, tls).map(Answer::members);
+  }
+
+  /**
+   * The same for a process that may want to be a member again.
+   *
+   * @param returning empty if it does not
+   */
+  public static Optional<Answer> ask(
+      String peerUrl, Optional<Returning> returning, Duration timeout, Optional<TlsContexts> tls) {
+    var url = PeerUrl.parse(peerUrl);
+    if (url.isEmpty() || (url.get().isSecure() && tls.isEmpty())) {
+      return Optional.empty();
+    }
+    try (var plain = new Socket()) {
+      int millis = Math.toIntExact(timeout.toMillis());
+      plain.connect(new InetSocketAddress(url.get().host(), url.get().port()), millis);
+      plain.setSoTimeout(millis);
+      var socket =
+          url.get().isSecure()
+              ? tls.orElseThrow().secure(plain, url.get().host(), url.get().port())
+              : plain;
+      socket.getOutputStream().write(request(returning));
+      var answer = read(new DataInputStream(socket.getInputStream()));
+      return Optional.of(
+          new Answer(
+              answer.getMember(),
+              MemberTableCodec.decode(answer.getTable(), answer.getVersion()),
+              answer.getWaitsFor(),
+              answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty()));
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static EtcdData decode(dev.keelson.api.peer.EtcdData data) {
+    return new EtcdData(
+        data.getClusterId(),
+        MemberTableCodec.decode(data.getSelf()),
+        data.getLastTerm(),
+        data.getLastIndex());
+  }
+
+  private static byte[] request(Optional<Returning> returning) {
+    var request =
+        MembersRequest.newBuilder()
+            .setMagic(Handshake.MAGIC)
+            .setProtocolVersion(Handshake.PROTOCOL_VERSION);
+    returning.ifPresent(
+        process ->
+            request
+                .setReturning(MemberTableCodec.encode(process.self()))
+                .addAllLost(process.lost()));
+    var frame = Unpooled.buffer();
+    Frames.write(frame, FrameKind.MEMBERS_REQUEST, request.build());
+    var bytes = new byte[frame.readableBytes()];
+    frame.readBytes(bytes);
+    return bytes;
+  }
+
+  private static MembersAnswer read(DataInputStream in) throws IOException {
+    int length = in.readInt();
+    int checksum = in.readInt();
+    if (length < Frames.KIND_BYTES || length > MAX_ANSWER_BYTES) {
+      throw new FrameException("an answer of " + length + " bytes");
+    }
+    var content = Unpooled.wrappedBuffer(in.readNBytes(length));
+    boolean whole =
+        content.readableBytes() == length && Frames.checksum(content, 0, length) == checksum;
+    if (!whole || content.readByte() != FrameKind.MEMBERS_ANSWER.getNumber()) {
+      throw new FrameException("no answer of a member");
+    }
+    return Frames.parse(content, MembersAnswer::parseFrom);
+  }
+}

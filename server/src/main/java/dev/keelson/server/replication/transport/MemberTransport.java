@@ -1,0 +1,46 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.api.peer.Ping;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.machine.work.Workers;
+import dev.keelson.storage.snapshot.SnapshotSource;
+import java.time.Duration;
+
+/** All ways to the other members. Thread-safe; no method blocks. */
+public interface MemberTransport extends PeerTransport, LeaseMessages {
+  /**
+   * Ships a snapshot, once to a peer at a time.
+   *
+   * @param term the leader's, for the message that it has arrived
+   * @param source closed when the transfer has ended
+   */
+  void shipSnapshot(long peer, long term, SnapshotSource source, TransferListener listener);
+
+  /** Whether the connection to the peer has stood for so long without a break. */
+  boolean isConnected(long peer, Duration atLeast);
+
+  /** The table of members is another one: its addresses count from now on. */
+  void membersChanged();
+
+  /** How this member is, for peers that ask. */
+  default void conditionIs(Ping.Condition condition) {}
+
+  /** How the peer is, as it told a moment ago; unspecified without a connection. */
+  default Ping.Condition conditionOf(long peer) {
+    return Ping.Condition.CONDITION_UNSPECIFIED;
+  }
+
+  /**
+   * From now on no peer can connect, or all can again. This member still connects to them, and so
+   * hears how they are.
+   */
+  default void standAside(boolean aside) {}
+
+  /**
+   * A worker for who takes the messages of peers and answers them: as near to the sockets as can
+   * be.
+   */
+  default Worker worker(String name, Workers workers) {
+    return workers.worker(name);
+  }
+}

@@ -1,0 +1,495 @@
+package dev.keelson.server.replication.transport;
+
+import com.google.protobuf.MessageLite;
+import dev.keelson.api.peer.FrameKind;
+import dev.keelson.api.peer.LeaseAnswers;
+import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.api.peer.Ping;
+import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.machine.work.Workers;
+import dev.keelson.raft.Message;
+import dev.keelson.raft.RandomSource;
+import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.PeerDisks;
+import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.support.log.LogLimiter;
+import dev.keelson.storage.snapshot.SnapshotSource;
+import io.netty.channel.Channel;
+import java.io.IOException;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Peers over TCP. This member dials one connection to each peer and sends over that; the peers send
+ * over the connections that they dial. All sockets belong to one event loop, {@code keelson-peer}.
+ *
+ * <p>Messages to one peer keep their order within two classes: messages with entries, and all
+ * others, which may overtake them. Thread-safe.
+ */
+public final class NettyPeerTransport implements MemberTransport {
+  private static final int IDLE = 0;
+  private static final int MESSAGES_WAIT = 1;
+  private static final int DRAIN_IS_DUE = 2;
+
+  private static final int CLOSE_WITHIN_SECONDS = 5;
+
+  private final ServerIdentity self;
+  private final TransportConfig config;
+  private final Supplier<MemberTable> members;
+  private final Sockets sockets;
+  private final TransportContext context;
+  private final Acceptor acceptor;
+  private final FirstContacts firstContacts;
+  private final ExecutorService readThread;
+  private final ExecutorService diskThread;
+  private final SnapshotTransfers transfers;
+  private final Map<Long, PeerCounters> counters = new ConcurrentHashMap<>();
+
+  private final PeerClaims claims;
+
+  /** Event loop only: no peer is dialled any more. */
+  private boolean closed;
+
+  private final AtomicInteger wake = new AtomicInteger(IDLE);
+  private volatile PeerListener listener = NoListener.LISTENS;
+  private volatile Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.UNDECIDED;
+  private volatile List<InetSocketAddress> boundAddresses = List.of();
+
+  /** Replaced by the event loop, never changed. */
+  private volatile PeerLink[] links = {};
+
+  /**
+   * A transport that does nothing before {@link #start}.
+   *
+   * @param disks asked often and on the event loop for the members: that must not block
+   * @param bugs is given what no thread of the transport should ever throw (OV-oom)
+   */
+  public NettyPeerTransport(
+      ServerIdentity self,
+      TransportConfig config,
+      PeerDisks disks,
+      Clock clock,
+      RandomSource random,
+      UncaughtExceptionHandler bugs) {
+    this(self, config, disks, clock, random, bugs, AddressLookup.ofMachine());
+  }
+
+  NettyPeerTransport(
+      ServerIdentity self,
+      TransportConfig config,
+      PeerDisks disks,
+      Clock clock,
+      RandomSource random,
+      UncaughtExceptionHandler bugs,
+      AddressLookup lookup) {
+    this.self = self;
+    this.config = config;
+    this.members = disks::members;
+    this.readThread = threadNamed("keelson-snapshot-read", bugs);
+    this.diskThread = threadNamed("keelson-snapshot", bugs);
+    var limiter = new LogLimiter(clock);
+    this.sockets = new Sockets(new LinkSecurity(self.memberId(), config.tls(), limiter), bugs);
+    this.context =
+        new TransportContext(
+            self,
+            config,
+            new Handshake(self, disks, config.serverVersion(), () -> clusterVersion.get()),
+            new Dialler(sockets, lookup, config.timing()),
+            sockets.loop(),
+            members,
+            new Forward(),
+            limiter,
+            clock,
+            random,
+            new Presence());
+    this.claims = new PeerClaims(context.listener(), this::followMembers);
+    this.acceptor = new Acceptor(context, this::countersOf, this::heardFrom, claims);
+    this.firstContacts = new FirstContacts(disks, diskThread, context);
+    this.transfers = new SnapshotTransfers(context, readThread);
+  }
+
+  /** From now on peers are refused that do not speak this version; called before the start. */
+  public void speak(Supplier<ClusterVersion> version) {
+    clusterVersion = version;
+  }
+
+  /**
+   * Listens, and dials every other member until it answers. Once.
+   *
+   * @param sink takes the snapshots that peers ship to us
+   * @throws IOException if a listen URL cannot be bound; the transport is closed then
+   */
+  public void start(PeerListener peerListener, SnapshotSink sink) throws IOException {
+    listener = peerListener;
+    var receptions = new SnapshotReceptions(context, sink, diskThread);
+    var bound = new ArrayList<InetSocketAddress>();
+    try {
+      for (String url : config.listenUrls()) {
+        bound.add(bind(url, receptions));
+      }
+    } catch (IOException e) {
+      close();
+      throw e;
+    }
+    boundAddresses = List.copyOf(bound);
+    long tickMillis = config.timing().tick().toMillis();
+    Runnable tick = TransportContext.loudly(this::tick);
+    var _ = sockets.loop().scheduleWithFixedDelay(tick, 0, tickMillis, TimeUnit.MILLISECONDS);
+  }
+
+  private InetSocketAddress bind(String url, SnapshotReceptions receptions) throws IOException {
+    var channel =
+        sockets.listen(
+            url, config, _ -> new InboundPeer(context, acceptor, receptions, firstContacts));
+    return localAddress(channel);
+  }
+
+  /** Where peers reach us, in the order of the listen URLs; empty before the start. */
+  public List<InetSocketAddress> boundAddresses() {
+    return boundAddresses;
+  }
+
+  /** Runs something on the event loop; false once this is closed. */
+  public boolean onEventLoop(Runnable task) {
+    return context.onLoop(task);
+  }
+
+  @Override
+  public Worker worker(String name, Workers workers) {
+    return workers.worker(name, sockets.loop().next());
+  }
+
+  /** {@inheritDoc} Without this it is noticed at the next tick. */
+  @Override
+  public void membersChanged() {
+    context.onLoop(this::followMembers);
+  }
+
+  @Override
+  public boolean isConnected(long peer, Duration atLeast) {
+    for (PeerLink link : links) {
+      if (link.peer() == peer) {
+        return link.readyNanos() >= atLeast.toNanos();
+      }
+    }
+    return false;
+  }
+
+  /** The newest version that the peer speaks; {@link ClusterVersion#AWAY} without a connection. */
+  public int spokenBy(long peer) {
+    return Arrays.stream(links)
+        .filter(link -> link.peer() == peer)
+        .mapToInt(PeerLink::spoken)
+        .findFirst()
+        .orElse(ClusterVersion.AWAY);
+  }
+
+  @Override
+  public void conditionIs(Ping.Condition condition) {
+    context.presence().conditionIs(condition);
+  }
+
+  @Override
+  public Ping.Condition conditionOf(long peer) {
+    return Arrays.stream(links)
+        .filter(link -> link.peer() == peer)
+        .map(PeerLink::condition)
+        .findFirst()
+        .orElse(Ping.Condition.CONDITION_UNSPECIFIED);
+  }
+
+  @Override
+  public boolean isAside() {
+    return context.presence().isAside();
+  }
+
+  @Override
+  public void standAside(boolean aside) {
+    if (context.presence().standAside(aside) && aside) {
+      context.onLoop(acceptor::dismissAll);
+    }
+  }
+
+  /** What passed between us and each other member, by ascending unsigned id. */
+  public List<PeerStats> stats() {
+    return Arrays.stream(links).map(PeerLink::stats).toList();
+  }
+
+  /**
+   * {@inheritDoc}
+   *
+   * <p>Over a connection of its own, again and again from where the last attempt came to, until it
+   * is delivered or too many attempts in a row brought nothing. One at a time for a peer, two in
+   * all; more wait. The receiver's core gets {@link Message.SnapshotArrived}.
+   *
+   * @param term the leader's, for that message
+   */
+  @Override
+  public void shipSnapshot(
+      long peer, long term, SnapshotSource source, TransferListener transferListener) {
+    var order = new SnapshotTransfer.Order(peer, term, source, transferListener);
+    if (!context.onLoop(() -> ship(order))) {
+      refuse(order);
+    }
+  }
+
+  /** Gives a transfer up: its listener is told that it failed. */
+  public void cancelTransfer(long peer) {
+    context.onLoop(() -> transfers.cancel(peer, "cancelled"));
+  }
+
+  @Override
+  public void send(Message message) {
+    for (PeerLink link : links) {
+      if (link.peer() == message.to()) {
+        link.offer(message);
+        if (wake.get() == IDLE) {
+          wake.compareAndSet(IDLE, MESSAGES_WAIT);
+        }
+        return;
+      }
+    }
+  }
+
+  @Override
+  public void send(long peer, LeaseQuestions questions) {
+    context.onLoop(() -> send(peer, FrameKind.LEASE_QUESTIONS, questions));
+  }
+
+  @Override
+  public void send(long peer, LeaseAnswers answers) {
+    context.onLoop(() -> send(peer, FrameKind.LEASE_ANSWERS, answers));
+  }
+
+  private void send(long peer, FrameKind kind, MessageLite body) {
+    for (PeerLink link : links) {
+      if (link.peer() == peer) {
+        link.send(kind, body);
+      }
+    }
+  }
+
+  @Override
+  public void flush() {
+    // One task for all that was sent since the last one; none if nothing was.
+    if (wake.get() == MESSAGES_WAIT && wake.compareAndSet(MESSAGES_WAIT, DRAIN_IS_DUE)) {
+      if (sockets.isOnLoop()) {
+        drain();
+      } else {
+        context.onLoop(this::drain);
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    context.onLoop(this::closeConnections);
+    sockets.close();
+    stop(readThread);
+    stop(diskThread);
+  }
+
+  // ---- The event loop ---------------------------------------------------------------------------
+
+  private void drain() {
+    wake.set(IDLE); // before the queues are looked at: what comes later wakes us again
+    for (PeerLink link : links) {
+      link.drain();
+    }
+  }
+
+  private void tick() {
+    followMembers();
+    for (PeerLink link : links) {
+      link.tick();
+    }
+    acceptor.tick();
+    transfers.tick();
+  }
+
+  private void ship(SnapshotTransfer.Order order) {
+    if (closed) {
+      refuse(order);
+    } else {
+      transfers.ship(order);
+    }
+  }
+
+  private static void refuse(SnapshotTransfer.Order order) {
+    order.source().close();
+    order.listener().failed("this member stops");
+  }
+
+  private void followMembers() {
+    if (closed) {
+      return; // a tick that was due, before the loop ends
+    }
+    var table = members.get();
+    var claimed = claims.credible(table);
+    var next =
+        Stream.concat(
+                table.members().stream()
+                    .filter(member -> member.id() != self.memberId())
+                    .map(member -> linkTo(member, Optional.ofNullable(claimed.get(member.id())))),
+                claimed.entrySet().stream()
+                    .filter(one -> table.find(one.getKey()).isEmpty())
+                    .map(
+                        one ->
+                            linkTo(
+                                one.getKey(), one.getValue().peerUrls(), one.getValue().version())))
+            .toArray(PeerLink[]::new);
+    var before = links;
+    links = next;
+    for (PeerLink link : before) {
+      if (!Arrays.asList(next).contains(link)) {
+        link.close();
+        acceptor.dismiss(link.peer());
+        transfers.cancel(link.peer(), "no longer a member");
+        counters.remove(link.peer());
+      }
+    }
+    for (PeerLink link : next) {
+      if (!Arrays.asList(before).contains(link)) {
+        link.open();
+      }
+    }
+  }
+
+  /** A member that answers at its recorded address has not moved, whatever a caller claims. */
+  private PeerLink linkTo(Member member, Optional<PeerClaims.Claim> claim) {
+    long id = member.id();
+    boolean followsClaim =
+        Arrays.stream(links).anyMatch(link -> link.peer() == id && link.claimedVersion() != 0);
+    if (claim.isPresent() && (followsClaim || !isConnected(id, Duration.ZERO))) {
+      return linkTo(id, claim.get().peerUrls(), claim.get().version());
+    }
+    if (followsClaim && claims.isOpen(id)) {
+      acceptor.dismiss(id); // it may have been admitted only because of the claim
+    }
+    return linkTo(id, member.peerUrls(), 0);
+  }
+
+  private PeerLink linkTo(long peer, List<String> urls, long claimedVersion) {
+    for (PeerLink link : links) {
+      if (link.peer() == peer) {
+        link.moveTo(urls, claimedVersion);
+        return link;
+      }
+    }
+    return new PeerLink(peer, urls, claimedVersion, context, countersOf(peer));
+  }
+
+  private void heardFrom(long peer) {
+    for (PeerLink link : links) {
+      if (link.peer() == peer) {
+        link.hurry();
+      }
+    }
+  }
+
+  private void closeConnections() {
+    closed = true;
+    var open = links;
+    links = new PeerLink[0];
+    for (PeerLink link : open) {
+      link.close();
+    }
+    acceptor.close();
+    transfers.close();
+  }
+
+  private PeerCounters countersOf(long peer) {
+    return counters.computeIfAbsent(peer, _ -> new PeerCounters());
+  }
+
+  /** Nothing is read from or written to a snapshot after this, unless the disk hangs. */
+  private static void stop(ExecutorService thread) {
+    thread.shutdown();
+    try {
+      thread.awaitTermination(CLOSE_WITHIN_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Its thread starts with the first task. */
+  private static ExecutorService threadNamed(String name, UncaughtExceptionHandler bugs) {
+    return Executors.newSingleThreadExecutor(
+        task ->
+            Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler(bugs).unstarted(task));
+  }
+
+  private static InetSocketAddress localAddress(Channel channel) {
+    return (InetSocketAddress) channel.localAddress();
+  }
+
+  /** The listener of the moment: it is known only at the start. */
+  private final class Forward implements PeerListener {
+    @Override
+    public void onMessage(Message message) {
+      listener.onMessage(message);
+    }
+
+    @Override
+    public void onLeaseQuestions(long peer, LeaseQuestions questions) {
+      listener.onLeaseQuestions(peer, questions);
+    }
+
+    @Override
+    public void onLeaseAnswers(long peer, LeaseAnswers answers) {
+      listener.onLeaseAnswers(peer, answers);
+    }
+
+    @Override
+    public void onConnected(long peer) {
+      listener.onConnected(peer);
+    }
+
+    @Override
+    public void onDisconnected(long peer) {
+      listener.onDisconnected(peer);
+    }
+
+    @Override
+    public void onGone(long peer) {
+      listener.onGone(peer);
+    }
+
+    @Override
+    public void onOverflow(long peer) {
+      listener.onOverflow(peer);
+    }
+
+    @Override
+    public String onReturning(Returning process) {
+      return listener.onReturning(process);
+    }
+
+    @Override
+    public boolean mayKnowMore(long peer, long membersVersion) {
+      return listener.mayKnowMore(peer, membersVersion);
+    }
+
+    @Override
+    public void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {
+      listener.onExpelled(peer, peerUrls, replaced, detail);
+    }
+  }
+}

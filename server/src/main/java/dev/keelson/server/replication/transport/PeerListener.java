@@ -1,0 +1,65 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.api.peer.LeaseAnswers;
+import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.raft.Message;
+import dev.keelson.server.cluster.Returning;
+import java.util.List;
+
+/** Takes what peers send. Called on the transport's threads; must not block. */
+public interface PeerListener {
+  /**
+   * A message of a peer; or, on the sender's thread, the proposals that could not even be sent to
+   * it, as a {@link Message.ForwardRejected}.
+   */
+  void onMessage(Message message);
+
+  /** A peer whose clients ask about leases takes this member for the leader. */
+  default void onLeaseQuestions(long peer, LeaseQuestions questions) {}
+
+  default void onLeaseAnswers(long peer, LeaseAnswers answers) {}
+
+  /** The connection to this peer is open, and its identity was checked. */
+  void onConnected(long peer);
+
+  /** The connection broke: what was on its way may be lost. */
+  void onDisconnected(long peer);
+
+  /** The connection broke, and the peer's machine refuses another: nobody listens there. */
+  default void onGone(long peer) {}
+
+  /** The connection stands, but messages were dropped since too many waited for it. */
+  default void onOverflow(long peer) {
+    onDisconnected(peer);
+  }
+
+  /**
+   * A process wants to be a member again.
+   *
+   * @return what it waits for; empty if another member must tell
+   */
+  default String onReturning(Returning process) {
+    return "";
+  }
+
+  /**
+   * Whether to believe a peer that claims a later version of the members than this member has
+   * applied, and with it an id or an address that is not on record.
+   */
+  default boolean mayKnowMore(long peer, long membersVersion) {
+    return true;
+  }
+
+  /**
+   * The peer refuses us permanently, and so will every other.
+   *
+   * @param peerUrls where the peer is, in case the member table does not list it
+   * @param replaced whether it knows us with another data directory; else we were removed
+   */
+  default void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {}
+
+  /** The same for a peer that the member table lists. */
+  default void onExpelled(long peer, boolean replaced, String detail) {
+    onExpelled(peer, List.of(), replaced, detail);
+  }
+}

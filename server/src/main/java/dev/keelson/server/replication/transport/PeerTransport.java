@@ -1,0 +1,20 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.raft.Message;
+
+/** The way to the other members. Thread-safe; no method blocks. */
+public interface PeerTransport extends AutoCloseable {
+  /** Sends, or drops: when there is no connection, or the peer's queue is full. */
+  void send(Message message);
+
+  /** Called once after a batch of sends: what was sent leaves now. */
+  void flush();
+
+  /** Whether this member takes no part for now, and no peer can connect. */
+  default boolean isAside() {
+    return false;
+  }
+
+  @Override
+  void close();
+}

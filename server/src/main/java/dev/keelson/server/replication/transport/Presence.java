@@ -1,0 +1,30 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.api.peer.Ping;
+
+/** How this member is there for its peers. Any thread sets it, the event loop reads it. */
+final class Presence {
+  private volatile Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
+  private volatile boolean aside;
+
+  /** What pings are answered with. */
+  Ping.Condition condition() {
+    return condition;
+  }
+
+  void conditionIs(Ping.Condition now) {
+    condition = now;
+  }
+
+  /** Whether no peer may connect. */
+  boolean isAside() {
+    return aside;
+  }
+
+  /** Returns whether that is new. */
+  boolean standAside(boolean now) {
+    boolean before = aside;
+    aside = now;
+    return before != now;
+  }
+}

@@ -1,0 +1,183 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.server.cluster.PeerUrl;
+import dev.keelson.tls.TlsContexts;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.UnixChannelOption;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.lang.Thread.UncaughtExceptionHandler;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.time.Duration;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Netty's sockets as this transport uses them: one event loop, epoll where the machine has it. */
+final class Sockets implements AutoCloseable {
+  /** Encoded bytes a connection holds before it asks us to wait, and to go on. */
+  private static final WriteBufferWaterMark WRITE_MARKS =
+      new WriteBufferWaterMark(512 << 10, 1 << 20);
+
+  /** Reads that grow to the size of a batch, so that a frame is seldom put together from parts. */
+  private static final AdaptiveRecvByteBufAllocator READ_SIZES =
+      new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, 512 << 10);
+
+  private static final Duration CLOSE_WITHIN = Duration.ofSeconds(5);
+
+  private final EventLoopGroup loop;
+  private final boolean epoll = Epoll.isAvailable();
+  private final LinkSecurity security;
+
+  private final ChannelGroup listeners;
+
+  /** All that are open, whether or not their handshake is done. */
+  private final ChannelGroup connections;
+
+  Sockets(LinkSecurity security, UncaughtExceptionHandler bugs) {
+    IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+    this.loop = new MultiThreadIoEventLoopGroup(1, threads(bugs), io);
+    this.security = security;
+    this.listeners = new DefaultChannelGroup(loop.next());
+    this.connections = new DefaultChannelGroup(loop.next());
+  }
+
+  private static ThreadFactory threads(UncaughtExceptionHandler bugs) {
+    var plain = new DefaultThreadFactory("keelson-peer");
+    return task -> {
+      var thread = plain.newThread(task);
+      thread.setUncaughtExceptionHandler(bugs);
+      return thread;
+    };
+  }
+
+  LinkSecurity security() {
+    return security;
+  }
+
+  EventLoopGroup loop() {
+    return loop;
+  }
+
+  boolean isOnLoop() {
+    return loop.next().inEventLoop();
+  }
+
+  /**
+   * Dials with this; each connection gets a handler of its own.
+   *
+   * @param failed is told why a handshake failed on a connection that was made
+   */
+  Bootstrap dialler(
+      PeerUrl url,
+      Duration connectTimeout,
+      FrameHandler handler,
+      Consumer<DisconnectReason> failed) {
+    return new Bootstrap()
+        .group(loop)
+        .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
+        .option(ChannelOption.TCP_NODELAY, true)
+        .option(ChannelOption.SO_KEEPALIVE, true)
+        .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+        .handler(initializer(channel -> security.dialled(channel, url, failed), _ -> handler));
+  }
+
+  /**
+   * Accepts with this; each connection gets the handler that is made for it.
+   *
+   * @param sharesPort with other listeners that ask for it, too
+   */
+  private ServerBootstrap acceptor(
+      boolean isSecure, boolean sharesPort, Function<Channel, FrameHandler> handlers) {
+    Consumer<Channel> secure = isSecure ? security::accepted : _ -> {};
+    var bootstrap = new ServerBootstrap();
+    if (sharesPort) {
+      bootstrap.option(
+          epoll
+              ? UnixChannelOption.SO_REUSEPORT
+              : NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT),
+          true);
+    }
+    return bootstrap
+        .group(loop)
+        .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.SO_KEEPALIVE, true)
+        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
+        .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+        .childHandler(initializer(secure, handlers));
+  }
+
+  /**
+   * Listens on a URL.
+   *
+   * @throws IOException with one line for the operator
+   */
+  Channel listen(String text, TransportConfig config, Function<Channel, FrameHandler> handlers)
+      throws IOException {
+    var url =
+        PeerUrl.parse(text)
+            .orElseThrow(() -> new IOException("listen URL " + text + " is not http://host:port"));
+    if (url.isSecure() && !config.tls().map(TlsContexts::canListen).orElse(false)) {
+      throw new IOException("cannot listen on " + text + ": no certificate for peers is set");
+    }
+    var address = new InetSocketAddress(url.host(), url.port());
+    if (address.isUnresolved()) {
+      throw new IOException("cannot listen on " + text + ": no address for " + url.host());
+    }
+    var bound =
+        acceptor(url.isSecure(), config.reusePort(), handlers).bind(address).awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      throw new IOException(
+          "cannot listen on " + text + ": " + bound.cause().getMessage(), bound.cause());
+    }
+    listeners.add(bound.channel());
+    return bound.channel();
+  }
+
+  private ChannelInitializer<Channel> initializer(
+      Consumer<Channel> secure, Function<Channel, FrameHandler> handlers) {
+    return new ChannelInitializer<>() {
+      @Override
+      protected void initChannel(Channel channel) {
+        connections.add(channel);
+        secure.accept(channel);
+        channel.pipeline().addLast(new FrameConnection(channel, handlers.apply(channel)));
+      }
+    };
+  }
+
+  @Override
+  public void close() {
+    // A busy loop may end without closing its channels, and the ports may be needed next.
+    listeners.close().awaitUninterruptibly();
+    connections.close().awaitUninterruptibly(CLOSE_WITHIN.toMillis());
+    loop.shutdownGracefully(0, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(CLOSE_WITHIN.toMillis() * 2);
+    security.close();
+  }
+}

@@ -1,0 +1,132 @@
+package dev.keelson.server.replication.transport;
+
+import dev.keelson.raft.RaftConfig;
+import dev.keelson.tls.TlsContexts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The bounds the transport works within.
+ *
+ * @param listenUrls where peers reach us, {@code http://host:port}; port 0 takes any free one
+ * @param serverVersion sent to peers in the handshake
+ * @param maxFrameBytes the largest message; must exceed the largest entry
+ * @param maxOutboxBytes appends and forwarded proposals that wait for one peer (MEM-bound); the
+ *     last message may go over it. More than the core has in flight to a follower
+ * @param snapshotBytesPerSecond the pace of one snapshot transfer; 0 is as fast as it goes
+ * @param timing how patient the transport is
+ * @param tls for URLs with https
+ * @param reusePort whether other processes may listen on the same ports, if they ask for it too
+ */
+public record TransportConfig(
+    List<String> listenUrls,
+    String serverVersion,
+    int maxFrameBytes,
+    long maxOutboxBytes,
+    long snapshotBytesPerSecond,
+    Timing timing,
+    Optional<TlsContexts> tls,
+    boolean reusePort) {
+
+  /** What may wait beside all appends in flight: notices of commits, and what is sent again. */
+  private static final long SPARE_OUTBOX_BYTES = 4L << 20;
+
+  public TransportConfig {
+    listenUrls = List.copyOf(listenUrls);
+  }
+
+  /** Without TLS. */
+  public TransportConfig(
+      List<String> listenUrls,
+      String serverVersion,
+      int maxFrameBytes,
+      long maxOutboxBytes,
+      long snapshotBytesPerSecond,
+      Timing timing) {
+    this(
+        listenUrls,
+        serverVersion,
+        maxFrameBytes,
+        maxOutboxBytes,
+        snapshotBytesPerSecond,
+        timing,
+        Optional.empty(),
+        false);
+  }
+
+  /** The production bounds. */
+  public static TransportConfig defaults(List<String> listenUrls, String serverVersion) {
+    return new TransportConfig(
+        listenUrls,
+        serverVersion,
+        64 << 20,
+        RaftConfig.MAX_INFLIGHT_BYTES + SPARE_OUTBOX_BYTES,
+        0,
+        Timing.defaults());
+  }
+
+  /** The same with another pace of snapshots. */
+  public TransportConfig withSnapshotBytesPerSecond(long pace) {
+    return new TransportConfig(
+        listenUrls, serverVersion, maxFrameBytes, maxOutboxBytes, pace, timing, tls, reusePort);
+  }
+
+  /** The same with TLS. */
+  public TransportConfig withTls(Optional<TlsContexts> contexts) {
+    return new TransportConfig(
+        listenUrls,
+        serverVersion,
+        maxFrameBytes,
+        maxOutboxBytes,
+        snapshotBytesPerSecond,
+        timing,
+        contexts,
+        reusePort);
+  }
+
+  /** The same with ports that may be shared, or not. */
+  public TransportConfig withReusePort(boolean shared) {
+    return new TransportConfig(
+        listenUrls,
+        serverVersion,
+        maxFrameBytes,
+        maxOutboxBytes,
+        snapshotBytesPerSecond,
+        timing,
+        tls,
+        shared);
+  }
+
+  /**
+   * How patient the transport is.
+   *
+   * @param firstRetry the wait after the first failed dial; doubles up to the longest
+   * @param longestRetry the wait between dials to a peer that is down
+   * @param longestRefusedRetry the wait between dials to a peer that refuses us
+   * @param connectTimeout until a dial that is not answered has failed
+   * @param tick the unit of the two counts below, and the time between pings
+   * @param handshakeTicks until a connection must have sent its hello
+   * @param silentTicks until a silent peer counts as lost
+   */
+  public record Timing(
+      Duration firstRetry,
+      Duration longestRetry,
+      Duration longestRefusedRetry,
+      Duration connectTimeout,
+      Duration tick,
+      int handshakeTicks,
+      int silentTicks) {
+
+    public static Timing defaults() {
+      return new Timing(
+          Duration.ofMillis(30),
+          Duration.ofSeconds(1),
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(2),
+          Duration.ofSeconds(1),
+          3,
+          4);
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Certificates of a running member: opened at its start, and followed while their files change. */
-@NullMarked
-package dev.keelson.server.security;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,309 @@
+package dev.keelson.server.state.apply;
+
+import dev.keelson.api.command.Command;
+import dev.keelson.api.command.StateClaim;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.time.Clock;
+import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.Worker;
+import dev.keelson.raft.Entry;
+import dev.keelson.raft.Invariant;
+import dev.keelson.raft.LogPosition;
+import dev.keelson.storage.mvcc.StateHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The worker that applies committed entries ("keelson-apply"). It takes all entries that have
+ * gathered, runs them in one atomic write of the store, and then answers their clients.
+ */
+public final class ApplyLoop implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(ApplyLoop.class);
+
+  /** The most entries in one write of the store. */
+  private static final int MAX_BATCH_ENTRIES = 2_048;
+
+  /** The most bytes in one write and its answers; one command may go over it. */
+  private static final long MAX_BATCH_BYTES = 8 << 20;
+
+  private static final int QUEUE_CAPACITY = 4_096;
+
+  private final ArrayBlockingQueue<Work> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
+  private final LiveStore store;
+  private final Quota quota;
+  private final Listener listener;
+  private final Clock clock;
+  private final Worker worker;
+  private final long slowNanos;
+  private volatile boolean open = true;
+  private final ApplyMeasures measures = new ApplyMeasures();
+
+  /** Receives the results of applying. Called on the apply thread; must not block. */
+  public interface Listener {
+    /** Whether a client of this member waits for the result. */
+    boolean isAwaited(long requestId);
+
+    /** These changes are visible to readers already. */
+    void leasesChanged(List<LeaseChange> changes);
+
+    /** The result of a command, after readers can see it. */
+    void completed(long requestId, ApplyResult result);
+
+    /** The first entry of a leader's term is applied, and with it all that came before. */
+    void termBegan(long term);
+
+    /** Everything up to this position is applied and visible: this many entries and bytes more. */
+    void applied(LogPosition position, int entries, long bytes);
+
+    /** The state hash at an index at which all members compare theirs; empty if there is none. */
+    void stateTaken(long index, Optional<StateHash> hash);
+
+    /** A member's claim about its state hash was applied. */
+    void claimed(StateClaim claim);
+
+    void failed(Throwable cause);
+  }
+
+  private sealed interface Work {
+    record Entries(List<Entry> entries) implements Work {}
+
+    record Task(Runnable task) implements Work {}
+  }
+
+  /**
+   * Applies to this store. {@link #start} starts the worker.
+   *
+   * @param slowNanos a batch that takes longer is logged and counted
+   */
+  public ApplyLoop(
+      LiveStore store, Quota quota, Listener listener, Clock clock, Worker worker, long slowNanos) {
+    this.store = store;
+    this.quota = quota;
+    this.listener = listener;
+    this.clock = clock;
+    this.worker = worker;
+    this.slowNanos = slowNanos;
+  }
+
+  public ApplyMeasures measures() {
+    return measures;
+  }
+
+  /** Batches of committed entries that wait to be applied. */
+  public int queued() {
+    return queue.size();
+  }
+
+  public void start() {
+    worker.start(new Rounds());
+  }
+
+  /** Queues committed entries, in order. The Raft node bounds what is outstanding. */
+  public void submit(List<Entry> committed) {
+    put(new Work.Entries(committed));
+  }
+
+  /** Runs a task between two batches, on the apply thread. */
+  public void execute(Runnable task) {
+    put(new Work.Task(task));
+  }
+
+  /** Applies what was submitted, then ends the worker. */
+  @Override
+  public void close() {
+    open = false;
+    worker.close();
+  }
+
+  /** Queues work. Blocks while the queue is full, unless the worker has ended. */
+  private void put(Work work) {
+    boolean accepted = open && queue.offer(work);
+    while (!accepted && open && worker.awaitRound()) {
+      accepted = queue.offer(work);
+    }
+    worker.wake();
+  }
+
+  private final class Rounds implements Round {
+    private final ArrayList<Work> gathered = new ArrayList<>();
+    private long lastEntries;
+
+    @Override
+    public long run() {
+      if (hasWork()) {
+        queue.drainTo(gathered);
+        long before = store.current().applied().index();
+        process(gathered);
+        lastEntries = store.current().applied().index() - before;
+        gathered.clear();
+      }
+      return WHEN_WOKEN;
+    }
+
+    @Override
+    public boolean hasWork() {
+      return !queue.isEmpty();
+    }
+
+    @Override
+    public boolean gathersLoad() {
+      return lastEntries >= BUSY_BATCH;
+    }
+
+    @Override
+    public void end() {
+      run();
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      listener.failed(cause);
+    }
+  }
+
+  private void process(List<Work> gathered) {
+    var batch = new Batch();
+    for (var work : gathered) {
+      switch (work) {
+        case Work.Entries(var entries) -> {
+          for (var entry : entries) {
+            batch.apply(entry);
+          }
+        }
+        case Work.Task(var task) -> {
+          batch.commit();
+          task.run();
+        }
+      }
+    }
+    batch.commit();
+  }
+
+  /** Entries that become durable and visible together, and their results, which wait for that. */
+  private final class Batch {
+    private final List<Answer> answers = new ArrayList<>();
+    private final PendingAnswers held = PendingAnswers.fittingTheHeap();
+    private final Applier applier = store.applier(held);
+    private LogPosition last = store.current().applied();
+    private int entries;
+    private long bytes;
+    private boolean membersChanged;
+    private long startNanos = clock.nanoTime();
+
+    void apply(Entry entry) {
+      Invariant.check(
+          entry.index() == last.index() + 1, "apply of %d after %d", entry.index(), last.index());
+      switch (entry.type()) {
+        case COMMAND -> {
+          var command = CommandCodec.decode(entry.payload());
+          if (command.hasStateClaim()) {
+            listener.claimed(command.getStateClaim());
+          }
+          boolean awaited = listener.isAwaited(command.getRequestId());
+          var result = applier.apply(command, entry.position(), awaited);
+          if (awaited) {
+            answers.add(new Answer.Result(command.getRequestId(), judged(command, entry, result)));
+          }
+        }
+        case NO_OP -> answers.add(new Answer.TermBegan(entry.term()));
+        case CONFIGURATION ->
+            applier
+                .configure(entry.payload())
+                .ifPresent(
+                    done -> {
+                      membersChanged = true;
+                      var result = new ApplyResult.MembersChanged(done.table());
+                      answers.add(new Answer.Result(done.requestId(), result));
+                    });
+      }
+      last = entry.position();
+      if (StateComparison.isDue(last.index())) {
+        listener.stateTaken(last.index(), store.current().takeStateHash(last));
+      }
+      bytes += entry.payload().length();
+      entries++;
+      if (isFull()) {
+        commit();
+      }
+    }
+
+    private boolean isFull() {
+      return entries >= MAX_BATCH_ENTRIES
+          || store.current().pendingBytes() + held.bytes() >= MAX_BATCH_BYTES;
+    }
+
+    /**
+     * A write that passed the quota before it was proposed, but finds it full now, is applied as on
+     * every member. Only the answer changes: the client gets an error, and this member raises its
+     * NOSPACE alarm (Q6).
+     */
+    private ApplyResult judged(Command command, Entry entry, ApplyResult result) {
+      if (result instanceof ApplyResult.Refused || quota.admits(Charge.of(command))) {
+        return result;
+      }
+      log.warn("answered NOSPACE to a write that is applied index={}", entry.index());
+      return new ApplyResult.Refused(EtcdError.NO_SPACE);
+    }
+
+    void commit() {
+      if (entries > 0) {
+        long commitNanos = clock.nanoTime();
+        // readers of the new state must not be checked against the old permissions
+        store.auth().announce();
+        var changes = store.current().commitBatch(last);
+        store.auth().publish(); // nor readers of the old state against the new permissions (I21)
+        measures.committed(clock.nanoTime() - commitNanos);
+        var leaseChanges = applier.takeLeaseChanges();
+        if (!leaseChanges.isEmpty()) {
+          // before the client gets the answer to its grant (L9)
+          listener.leasesChanged(leaseChanges);
+        }
+        store.announce(changes); // before any client sees the new revision
+        for (var answer : answers) {
+          answer.giveTo(listener);
+        }
+        listener.applied(last, entries, bytes);
+        if (membersChanged) {
+          store.members().announce();
+        }
+        measure();
+      }
+      answers.clear();
+      held.clear();
+      membersChanged = false;
+      entries = 0;
+      bytes = 0;
+      startNanos = clock.nanoTime();
+    }
+
+    private void measure() {
+      long nanos = clock.nanoTime() - startNanos;
+      measures.applied(entries, nanos, nanos > slowNanos);
+      if (nanos > slowNanos) {
+        log.warn("slow apply ms={} entries={} index={}", nanos / 1_000_000, entries, last.index());
+      }
+    }
+  }
+
+  private sealed interface Answer {
+    void giveTo(Listener listener);
+
+    record Result(long requestId, ApplyResult result) implements Answer {
+      @Override
+      public void giveTo(Listener listener) {
+        listener.completed(requestId, result);
+      }
+    }
+
+    record TermBegan(long term) implements Answer {
+      @Override
+      public void giveTo(Listener listener) {
+        listener.termBegan(term);
+      }
+    }
+  }
+}

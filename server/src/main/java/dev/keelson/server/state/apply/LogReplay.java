@@ -1,0 +1,42 @@
+package dev.keelson.server.state.apply;
+
+import dev.keelson.raft.Entry;
+import dev.keelson.raft.LogReader;
+import dev.keelson.storage.mvcc.MvccStore;
+
+/** Applies a member's log to a store that no running member uses. */
+public final class LogReplay {
+  private static final long BATCH_BYTES = 1 << 20;
+
+  private LogReplay() {}
+
+  /** Applies the entries after those that the store has, up to and including {@code last}. */
+  public static void run(MvccStore store, LogReader log, long last) {
+    var applier =
+        new Applier(
+            store,
+            MemberRegister.load(store).orElseThrow(),
+            AlarmRegister.load(store),
+            AuthRegister.load(store),
+            VersionRegister.load(store),
+            PendingAnswers.fittingTheHeap());
+    for (long next = store.applied().index() + 1; next <= last; ) {
+      for (Entry entry : log.read(next, last + 1, BATCH_BYTES)) {
+        switch (entry.type()) {
+          case COMMAND -> {
+            var _ = applier.apply(CommandCodec.decode(entry.payload()), entry.position(), false);
+          }
+          case CONFIGURATION -> {
+            var _ = applier.configure(entry.payload());
+          }
+          case NO_OP -> {}
+        }
+        if (entry.index() == last || store.pendingBytes() > BATCH_BYTES) {
+          var _ = applier.takeLeaseChanges();
+          store.commitBatch(entry.position());
+        }
+        next++;
+      }
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package dev.keelson.server.state.apply;
+
+import dev.keelson.api.command.Command;
+import dev.keelson.api.etcdserverpb.AlarmMember;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.raft.LogPosition;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.state.auth.AuthState;
+import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.StoredLease;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Completes a store that was filled with the history of another one, before a member has it: with
+ * members, users, alarms and leases, and with what the other one's log holds beyond its store. It
+ * stands for the entries up to the position of {@link #finish}. Confined to one thread.
+ */
+public final class StateImport {
+  /** What is imported counts as changed by this entry, which no log of ours ever holds. */
+  public static final long INDEX = 1;
+
+  private static final LogPosition ENTRY = new LogPosition(1, INDEX);
+  private static final long MAX_PENDING_BYTES = 4L << 20;
+
+  private final MvccStore store;
+  private final Applier applier;
+
+  private StateImport(MvccStore store, Applier applier) {
+    this.store = store;
+    this.applier = applier;
+  }
+
+  /** Writes what a store of etcd's has beside its keys. */
+  public static StateImport begin(
+      MvccStore store,
+      MemberTable members,
+      AuthState auth,
+      List<AlarmMember> alarms,
+      List<StoredLease> leases) {
+    var register = MemberRegister.create(store, members);
+    AuthRegister.write(store, auth);
+    AlarmRegister.write(store, alarms);
+    leases.forEach(store::putLease);
+    store.commitBatch(store.applied());
+    var applier =
+        new Applier(
+            store,
+            register,
+            AlarmRegister.load(store),
+            AuthRegister.load(store),
+            VersionRegister.load(store),
+            PendingAnswers.fittingTheHeap());
+    return new StateImport(store, applier);
+  }
+
+  /**
+   * Runs a command of the other log, in its order.
+   *
+   * @return why it changed nothing; empty if it was not refused
+   */
+  public Optional<EtcdError> run(Command command) {
+    var result = applier.apply(command, ENTRY, false);
+    var _ = applier.takeLeaseChanges(); // no lease runs yet
+    if (store.pendingBytes() > MAX_PENDING_BYTES) {
+      store.commitBatch(store.applied());
+    }
+    return result instanceof ApplyResult.Refused(var error) ? Optional.of(error) : Optional.empty();
+  }
+
+  /**
+   * Raises the revision and compacts all below it. Clients may have seen revisions that the data
+   * lacks: these never come again for other changes.
+   */
+  public void raiseRevision(long by) {
+    store.commitBatch(store.applied());
+    long raised = store.revision() + by;
+    store.importHistory().finish(raised, raised);
+  }
+
+  /**
+   * Makes everything durable.
+   *
+   * @return the position with which the new log begins. Its index is the revision: stores that were
+   *     made of different backups begin at different positions, and are not taken for equal
+   */
+  public LogPosition finish() {
+    store.commitBatch(store.applied());
+    var position = new LogPosition(1, store.revision());
+    var _ = store.takeStateHash(position); // members compare what they change from here on
+    store.commitBatch(position);
+    store.flush();
+    return position;
+  }
+}

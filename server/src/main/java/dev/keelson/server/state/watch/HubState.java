@@ -1,0 +1,460 @@
+package dev.keelson.server.state.watch;
+
+import dev.keelson.server.state.watch.Watcher.State;
+import dev.keelson.storage.mvcc.AppliedChange;
+import dev.keelson.storage.mvcc.Change;
+import dev.keelson.storage.mvcc.KeyRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
+
+/**
+ * The state of the hub: all watchers of a member, and the delivery of each change. Confined to the
+ * hub's thread.
+ */
+final class HubState {
+  private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
+  private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
+  private static final String COMPACTED_START =
+      "etcdserver: mvcc: required revision has been compacted";
+  private static final String TOO_MANY = "etcdserver: too many requests";
+
+  /** The revision before any change. */
+  private static final long EMPTY_STORE = 1;
+
+  /** Deliveries are flushed after this many revisions, even if more wait. */
+  private static final int REVISIONS_PER_FLUSH = 64;
+
+  private final WatchHistory history;
+  private final WatchLimits limits;
+  private final DeliveryMemory memory;
+  private final WatcherIndex index;
+  private final CatchUp catchUp;
+  private final ProgressNotifier progressNotifier;
+  private final List<WatchStream> touched = new ArrayList<>();
+  private final List<Watcher> matching = new ArrayList<>();
+  private final List<AwaitedProgress> awaitedProgress = new ArrayList<>();
+  private int watchers;
+  private int watchersBehind;
+  private long eventsSent;
+  private long watcherBytes;
+
+  /** Live watchers were sent everything up to this revision. */
+  private long processed;
+
+  private long nowNanos;
+
+  private record AwaitedProgress(WatchStream stream, long revision) {}
+
+  HubState(
+      WatchHistory history,
+      WatchLimits limits,
+      AtomicLong waitingBytes,
+      RandomGenerator random,
+      CatchUp.Start startScan) {
+    this.history = history;
+    this.limits = limits;
+    this.memory = new DeliveryMemory(limits, waitingBytes);
+    this.index = new WatcherIndex(random);
+    this.catchUp = new CatchUp(this, history, limits, startScan);
+    this.progressNotifier = new ProgressNotifier(this);
+  }
+
+  int watchers() {
+    return watchers;
+  }
+
+  WatchStats stats() {
+    return new WatchStats(0, watchers, watchersBehind, memory.blockedStreams(), 0, eventsSent);
+  }
+
+  int streamsBehind() {
+    return memory.blockedStreams();
+  }
+
+  CatchUp catchUp() {
+    return catchUp;
+  }
+
+  /** The time until something is due without a request or change. */
+  long nanosUntilDue(long now) {
+    return Math.min(progressNotifier.nanosUntilDue(now), memory.nanosUntilDue(now));
+  }
+
+  long processed() {
+    return processed;
+  }
+
+  /** There are watchers again: skips what was applied while there were none. */
+  void resume() {
+    processed = Math.max(processed, history.revision());
+  }
+
+  /** Sets the time of this turn; it stands still within a turn. */
+  void setTime(long newNowNanos) {
+    nowNanos = newNowNanos;
+    progressNotifier.tick(newNowNanos);
+  }
+
+  // Requests
+
+  void refuse(WatchStream stream, String reason) {
+    send(stream, new Delivery.Refused(reason, history.revision()));
+  }
+
+  void create(WatchStream stream, WatchSpec spec) {
+    if (stream.closed) {
+      return; // evicted while the request was queued
+    }
+    long revision = history.revision();
+    var refusal = refusal(stream, spec);
+    if (refusal.isPresent()) {
+      send(stream, new Delivery.Refused(refusal.get(), revision));
+      return;
+    }
+    long id = spec.id() == 0 ? stream.chooseId() : spec.id();
+    var watcher = new Watcher(stream, id, spec);
+    stream.watchers.put(id, watcher);
+    watchers++;
+    watcherBytes += watcher.bytes();
+    stream.addWatcherBytes(watcher.bytes());
+    stream.highestStart = Math.max(stream.highestStart, spec.startRevision());
+    send(stream, new Delivery.Created(id, createdHeader(spec.startRevision(), revision)));
+    watcher.next = spec.startRevision() == 0 ? revision + 1 : spec.startRevision();
+    if (watcher.next > processed) {
+      index.add(watcher);
+    } else {
+      watcher.state = State.LAGGING;
+      fallBehind(watcher);
+      catchUp.add(watcher);
+    }
+    if (watcher.options.progress()) {
+      progressNotifier.add(stream, nowNanos);
+    }
+  }
+
+  /**
+   * The revision for the answer to a creation: the newest one (W5). For a watcher that starts in
+   * the past it is the one before its start, since clients resume after the header of the last
+   * answer they got.
+   */
+  private long createdHeader(long start, long revision) {
+    // Changes that the hub has not processed yet are sent even if they were compacted meanwhile.
+    boolean startIsAvailable = start > processed || start >= history.compactRevision();
+    return start > 0 && start <= revision && startIsAvailable
+        ? Math.max(EMPTY_STORE, start - 1)
+        : revision;
+  }
+
+  /** The reason why a watcher cannot be created, checked in etcd's order (W6). */
+  private Optional<String> refusal(WatchStream stream, WatchSpec spec) {
+    if (spec.startRevision() < 0) {
+      return Optional.of(COMPACTED_START);
+    }
+    if (spec.range() instanceof KeyRange.HalfOpen(var from, var to) && from.compareTo(to) >= 0) {
+      return Optional.of(EMPTY_RANGE);
+    }
+    if (spec.id() != 0 && stream.watchers.containsKey(spec.id())) {
+      return Optional.of(DUPLICATE_ID);
+    }
+    if (watchers >= limits.maxWatchers()
+        || watcherBytes + Watcher.bytes(spec.range()) > limits.maxWatcherBytes()) {
+      return Optional.of(TOO_MANY);
+    }
+    return Optional.empty();
+  }
+
+  void cancel(WatchStream stream, long watchId) {
+    var watcher = stream.watchers.remove(watchId);
+    if (watcher != null) {
+      forget(watcher);
+      send(stream, new Delivery.Canceled(watchId, history.revision()));
+    }
+  }
+
+  void close(WatchStream stream) {
+    stream.closed = true;
+    stream.releaseWaiting();
+    stream.watchers.values().forEach(this::forget);
+    stream.watchers.clear();
+    stream.blocked.clear();
+    memory.remove(stream);
+    awaitedProgress.removeIf(awaited -> awaited.stream() == stream);
+    progressNotifier.remove(stream);
+  }
+
+  private void forget(Watcher watcher) {
+    switch (watcher.state) {
+      case LIVE -> index.remove(watcher);
+      case LAGGING, SCANNING -> {
+        watcher.stream.behind--;
+        watchersBehind--;
+      }
+      case COMPACTED -> watcher.stream.behind--;
+      case GONE -> {}
+    }
+    watcher.state = State.GONE;
+    watchers--;
+    watcherBytes -= watcher.bytes();
+    watcher.stream.addWatcherBytes(-watcher.bytes());
+    if (watcher.options.progress()) {
+      watcher.stream.progressWatchers--;
+    }
+  }
+
+  /**
+   * Answers a progress request (W28). Changes that were visible at the request must be sent first.
+   */
+  void progress(WatchStream stream) {
+    long revision = history.revision();
+    if (revision <= processed) {
+      answerProgress(stream);
+    } else if (!stream.closed) {
+      awaitedProgress.add(new AwaitedProgress(stream, revision));
+    }
+  }
+
+  private void answerProgress(WatchStream stream) {
+    if (!stream.watchers.isEmpty() && stream.behind == 0 && hasStarted(stream)) {
+      send(stream, new Delivery.Progress(Delivery.WHOLE_STREAM, processed));
+    }
+  }
+
+  private boolean hasStarted(WatchStream stream) {
+    if (stream.highestStart > processed) {
+      stream.highestStart = 0;
+      for (var watcher : stream.watchers.values()) {
+        stream.highestStart = Math.max(stream.highestStart, watcher.startRevision);
+      }
+    }
+    return stream.highestStart <= processed;
+  }
+
+  private void answerAwaitedProgress() {
+    for (int i = 0; i < awaitedProgress.size(); ) {
+      var awaited = awaitedProgress.get(i);
+      if (awaited.revision() <= processed) {
+        awaitedProgress.remove(i);
+        answerProgress(awaited.stream());
+      } else {
+        i++;
+      }
+    }
+  }
+
+  // Changes
+
+  /** Sends the changes of whole revisions to live watchers, in order (W11 to W13). */
+  void apply(List<AppliedChange> changes) {
+    try (var lazy = new LazyHistory(history)) {
+      var previous = new PreviousWithinBounds(lazy, limits);
+      int revisions = 0;
+      for (int from = 0; from < changes.size(); ) {
+        long main = changes.get(from).change().revision().main();
+        int to = from + 1;
+        while (to < changes.size() && changes.get(to).change().revision().main() == main) {
+          to++;
+        }
+        if (main > processed) {
+          skipTo(main - 1);
+          deliver(changes.subList(from, to), main, previous);
+          processed = main;
+          if (++revisions % REVISIONS_PER_FLUSH == 0) {
+            flush();
+          }
+        }
+        from = to;
+      }
+    }
+    answerAwaitedProgress();
+  }
+
+  /**
+   * Changes up to this revision were dropped on their way to the hub: watchers that need them lag
+   * and read history.
+   */
+  void skipTo(long revision) {
+    if (revision <= processed) {
+      return;
+    }
+    var missing = new ArrayList<Watcher>();
+    index.forEach(
+        watcher -> {
+          if (watcher.next <= revision) {
+            missing.add(watcher);
+          }
+        });
+    for (var watcher : missing) {
+      index.remove(watcher);
+      watcher.next = Math.max(watcher.next, processed + 1);
+      watcher.state = State.LAGGING;
+      fallBehind(watcher);
+      catchUp.add(watcher);
+    }
+    processed = revision;
+    answerAwaitedProgress();
+  }
+
+  /**
+   * Sends the events of one revision. Watchers whose streams are full read them from history later.
+   */
+  private void deliver(List<AppliedChange> changes, long main, WatchEvent.PreviousValues previous) {
+    for (var change : changes) {
+      gather(change, main, previous);
+    }
+    for (var watcher : matching) {
+      var events = Delivery.Events.of(watcher, main, watcher.gathered);
+      watcher.gathered = List.of();
+      if (!offer(watcher, events)) {
+        index.remove(watcher);
+        watcher.next = main; // it has got all earlier events that match
+        fallBehind(watcher);
+        block(watcher, events.bytes());
+      }
+    }
+    matching.clear();
+  }
+
+  /** Adds a change to the events of all watchers that match it. */
+  private void gather(AppliedChange change, long main, WatchEvent.PreviousValues previous) {
+    var event = new WatchEvent(change, previous);
+    index.forEach(
+        change.change().key(),
+        watcher -> {
+          if (watcher.next <= main && event.isWantedBy(watcher.options)) {
+            if (watcher.gathered.isEmpty()) {
+              matching.add(watcher);
+            }
+            watcher.gather(event);
+          }
+        });
+  }
+
+  // Watchers, live and lagging
+
+  /** Sends events to a watcher; returns false if its stream has no room. */
+  boolean offer(Watcher watcher, Delivery.Events events) {
+    if (!memory.admit(watcher.stream, events.bytes())) {
+      return false;
+    }
+    watcher.answered = true;
+    eventsSent += events.events().size();
+    send(watcher.stream, events);
+    return true;
+  }
+
+  /** The size that the next batch from history should not exceed. */
+  long batchBytes(Watcher watcher) {
+    return memory.batchBytes(watcher.stream);
+  }
+
+  /** Marks a watcher as lagging until its stream has room for a delivery of this size. */
+  void block(Watcher watcher, long bytes) {
+    watcher.state = State.LAGGING;
+    memory.block(watcher, bytes);
+  }
+
+  private void fallBehind(Watcher watcher) {
+    watcher.stream.behind++;
+    watchersBehind++;
+  }
+
+  void goLive(Watcher watcher) {
+    watcher.state = State.LIVE;
+    watcher.stream.behind--;
+    watchersBehind--;
+    index.add(watcher);
+  }
+
+  /**
+   * Cancels a watcher whose next revision was compacted (W24). Its id stays in use until the client
+   * cancels it (W25).
+   */
+  void compacted(Watcher watcher, long compactRevision) {
+    watcher.state = State.COMPACTED;
+    watchersBehind--; // it gets no more events
+    send(watcher.stream, new Delivery.Compacted(watcher.id, compactRevision));
+  }
+
+  /** Resumes the watchers of streams that have room again; returns whether there were any. */
+  boolean unblock() {
+    return memory.unblock(catchUp);
+  }
+
+  /** Ends stalled streams whose memory others need; returns whether there were any. */
+  boolean evictStalled() {
+    var stalled = memory.evictions(nowNanos);
+    for (var stream : stalled) {
+      close(stream);
+      stream.outlet.evicted();
+    }
+    return !stalled.isEmpty();
+  }
+
+  // Deliveries
+
+  boolean hasRoomForProgress(WatchStream stream) {
+    return stream.isHalfEmpty(limits);
+  }
+
+  void send(WatchStream stream, Delivery delivery) {
+    if (!stream.closed) {
+      if (!stream.registered) {
+        stream.registered = true;
+        memory.add(stream);
+      }
+      stream.add(delivery);
+      touch(stream);
+    }
+  }
+
+  void handled(WatchStream stream) {
+    stream.handled++;
+    touch(stream);
+  }
+
+  private void touch(WatchStream stream) {
+    if (!stream.touched) {
+      stream.touched = true;
+      touched.add(stream);
+    }
+  }
+
+  /** Passes this turn's deliveries on, in one call for each stream. */
+  void flush() {
+    for (var stream : touched) {
+      var deliveries = stream.turn;
+      int handled = stream.handled;
+      stream.turn = new ArrayList<>();
+      stream.handled = 0;
+      stream.touched = false;
+      stream.outlet.deliver(deliveries, handled);
+    }
+    touched.clear();
+  }
+
+  /** Reads previous values from one view, which is opened at the first read. */
+  private static final class LazyHistory implements WatchEvent.PreviousValues, AutoCloseable {
+    private final WatchHistory history;
+    private Optional<WatchHistory.View> view = Optional.empty();
+
+    LazyHistory(WatchHistory history) {
+      this.history = history;
+    }
+
+    @Override
+    public Optional<dev.keelson.storage.mvcc.KeyValue> before(Change change) {
+      if (view.isEmpty()) {
+        view = Optional.of(history.open());
+      }
+      return view.get().before(change);
+    }
+
+    @Override
+    public void close() {
+      view.ifPresent(WatchHistory.View::close);
+    }
+  }
+}

@@ -1,0 +1,42 @@
+package dev.keelson.server.state.watch;
+
+import dev.keelson.storage.mvcc.Change;
+import dev.keelson.storage.mvcc.ChangeLog;
+import dev.keelson.storage.mvcc.KeyValue;
+import java.util.Optional;
+
+/** The store as watchers need it. Thread-safe. */
+public interface WatchHistory {
+  /** The newest revision that readers see. */
+  long revision();
+
+  /** The compacted revision that readers see. */
+  default long compactRevision() {
+    try (var view = open()) {
+      return view.compactRevision();
+    }
+  }
+
+  /** Opens a view of the newest state, for one thread, which closes it. */
+  View open();
+
+  /** The store at one moment. */
+  interface View extends AutoCloseable, WatchEvent.PreviousValues {
+    long revision();
+
+    /** The compacted revision; -1 if nothing was ever compacted. */
+    long compactRevision();
+
+    /**
+     * Changes of the revisions {@code [from, to]}; {@code from} is not below the compacted
+     * revision.
+     */
+    ChangeLog changes(long from, long to);
+
+    @Override
+    Optional<KeyValue> before(Change change);
+
+    @Override
+    void close();
+  }
+}

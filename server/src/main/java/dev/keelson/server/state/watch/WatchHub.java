@@ -1,0 +1,344 @@
+package dev.keelson.server.state.watch;
+
+import dev.keelson.machine.time.Clock;
+import dev.keelson.server.state.apply.ChangeListener;
+import dev.keelson.storage.mvcc.AppliedChange;
+import dev.keelson.storage.mvcc.Change;
+import dev.keelson.storage.mvcc.KeyRange;
+import java.util.List;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches changes to watchers. The apply thread adds the changes of each batch and goes on. The
+ * owner, a single thread, finds the matching watchers and passes events to their streams. The owner
+ * never blocks: a stream that reads too slowly is served from history later (W21), and so are all
+ * streams if the owner itself falls behind. Thread-safe, except for {@link #turn} and {@link
+ * #nanosUntilDue}, which only the owner calls.
+ */
+public final class WatchHub implements ChangeListener {
+  /** Requests handled before the next look at the changes. */
+  private static final int TASKS_PER_TURN = 1_024;
+
+  private static final int BATCHES_PER_TURN = 16;
+  private static final long LONGEST_WAIT_NANOS = 1_000_000_000;
+
+  /** How often the owner checks whether other streams have freed memory. */
+  private static final long ROOM_WAIT_NANOS = 50_000_000;
+
+  /**
+   * Progress periods differ by up to a tenth, so that not all streams are notified at once (W27).
+   */
+  private static final double PROGRESS_JITTER = 0.1;
+
+  /** Approximate memory of a waiting change beside its key and value. */
+  private static final int CHANGE_OVERHEAD_BYTES = 128;
+
+  private final Queue<Consumer<HubState>> tasks = new ConcurrentLinkedQueue<>();
+  private final Queue<List<AppliedChange>> batches = new ConcurrentLinkedQueue<>();
+  private final AtomicLong batchBytes = new AtomicLong();
+  private final AtomicLong waitingBytes = new AtomicLong();
+  private final AtomicLong streamsOpened = new AtomicLong();
+  private final AtomicLong streamsClosed = new AtomicLong();
+  private final Runnable wakeUp;
+  private final WatchLimits limits;
+  private final Clock clock;
+  private final long seed;
+  private final long progressPeriodNanos;
+  private final HubState state;
+  private volatile boolean active;
+  private volatile boolean memoryFreed;
+  private volatile long offered;
+  private volatile WatchStats stats = WatchStats.NONE;
+
+  /** A watch within the member; {@link #close} ends it. */
+  @FunctionalInterface
+  public interface Watching extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /**
+   * Creates a hub without a thread: its owner calls {@link #turn}.
+   *
+   * @param scans runs reads of history, one at a time
+   * @param wakeUp wakes the owner when there is something to do
+   * @param seed of all random numbers
+   * @param progressPeriodNanos between progress notifications to idle watchers (W27)
+   */
+  public WatchHub(
+      WatchHistory history,
+      WatchLimits limits,
+      Executor scans,
+      Runnable wakeUp,
+      Clock clock,
+      long seed,
+      long progressPeriodNanos) {
+    this.limits = limits;
+    this.wakeUp = wakeUp;
+    this.clock = clock;
+    this.seed = seed;
+    this.progressPeriodNanos = progressPeriodNanos;
+    var random = new SplittableRandom(seed);
+    this.state =
+        new HubState(
+            history,
+            limits,
+            waitingBytes,
+            random.split(),
+            new Scans(history, limits, scans, random.split(), random.split()));
+  }
+
+  /** Opens a stream without watchers. */
+  public WatchStream open(WatchOutlet outlet) {
+    var random = new SplittableRandom(seed + streamsOpened.incrementAndGet());
+    long jitter = (long) (progressPeriodNanos * PROGRESS_JITTER * random.nextDouble());
+    return new WatchStream(this, outlet, clock.nanoTime(), progressPeriodNanos + jitter);
+  }
+
+  /**
+   * Watches within the member.
+   *
+   * @param fromRevision the first one wanted; 0 for changes from now on
+   */
+  public Watching watch(KeyRange range, long fromRevision, WatchListener listener) {
+    var outlet = new ListenerOutlet(listener);
+    var stream = open(outlet);
+    outlet.stream = stream;
+    stream.create(new WatchSpec(0, range, fromRevision, WatchSpec.Options.PLAIN));
+    return () -> {
+      outlet.closed = true;
+      stream.close();
+    };
+  }
+
+  /**
+   * The state at the end of the last turn that did anything; what clients have received since is
+   * counted.
+   */
+  public WatchStats stats() {
+    var last = stats;
+    return new WatchStats(
+        streamsOpened.get() - streamsClosed.get(),
+        last.watchers(),
+        last.watchersBehind(),
+        last.slowStreams(),
+        waitingBytes.get(),
+        last.eventsSent());
+  }
+
+  @Override
+  public void committed(List<AppliedChange> changes) {
+    // The new revision is published before this check, and an owner that becomes active reads the
+    // revision after it does. So one of them notices the other.
+    if (!active || changes.isEmpty()) {
+      return;
+    }
+    long bytes = bytes(changes);
+    if (batchBytes.get() + bytes <= limits.maxBatchBytes()) {
+      batchBytes.addAndGet(bytes);
+      batches.add(changes);
+    }
+    offered = changes.getLast().change().revision().main();
+    wakeUp.run();
+  }
+
+  @Override
+  public void replaced(long revision) {
+    offered = revision; // W22: no changes are queued with it, so that the owner reads history
+    wakeUp.run();
+  }
+
+  private static long bytes(List<AppliedChange> changes) {
+    long bytes = 0;
+    for (var applied : changes) {
+      bytes +=
+          CHANGE_OVERHEAD_BYTES
+              + switch (applied.change()) {
+                case Change.Put(_, var kv) -> kv.key().length() + kv.value().length();
+                case Change.Delete(_, var key) -> key.length();
+              };
+    }
+    return bytes;
+  }
+
+  void ask(WatchStream stream, Consumer<HubState> request) {
+    post(
+        hub -> {
+          request.accept(hub);
+          hub.handled(stream);
+        });
+  }
+
+  void post(Consumer<HubState> task) {
+    tasks.add(task);
+    wakeUp.run();
+  }
+
+  void close(WatchStream stream) {
+    streamsClosed.incrementAndGet();
+    post(hub -> hub.close(stream));
+  }
+
+  void waiting(long bytes) {
+    waitingBytes.addAndGet(bytes);
+  }
+
+  void taken(long bytes, boolean wanted) {
+    waitingBytes.addAndGet(-bytes);
+    if (wanted) {
+      memoryFreed = true;
+      wakeUp.run();
+    }
+  }
+
+  /** Does the work that waits, within bounds; false if there was none. */
+  public boolean turn() {
+    state.setTime(clock.nanoTime());
+    long upTo = offered; // read before the batches that lead up to it
+    boolean worked = runTasks();
+    worked |= applyBatches();
+    if (batches.isEmpty() && upTo > state.processed()) {
+      state.skipTo(upTo);
+      worked = true;
+    }
+    worked |= state.evictStalled();
+    if (memoryFreed || state.streamsBehind() > 0) {
+      memoryFreed = false;
+      worked |= state.unblock();
+    }
+    worked |= state.catchUp().scanNext();
+    state.flush();
+    if (worked) {
+      active = state.watchers() > 0;
+      stats = state.stats();
+    }
+    return worked;
+  }
+
+  private boolean runTasks() {
+    int done = 0;
+    for (var task = tasks.poll(); task != null; task = tasks.poll()) {
+      if (!active) {
+        active = true;
+        state.resume();
+      }
+      task.accept(state);
+      if (++done == TASKS_PER_TURN) {
+        break;
+      }
+    }
+    return done > 0;
+  }
+
+  private boolean applyBatches() {
+    int done = 0;
+    for (var batch = batches.poll(); batch != null; batch = batches.poll()) {
+      state.apply(batch);
+      batchBytes.addAndGet(-bytes(batch));
+      state.flush();
+      if (++done == BATCHES_PER_TURN) {
+        break;
+      }
+    }
+    return done > 0;
+  }
+
+  /** How long the owner may sleep after a turn without work, unless it is woken. */
+  public long nanosUntilDue() {
+    long nanos = Math.min(LONGEST_WAIT_NANOS, state.nanosUntilDue(clock.nanoTime()));
+    if (state.streamsBehind() > 0) {
+      nanos = Math.min(nanos, ROOM_WAIT_NANOS);
+    }
+    return nanos;
+  }
+
+  /** Whether a turn would have work now. */
+  public boolean hasWork() {
+    return !tasks.isEmpty()
+        || !batches.isEmpty()
+        || memoryFreed
+        || (active && offered > state.processed());
+  }
+
+  /** Scans history for lagging watchers. */
+  private final class Scans implements CatchUp.Start {
+    private final WatchHistory history;
+    private final WatchLimits limits;
+    private final Executor executor;
+    private final SplittableRandom random;
+    private final SplittableRandom ownerRandom;
+
+    Scans(
+        WatchHistory history,
+        WatchLimits limits,
+        Executor executor,
+        SplittableRandom random,
+        SplittableRandom ownerRandom) {
+      this.history = history;
+      this.limits = limits;
+      this.executor = executor;
+      this.random = random;
+      this.ownerRandom = ownerRandom;
+    }
+
+    @Override
+    public void scan(List<Lag> lags) {
+      executor.execute(
+          () -> {
+            HistoryScan.run(history, lags, Long.MAX_VALUE, limits, random);
+            post(hub -> hub.catchUp().finished(lags));
+          });
+    }
+
+    @Override
+    public void scanNow(List<Lag> lags, long to) {
+      HistoryScan.run(history, lags, to, limits, ownerRandom);
+    }
+  }
+
+  /** Passes deliveries to a listener within the member at once. */
+  private static final class ListenerOutlet implements WatchOutlet {
+    private final WatchListener listener;
+    private volatile boolean closed;
+    private @Nullable WatchStream stream;
+
+    ListenerOutlet(WatchListener listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void deliver(List<Delivery> deliveries, int handled) {
+      long bytes = 0;
+      for (var delivery : deliveries) {
+        bytes += delivery.bytes();
+        if (!closed) {
+          send(delivery);
+        }
+      }
+      if (stream != null) {
+        stream.taken(deliveries.size(), bytes);
+      }
+    }
+
+    @Override
+    public void evicted() {
+      throw new IllegalStateException("a listener takes its deliveries at once and cannot stall");
+    }
+
+    private void send(Delivery delivery) {
+      switch (delivery) {
+        case Delivery.Events events ->
+            listener.changed(events.events().stream().map(WatchEvent::change).toList());
+        case Delivery.Compacted compacted -> listener.compacted(compacted.compactRevision());
+        case Delivery.Created _, Delivery.Canceled _, Delivery.Progress _ -> {}
+        case Delivery.Refused refused -> listener.refused(refused.reason());
+      }
+    }
+  }
+}

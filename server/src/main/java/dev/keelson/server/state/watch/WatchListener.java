@@ -1,0 +1,16 @@
+package dev.keelson.server.state.watch;
+
+import dev.keelson.storage.mvcc.Change;
+import java.util.List;
+
+/** Receives changes within the member, on the hub's thread; must not block. */
+public interface WatchListener {
+  /** Changes of whole revisions, in order, each once. */
+  void changed(List<Change> changes);
+
+  /** The next revision was compacted; no more changes follow. */
+  void compacted(long compactRevision);
+
+  /** Too many watchers exist; no changes follow. */
+  void refused(String reason);
+}

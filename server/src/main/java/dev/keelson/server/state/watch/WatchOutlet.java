@@ -1,0 +1,21 @@
+package dev.keelson.server.state.watch;
+
+import java.util.List;
+
+/** Receives the deliveries of one stream. Called on the hub's thread; must not block. */
+public interface WatchOutlet {
+  /**
+   * Adds deliveries to those of earlier calls. Once they are sent, {@link WatchStream#taken} must
+   * be called.
+   *
+   * @param deliveries owned by the outlet from now on; may be empty
+   * @param handled requests of the client that the hub has handled since the last call
+   */
+  void deliver(List<Delivery> deliveries, int handled);
+
+  /**
+   * The hub has closed the stream, because its client stopped reading and other streams need the
+   * memory. The outlet must drop what it holds and end the call so that the client notices.
+   */
+  void evicted();
+}

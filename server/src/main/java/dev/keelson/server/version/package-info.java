@@ -1,5 +1,0 @@
-/** Which version of Keelson this is, and which one its cluster speaks. */
-@NullMarked
-package dev.keelson.server.version;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Detects workers and threads of sockets that are alive but make no progress. */
-@NullMarked
-package dev.keelson.server.watchdog;
-
-import org.jspecify.annotations.NullMarked;

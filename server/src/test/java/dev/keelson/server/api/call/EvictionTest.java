@@ -1,0 +1,154 @@
+package dev.keelson.server.api.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.server.api.call.ClientAccount.Use;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("MEM-bound")
+class EvictionTest {
+  private static final long MIB = 1 << 20;
+
+  /** The default heap. Connections are closed above 260 MiB; responses have a share of 160. */
+  private final Admission admission = new Admission(CallBudget.fitting(480 * MIB, 2 * MIB));
+
+  private final List<String> closed = new ArrayList<>();
+
+  private ClientAccount connect(String name) {
+    return admission.open(name, () -> closed.add(name));
+  }
+
+  private ClientAccount connect(String name, Use use, long bytes) {
+    var account = connect(name);
+    account.holding(use).set(bytes);
+    return account;
+  }
+
+  private void passSeconds(int seconds) {
+    for (long millis = 0; millis < seconds * 1_000L; millis += Admission.TICK_MILLIS) {
+      admission.tick();
+    }
+  }
+
+  @Test
+  void largestRangeAndManyWatchersFitTogether() {
+    connect("watches", Use.STATE, 60 * MIB);
+    IntStream.range(0, 2_000).forEach(i -> connect("idle", Use.STATE, 13_000));
+    connect("list", Use.OUTPUT, admission.maxOutboundBytes());
+    passSeconds(60);
+
+    assertThat(closed).isEmpty();
+  }
+
+  @Test
+  void largestConnectionIsClosedWhileNoneIsStalled() {
+    connect("watches", Use.STATE, 20 * MIB);
+    passSeconds(60);
+    var greedy = connect("greedy").holding(Use.INPUT);
+
+    assertThat(greedy.set(200 * MIB)).isTrue();
+    assertThat(greedy.set(250 * MIB)).isFalse();
+    assertThat(closed).containsExactly("greedy");
+    assertThat(admission.evictions()).isEqualTo(1);
+  }
+
+  @Test
+  void stalledConnectionsAreClosedBeforeALargerOneThatReads() {
+    IntStream.range(0, 150).forEach(i -> connect("stalled", Use.INPUT, MIB));
+    passSeconds(1);
+    connect("list", Use.OUTPUT, 150 * MIB);
+
+    assertThat(closed).containsOnly("stalled").hasSizeLessThan(150);
+  }
+
+  @Test
+  void memoryThatIsAboutToBeReleasedClosesNoFurtherConnection() {
+    connect("greedy", Use.INPUT, 310 * MIB);
+    var other = connect("other");
+
+    assertThat(other.holding(Use.STATE).set(1_000)).isTrue();
+    assertThat(other.holding(Use.INPUT).set(MIB)).as("refused until the release").isFalse();
+    assertThat(closed).containsExactly("greedy");
+  }
+
+  @Test
+  void unreadResponsesAreToleratedUntilAnotherReadWaits() {
+    connect("unread", Use.OUTPUT, 100 * MIB);
+    var slow = connect("slow", Use.OUTPUT, 64 * MIB);
+    passSeconds(60);
+    assertThat(closed).isEmpty();
+
+    var waiting = connect("waiting");
+    assertThat(waiting.hasResponseMemory(MIB)).as("a moderate response").isTrue();
+    assertThat(waiting.hasResponseMemory(50 * MIB)).isFalse();
+    slow.sent(4 * MIB);
+    passSeconds(1);
+
+    assertThat(closed).containsExactly("unread");
+  }
+
+  @Test
+  void clientIsNotBlamedForTheTimeThatItsResponseTakesToBuild() {
+    var lister = connect("lister", Use.OUTPUT, 70_000);
+    var building = lister.holding(Use.BUILDING);
+    building.set(160 * MIB);
+    var waiting = connect("waiting");
+    assertThat(waiting.hasResponseMemory(50 * MIB)).isFalse();
+    passSeconds(60);
+
+    building.close();
+    lister.holding(Use.OUTPUT).set(160 * MIB);
+    assertThat(waiting.hasResponseMemory(50 * MIB)).isFalse();
+    passSeconds(1);
+
+    assertThat(closed).isEmpty();
+  }
+
+  @Test
+  void waitingCallsLeaveTheShareOfRequestsToOthers() {
+    var locks = connect("locks");
+    for (int i = 0; i < 40; i++) {
+      var lock = new RequestMemory(locks);
+      assertThat(lock.admit(MIB)).isTrue();
+      lock.park();
+    }
+
+    assertThat(new RequestMemory(connect("writer")).admit(64 * MIB)).isTrue();
+  }
+
+  @Test
+  void smallRequestsPassWhileLargeOnesFillTheirShare() {
+    while (new RequestMemory(connect("large")).admit(MIB)) {
+      assertThat(closed).isEmpty();
+    }
+
+    assertThat(new RequestMemory(connect("small")).admit(1_000)).isTrue();
+  }
+
+  @Test
+  void everythingIsReleasedInAnyOrder() {
+    long seed = Long.getLong("keelson.seed", 0);
+    var random = new Random(seed);
+    var accounts = IntStream.range(0, 20).mapToObj(i -> connect("c" + i)).toList();
+    var uses = List.of(Use.values());
+    var holdings = new ArrayList<Holding>();
+    for (int i = 0; i < 200; i++) {
+      holdings.add(accounts.get(random.nextInt(20)).holding(uses.get(random.nextInt(uses.size()))));
+    }
+    for (int i = 0; i < 5_000; i++) {
+      holdings.get(random.nextInt(200)).set(random.nextInt(1 << random.nextInt(1, 26)));
+    }
+    holdings.forEach(Holding::close);
+    holdings.forEach(holding -> holding.set(MIB));
+
+    assertThat(admission.usedBytes()).as("seed %d", seed).isZero();
+    closed.clear();
+    connect("greedy", Use.STATE, 261 * MIB);
+    assertThat(closed).as("seed %d", seed).contains("greedy");
+  }
+}

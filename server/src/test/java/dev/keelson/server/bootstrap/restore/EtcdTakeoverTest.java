@@ -1,0 +1,145 @@
+package dev.keelson.server.bootstrap.restore;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.keelson.etcd.Samples;
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.machine.testing.SeededRandom;
+import dev.keelson.server.config.ConfigException;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.storage.mvcc.engine.EngineConfig;
+import dev.keelson.storage.mvcc.engine.RocksEngines;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class EtcdTakeoverTest {
+  private static final String SAMPLE = "dir-clean-3.6.14";
+
+  /** Its password is hashed when the log is replayed. */
+  private static final String HASH_OF_LATE = "(\"late\",\"password\":)\"[^\"]*\"";
+
+  @TempDir private Path folder;
+
+  private static void takeOver(Path dataDir) throws IOException {
+    try {
+      EtcdTakeover.runIfNeeded(
+          new Tools(new PosixDisk(), new RocksEngines(EngineConfig.small()), new SeededRandom(6)),
+          ServerConfig.of("--data-dir=" + dataDir, "--bcrypt-cost=4"),
+          EtcdCompanions.none());
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException(e);
+    }
+  }
+
+  static List<String> samples() {
+    return Samples.DIRECTORIES;
+  }
+
+  /** The expected lines are what etcd itself had after it was started on the same directory. */
+  @ParameterizedTest
+  @MethodSource("samples")
+  void theStoreIsTheOneThatEtcdWouldHave(String sample) throws IOException {
+    Path dataDir = Samples.directory(sample, folder);
+    var before = contents(dataDir.resolve("member"));
+
+    takeOver(dataDir);
+
+    assertThat(StoredRows.of(dataDir).rows().stream().map(EtcdTakeoverTest::comparable))
+        .containsExactlyElementsOf(
+            StoredRows.expected(Samples.lines(sample + ".jsonl")).stream()
+                .map(EtcdTakeoverTest::comparable)
+                .toList());
+    assertThat(contents(dataDir.resolve("member.etcd"))).isEqualTo(before);
+    assertThat(dataDir.toFile().list()).containsExactlyInAnyOrder("member", "member.etcd");
+  }
+
+  private static String comparable(String line) {
+    return line.replaceAll(HASH_OF_LATE, "$1");
+  }
+
+  /** The checksum of each file. */
+  private static Map<String, Long> contents(Path directory) throws IOException {
+    try (var files = Files.walk(directory)) {
+      return files
+          .filter(Files::isRegularFile)
+          .collect(
+              Collectors.toMap(file -> directory.relativize(file).toString(), file -> sum(file)));
+    }
+  }
+
+  private static long sum(Path file) {
+    var crc = new java.util.zip.CRC32C();
+    try {
+      crc.update(Files.readAllBytes(file));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return crc.getValue();
+  }
+
+  @Test
+  void aDirectoryInUseIsLeftAlone() throws IOException {
+    Path dataDir = Samples.directory(SAMPLE, folder);
+    Path segment = dataDir.resolve("member/wal/0000000000000000-0000000000000000.wal");
+
+    try (var etcd = FileChannel.open(segment, StandardOpenOption.WRITE);
+        var _ = etcd.lock()) {
+      assertThatThrownBy(() -> takeOver(dataDir)).hasMessageContaining("in use by another process");
+    }
+
+    assertThat(dataDir.toFile().list()).containsExactly("member");
+  }
+
+  @Test
+  void aRenameThatWasBrokenOffIsCompleted() throws IOException {
+    Path dataDir = Samples.directory(SAMPLE, folder);
+    takeOver(dataDir);
+    var rows = StoredRows.of(dataDir);
+    Files.move(dataDir.resolve("member"), dataDir.resolve(PartialDirectory.NAME));
+
+    takeOver(dataDir);
+
+    assertThat(StoredRows.of(dataDir)).isEqualTo(rows);
+  }
+
+  /** A member would begin a new cluster there. */
+  @Test
+  void aRestoreThatWasBrokenOffIsNoEmptyDirectory() throws IOException {
+    Files.createDirectories(folder.resolve("m1").resolve(PartialDirectory.NAME));
+
+    assertThatThrownBy(() -> takeOver(folder.resolve("m1")))
+        .hasMessageContaining("left of a restore that was broken off");
+  }
+
+  @Test
+  void theWayBackIsNotOverwritten() throws IOException {
+    Path dataDir = Samples.directory(SAMPLE, folder);
+    takeOver(dataDir);
+    Files.move(dataDir.resolve("member"), dataDir.resolve("ours"));
+    Files.move(dataDir.resolve("member.etcd"), dataDir.resolve("member"));
+    Files.createDirectories(dataDir.resolve("member.etcd"));
+
+    assertThatThrownBy(() -> takeOver(dataDir)).hasMessageContaining("from an earlier start");
+  }
+
+  @Test
+  void aDatabaseWithoutItsLogIsNotAllThatEtcdHad() throws IOException {
+    Path dataDir = Samples.directory(SAMPLE, folder);
+    Files.move(dataDir.resolve("member/wal"), folder.resolve("wal"));
+
+    assertThatThrownBy(() -> takeOver(dataDir)).hasMessageContaining("without its log");
+    assertThat(dataDir.toFile().list()).containsExactly("member");
+  }
+}
