@@ -42,6 +42,8 @@
     <!-- Reproducible jars: the one date that goes into them. -->
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Prefix of the JDK's programs that the build runs. -->
+    <jdk.bin>${java.home}/bin/</jdk.bin>
     <!-- Set to skip by `./dev test`, which checks nothing but the tests. -->
     <format.skip>false</format.skip>
     <format.mode>--dry-run --set-exit-if-changed</format.mode>
@@ -442,24 +444,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Maven may run on 17 or later; code is compiled and tested by a JDK 25 found beside it. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.3.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-            <configuration>
-              <version>[25,26)</version>
-              <!-- Also if Maven runs on it: what is started as "java" may else be another one. -->
-              <useJdk>Never</useJdk>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
@@ -482,8 +466,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <!-- Forked, so that the -J flags Error Prone needs work on every JDK that starts Maven. -->
-          <fork>true</fork>
           <parameters>true</parameters>
         </configuration>
       </plugin>
@@ -613,7 +595,7 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <executable>java</executable>
+              <executable>${jdk.bin}java</executable>
               <includePluginDependencies>true</includePluginDependencies>
               <includeProjectDependencies>false</includeProjectDependencies>
               <commandlineArgs>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp %classpath com.google.googlejavaformat.java.Main ${format.mode} @target/java-files</commandlineArgs>
@@ -641,6 +623,37 @@
 
   <profiles>
     <profile>
+      <!-- The scripts run Maven on JDK 25, where one warm compiler serves all modules. Maven on another
+           JDK looks for a JDK 25 and forks its compiler for each module, which is slower. -->
+      <id>other-jdk</id>
+      <activation>
+        <jdk>!25</jdk>
+      </activation>
+      <properties>
+        <jdk.bin/>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+                <configuration>
+                  <version>[25,26)</version>
+                  <useJdk>Never</useJdk>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Static checks by the compiler. With -Dquick only what runs is compiled: the first start from
            source and a developer's test of one class need no more, and take a third of the time. -->
       <id>checks</id>
@@ -658,9 +671,6 @@
               <!-- AnnotateFormatMethod is off because raft may know JSpecify alone; MissingSummary because a
                    record that says all in its @param lines needs no sentence that repeats its name. -->
               <compilerArgs>
-                <!-- A run of seconds: what the second compiler makes of javac itself never pays. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -743,18 +753,6 @@
       <build>
         <!-- Apart from what was checked: Maven would else take unchecked classes for up to date. -->
         <directory>${project.basedir}/target/quick</directory>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs>
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseSerialGC</arg>
-              </compilerArgs>
-            </configuration>
-          </plugin>
-        </plugins>
       </build>
     </profile>
     <profile>

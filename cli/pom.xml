@@ -288,7 +288,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>jar</executable>
+              <executable>${jdk.bin}jar</executable>
               <arguments>
                 <argument>--create</argument>
                 <argument>--file=${dist}/lib/rocksdbjni-${rocksdb.version}.jar</argument>
@@ -307,7 +307,7 @@
               <goal>exec</goal>
             </goals>
             <configuration>
-              <executable>java</executable>
+              <executable>${jdk.bin}java</executable>
               <arguments>
                 <argument>-cp</argument>
                 <argument>${project.build.outputDirectory}</argument>
