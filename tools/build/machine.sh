@@ -154,3 +154,19 @@ install_packages() {
     apt-get install -y -qq --no-install-recommends "$@" >/dev/null ||
     fail "apt-get could not install $*"
 }
+
+# maven ARGUMENT...: runs Maven on the JDK 25, so that the compiler can run in Maven's process.
+# A first argument of --no-install is passed on to require.
+maven() {
+  local no_install=
+  if [ "${1:-}" = --no-install ]; then
+    no_install=$1
+    shift
+  fi
+  require ${no_install:+"$no_install"} jdk mvn
+  local jdk
+  jdk=$(find_jdk25)
+  # The last two options silence the JDK's warnings about Maven's own libraries.
+  JAVA_HOME=$jdk JAVA25_HOME=$jdk MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
+--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED} mvn -B -ntp "$@"
+}
