@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * A broken rule.
  *
- * @param rule its number in docs/reference/rules.md, or a word
+ * @param rule its number in docs/internals/rules.md, or a word
  * @param evidence the smallest part of the history that shows it
  */
 public record Violation(String rule, String explanation, List<Item> evidence) {

@@ -1,6 +1,6 @@
 package dev.keelson.raft.exhaustive;
 
-/** A safety property of Raft is violated; the message has its number in docs/reference/rules.md. */
+/** A safety property of Raft is violated; the message has its number in docs/internals/rules.md. */
 final class Broken extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -4,7 +4,7 @@ import dev.keelson.raft.LogPosition;
 
 /**
  * Checks Raft's safety properties (figure 3) for any three moments that occur together. The numbers
- * are those of docs/reference/rules.md.
+ * are those of docs/internals/rules.md.
  */
 final class Judge {
   private Judge() {}

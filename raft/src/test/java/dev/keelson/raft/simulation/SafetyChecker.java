@@ -20,7 +20,7 @@ import java.util.Set;
 /**
  * Checks Raft's safety properties (figure 3) after every step, against what all members did and
  * what is on their disks: never against what one member says of another. The names I1 to I17 are
- * those of docs/reference/rules.md.
+ * those of docs/internals/rules.md.
  */
 final class SafetyChecker {
   private record Ballot(long member, long term) {}

@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/reference/rules.md defines every rule that comments, tags and pages cite, and names its
+ * docs/internals/rules.md defines every rule that comments, tags and pages cite, and names its
  * tests.
  */
 class RulesTest {
   private static final Path ROOT = Repository.ROOT;
   private static final Path DOCS = ROOT.resolve("docs");
-  private static final Path PAGE = DOCS.resolve(Path.of("reference", "rules.md"));
+  private static final Path PAGE = DOCS.resolve(Path.of("internals", "rules.md"));
 
   /** Number, rule, tests. */
   private static final Pattern ROW =
@@ -56,7 +56,7 @@ class RulesTest {
 
     assertThat(cited).hasSizeGreaterThan(300);
     cited.keySet().removeAll(defined);
-    assertThat(cited).as("cited, but not defined in docs/reference/rules.md").isEmpty();
+    assertThat(cited).as("cited, but not defined in docs/internals/rules.md").isEmpty();
   }
 
   /** With {@code -Dkeelson.rewrite=true} it writes the names instead. */

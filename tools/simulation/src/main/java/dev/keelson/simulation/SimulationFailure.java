@@ -18,7 +18,7 @@ public final class SimulationFailure extends Error {
     this.invariant = invariant;
   }
 
-  /** The rule's number in docs/reference/rules.md, or a word. */
+  /** The rule's number in docs/internals/rules.md, or a word. */
   public String invariant() {
     return invariant;
   }
