@@ -85,11 +85,11 @@ groups:
         expr: keelson_stalled_workers > 0
         for: 1m
         annotations:
-          summary: "a part of {{ $labels.instance }} hangs: docs/operate/when-it-breaks.md, A member that hangs"
+          summary: "a part of {{ $labels.instance }} hangs: docs/operate/troubleshooting.md, Stalled member"
       - alert: KeelsonStatesDiffer
         expr: increase(keelson_state_differences_total[1h]) > 0
         annotations:
-          summary: "a member's state differs: docs/operate/when-it-breaks.md, A member that differs"
+          summary: "a member's state differs: docs/operate/troubleshooting.md, Diverged member"
       - alert: KeelsonMemberReplaced
         expr: increase(keelson_member_replacements_total[1h]) > 0
         annotations:
