@@ -53,8 +53,7 @@
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} --enable-native-access=ALL-UNNAMED</test.jvm.args>
     <!-- Two where tests mostly wait for elections, leases and processes. -->
     <test.forks>1</test.forks>
-    <!-- Classes with the tag "full" need other processes, programs or many minutes: `./dev test` leaves
-         them out, the second half of .ci/run runs them alone. Tag expressions of JUnit. -->
+    <!-- A JUnit tag expression that selects the test tier; see docs/CONTRIBUTING.md. -->
     <test.groups>any() | none()</test.groups>
 
     <archunit.version>1.5.0</archunit.version>
@@ -521,6 +520,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <version>3.6.0</version>
+        <!-- Runs once from the root, over all modules. -->
+        <inherited>false</inherited>
         <dependencies>
           <dependency>
             <groupId>com.puppycrawl.tools</groupId>
@@ -528,6 +529,14 @@
             <version>${checkstyle.version}</version>
           </dependency>
         </dependencies>
+        <configuration>
+          <sourceDirectories>${project.basedir}</sourceDirectories>
+          <excludes>**/target/**,.*/**</excludes>
+          <includeResources>false</includeResources>
+          <includeTestResources>false</includeTestResources>
+          <consoleOutput>true</consoleOutput>
+          <violationSeverity>warning</violationSeverity>
+        </configuration>
         <executions>
           <execution>
             <id>sizes-main</id>
@@ -537,10 +546,8 @@
             </goals>
             <configuration>
               <configLocation>${maven.multiModuleProjectDirectory}/tools/build/checkstyle.xml</configLocation>
-              <sourceDirectories>${project.basedir}/src/main/java</sourceDirectories>
-              <consoleOutput>true</consoleOutput>
-              <failOnViolation>true</failOnViolation>
-              <violationSeverity>warning</violationSeverity>
+              <includes>**/src/main/java/**/*.java</includes>
+              <cacheFile>${project.build.directory}/checkstyle-main.cache</cacheFile>
             </configuration>
           </execution>
           <execution>
@@ -551,10 +558,8 @@
             </goals>
             <configuration>
               <configLocation>${maven.multiModuleProjectDirectory}/tools/build/checkstyle-test.xml</configLocation>
-              <sourceDirectories>${project.basedir}/src/test/java</sourceDirectories>
-              <consoleOutput>true</consoleOutput>
-              <failOnViolation>true</failOnViolation>
-              <violationSeverity>warning</violationSeverity>
+              <includes>**/src/test/java/**/*.java</includes>
+              <cacheFile>${project.build.directory}/checkstyle-test.cache</cacheFile>
             </configuration>
           </execution>
         </executions>
@@ -598,7 +603,7 @@
               <executable>${jdk.bin}java</executable>
               <includePluginDependencies>true</includePluginDependencies>
               <includeProjectDependencies>false</includeProjectDependencies>
-              <commandlineArgs>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp %classpath com.google.googlejavaformat.java.Main ${format.mode} @target/java-files</commandlineArgs>
+              <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp %classpath com.google.googlejavaformat.java.Main ${format.mode} @target/java-files</commandlineArgs>
             </configuration>
           </execution>
           <execution>
@@ -756,7 +761,27 @@
       </build>
     </profile>
     <profile>
-      <!-- For who only wants to run it: with -Dproduct no test is compiled. The jars of test classes,
+      <!-- With -Dbuilt the phase "test" changes nothing that an earlier "package" built, so the
+           distribution stays up to date and tests can start members from it. -->
+      <id>built</id>
+      <activation>
+        <property>
+          <name>built</name>
+        </property>
+      </activation>
+      <properties>
+        <checkstyle.skip>true</checkstyle.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <exec.skip>true</exec.skip>
+        <format.skip>true</format.skip>
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <protobuf.skip>true</protobuf.skip>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With -Dproduct no test is compiled. The jars of test classes,
            which other modules name, are then empty; -Dmaven.test.skip would leave them out. -->
       <id>product</id>
       <activation>

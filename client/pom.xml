@@ -106,10 +106,12 @@
 
   <profiles>
     <profile>
-      <!-- Where Maven itself runs on an older JVM, `verify` runs the client's tests on that one as well. -->
+      <!-- With -Dolder.java=PATH, the quick tests of the client also run on that older JVM. -->
       <id>older-jvm</id>
       <activation>
-        <jdk>[17,25)</jdk>
+        <property>
+          <name>older.java</name>
+        </property>
       </activation>
       <build>
         <plugins>
@@ -119,13 +121,13 @@
             <executions>
               <execution>
                 <id>older-jvm</id>
-                <phase>integration-test</phase>
+                <phase>test</phase>
                 <goals>
                   <goal>test</goal>
                 </goals>
                 <configuration>
-                  <jvm>${java.home}/bin/java</jvm>
-                  <groups>!full</groups>
+                  <jvm>${older.java}</jvm>
+                  <groups>!(full | extended)</groups>
                   <argLine>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1</argLine>
                   <reportNameSuffix>older-jvm</reportNameSuffix>
                   <properties>

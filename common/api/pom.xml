@@ -64,11 +64,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Generated code warns, so this module is compiled without Error Prone and -Werror. -->
-          <fork>true</fork>
-          <compilerArgs combine.self="override">
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-          </compilerArgs>
+          <compilerArgs combine.self="override"/>
           <annotationProcessorPaths combine.self="override"/>
         </configuration>
       </plugin>

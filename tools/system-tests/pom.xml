@@ -14,6 +14,9 @@
   <properties>
     <java.module.name>dev.keelson.system</java.module.name>
     <test.forks>3</test.forks>
+    <!-- These tests need the distribution, which "mvn test" does not build. The scripts build it first
+         and set this to "test". -->
+    <system.tests.phase>integration-test</system.tests.phase>
   </properties>
 
   <dependencies>
@@ -71,4 +74,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>${system.tests.phase}</phase>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>
