@@ -6,8 +6,10 @@ import dev.keelson.server.maintenance.compaction.AutoCompactor;
 import dev.keelson.server.maintenance.scrub.Scrub;
 import dev.keelson.server.maintenance.space.DiskWatch;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
+import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.transport.NettyPeerTransport;
+import dev.keelson.server.support.CloseStack;
 
 /** Wires the periodic maintenance of a running member. */
 record BackgroundTasks(
@@ -60,7 +62,7 @@ record BackgroundTasks(
 
   private void agreeOnVersion(NettyPeerTransport transport, CloseStack closeStack) {
     var agreement =
-        new VersionAgreement(
+        new ClusterVersionUpdater(
             core.identity().memberId(),
             core.store().members()::table,
             DowngradeNotice.logging(
@@ -68,7 +70,7 @@ record BackgroundTasks(
             transport::spokenBy,
             core.replica(),
             failure,
-            machine.workers().worker(VersionAgreement.WORKER));
+            machine.workers().worker(ClusterVersionUpdater.WORKER));
     closeStack.add(agreement);
     agreement.start();
   }

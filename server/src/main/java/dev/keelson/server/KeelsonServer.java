@@ -7,7 +7,6 @@ import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.CallMeasures;
-import dev.keelson.server.api.http.ApiVersions;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.port.ClientPort;
 import dev.keelson.server.api.port.ClientPortConfig;
@@ -15,11 +14,15 @@ import dev.keelson.server.api.port.ListenAddress;
 import dev.keelson.server.api.port.PortSecurity;
 import dev.keelson.server.api.service.Monitoring;
 import dev.keelson.server.backup.Backups;
+import dev.keelson.server.bootstrap.DivergedMarker;
+import dev.keelson.server.bootstrap.ListenFailure;
+import dev.keelson.server.bootstrap.NetworkMemberLookup;
+import dev.keelson.server.bootstrap.PeerTransportSettings;
+import dev.keelson.server.bootstrap.WalLocation;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
-import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.certificates.CertificateWatch;
 import dev.keelson.server.maintenance.scrub.Scrub;
@@ -28,13 +31,13 @@ import dev.keelson.server.observability.metrics.MetricSources;
 import dev.keelson.server.observability.tracing.Tracing;
 import dev.keelson.server.observability.watchdog.Watchdog;
 import dev.keelson.server.observability.watchdog.WatchedWorkers;
+import dev.keelson.server.replication.ShutdownLeaderTransfer;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.replication.transport.NettyPeerTransport;
-import dev.keelson.server.replication.transport.TransportConfig;
+import dev.keelson.server.support.CloseStack;
 import dev.keelson.tls.TlsException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -343,7 +346,7 @@ public final class KeelsonServer implements AutoCloseable {
           started.start();
         });
     long electionNanos = TimeUnit.MILLISECONDS.toNanos(config.timing().electionTimeoutMillis());
-    var handOver = new TransferOnStop(opened.replica(), electionNanos, machine.clock());
+    var handOver = new ShutdownLeaderTransfer(opened.replica(), electionNanos, machine.clock());
     closeStack.add(() -> leaveInOrder(handOver));
     var identity = opened.identity();
     log.info(
@@ -371,7 +374,7 @@ public final class KeelsonServer implements AutoCloseable {
     return requireNonNull(certificates, "opened first");
   }
 
-  private void leaveInOrder(TransferOnStop handOver) {
+  private void leaveInOrder(ShutdownLeaderTransfer handOver) {
     if (killed || hasFailed()) {
       // A member that has failed serves no client any more (DK-stop), but a peer may lead the
       // sooner.
@@ -417,19 +420,13 @@ public final class KeelsonServer implements AutoCloseable {
     var opened =
         new NettyPeerTransport(
             identity,
-            transportConfig(config).withTls(certificates().peers()),
+            PeerTransportSettings.of(config).withTls(certificates().peers()),
             disks,
             machine.clock(),
             machine.random(),
             (thread, bug) -> memberFailed(thread.getName(), bug));
     transport = opened;
     return machine.peers().outgoing(identity.memberId(), opened);
-  }
-
-  static TransportConfig transportConfig(ServerConfig config) {
-    return TransportConfig.defaults(urls(config.listeners().listenPeerUrls()), ApiVersions.SERVER)
-        .withSnapshotBytesPerSecond(config.resources().snapshotSendBytesPerSecond())
-        .withReusePort(config.connections().reusePort());
   }
 
   private Watchdog watchdog() {
@@ -520,9 +517,5 @@ public final class KeelsonServer implements AutoCloseable {
               + e.getMessage(),
           e);
     }
-  }
-
-  private static List<String> urls(List<MemberUrl> urls) {
-    return urls.stream().map(MemberUrl::toString).toList();
   }
 }

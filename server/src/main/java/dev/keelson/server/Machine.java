@@ -7,6 +7,10 @@ import dev.keelson.machine.time.SystemClock;
 import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.raft.RandomSource;
+import dev.keelson.server.bootstrap.MemberEvents;
+import dev.keelson.server.bootstrap.MemberLookup;
+import dev.keelson.server.bootstrap.MemberStorage;
+import dev.keelson.server.bootstrap.StartupContext;
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.space.DiskSpace;
@@ -71,6 +75,11 @@ public record Machine(
         new FileSystemSpace(
             MemberDirectory.places(config.identity().dataDir(), config.identity().walDir())),
         peers);
+  }
+
+  /** The parts of this machine that startup needs, with the member's lookup and events. */
+  public StartupContext startupContext(MemberLookup lookup, MemberEvents events) {
+    return new StartupContext(tuning, clock, random, workers, disk, engines, lookup, events);
   }
 
   /** The same machine with other workers. */

@@ -11,9 +11,20 @@ import dev.keelson.raft.SnapshotDescriptor;
 import dev.keelson.server.api.service.AuthDependencies;
 import dev.keelson.server.api.service.HubKeyWatch;
 import dev.keelson.server.api.service.LeaseDependencies;
+import dev.keelson.server.api.service.LiveStoreInsight;
 import dev.keelson.server.api.service.Monitoring;
 import dev.keelson.server.api.service.Reconfiguration;
 import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.bootstrap.BootstrapChecks;
+import dev.keelson.server.bootstrap.DivergenceReporter;
+import dev.keelson.server.bootstrap.ExclusionHandler;
+import dev.keelson.server.bootstrap.JoinProgress;
+import dev.keelson.server.bootstrap.MemberEvents;
+import dev.keelson.server.bootstrap.MemberLookup;
+import dev.keelson.server.bootstrap.MemberPublisher;
+import dev.keelson.server.bootstrap.MemberStorage;
+import dev.keelson.server.bootstrap.RejoinSetup;
+import dev.keelson.server.bootstrap.StartupContext;
 import dev.keelson.server.bootstrap.rejoin.AbandonedReplacement;
 import dev.keelson.server.bootstrap.rejoin.Errands;
 import dev.keelson.server.bootstrap.rejoin.Rejoin;
@@ -28,6 +39,7 @@ import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.maintenance.space.DiskSpace;
+import dev.keelson.server.maintenance.space.PeerDiskStatus;
 import dev.keelson.server.maintenance.space.QuotaRule;
 import dev.keelson.server.maintenance.space.SpaceGuard;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
@@ -35,7 +47,6 @@ import dev.keelson.server.observability.metrics.MetricSources;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.replica.DurabilityGate;
 import dev.keelson.server.replication.replica.LogRetention;
-import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.PendingProposals;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.replica.ReplicaLimits;
@@ -52,6 +63,7 @@ import dev.keelson.server.state.apply.StateComparison;
 import dev.keelson.server.state.watch.StoreHistory;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.state.watch.WatchWorkers;
+import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.wal.WalAudit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,7 +101,7 @@ public final class MemberCore implements AutoCloseable {
   private final ReconfigurationRules rules;
   private final ReturningMembers returning;
   private final Optional<Rejoin> rejoin;
-  private final Departure departure;
+  private final ExclusionHandler departure;
   private final AbandonedReplacement abandoned;
   private final BootstrapChecks bootstrap;
 
@@ -99,7 +111,11 @@ public final class MemberCore implements AutoCloseable {
       Consensus.Factory consensus,
       MemberLookup lookup,
       Network network,
-      Events events) {}
+      Events events) {
+    private StartupContext startup() {
+      return machine.startupContext(lookup, events);
+    }
+  }
 
   /** Makes the way to the other members, once the identity of this one is known. */
   @FunctionalInterface
@@ -108,13 +124,7 @@ public final class MemberCore implements AutoCloseable {
   }
 
   /** What makes a member stop. Called on any of its threads; must not block. */
-  public interface Events extends MemberFailure {
-    /** This member has applied its removal: it still answers for a moment. */
-    void memberRemoved();
-
-    /** Our peers refuse us. */
-    void memberExpelled(MemberStop how);
-  }
+  public interface Events extends MemberEvents {}
 
   private MemberCore(
       ServerConfig config, Surroundings around, MemberStorage storage, CloseStack closeStack)
@@ -124,7 +134,7 @@ public final class MemberCore implements AutoCloseable {
     this.machine = around.machine;
     this.storage = storage;
     this.closeStack = closeStack;
-    this.bootstrap = new BootstrapChecks(around, storage);
+    this.bootstrap = new BootstrapChecks(around.startup(), storage);
     closeStack.add(bootstrap);
     this.auth = AuthSetup.open(config.auth(), store(), around);
     closeStack.add(auth.passwords());
@@ -150,7 +160,8 @@ public final class MemberCore implements AutoCloseable {
             machine.random().nextLong());
     var errands = new Errands(machine.workers(), around.events);
     closeStack.add(errands);
-    this.departure = new Departure(config, around, storage, errands, inbox::status);
+    this.departure =
+        new ExclusionHandler(config, around.startup(), storage, errands, inbox::status);
     this.abandoned =
         new AbandonedReplacement(
             identity().memberId(),
@@ -171,7 +182,7 @@ public final class MemberCore implements AutoCloseable {
             transport::isConnected);
     closeStack.add(abandoned);
     abandoned.check(store().members().table());
-    var setup = new RejoinSetup(config, around, storage);
+    var setup = new RejoinSetup(config, around.startup(), storage);
     this.returning = setup.forOthers(inbox, rules, errands);
     this.rejoin = setup.make(inbox, rules);
     rejoin.ifPresent(
@@ -188,7 +199,7 @@ public final class MemberCore implements AutoCloseable {
    */
   public static MemberCore open(ServerConfig config, Surroundings around) throws StartException {
     var closeStack = new CloseStack();
-    var storage = MemberStorage.open(config, around);
+    var storage = MemberStorage.open(config, around.startup());
     closeStack.add(storage);
     try {
       return new MemberCore(config, around, storage, closeStack);
@@ -256,7 +267,7 @@ public final class MemberCore implements AutoCloseable {
         () -> store().current().storedBytes(),
         store().alarms()::raised,
         inbox,
-        new PeerRoom(
+        new PeerDiskStatus(
             identity().memberId(),
             store().members()::table,
             transport,
@@ -382,7 +393,7 @@ public final class MemberCore implements AutoCloseable {
     return new StateComparison(
         identity().memberId(),
         store().members()::table,
-        new ComparisonReports(inbox, storage.diverged()));
+        new DivergenceReporter(inbox, storage.diverged()));
   }
 
   // ---- What it offers ---------------------------------------------------------------------------
@@ -479,7 +490,7 @@ public final class MemberCore implements AutoCloseable {
         () -> store().current().revision(),
         store().members()::table,
         (revision, done) -> store().current().compactor().whenFinished(revision, done),
-        new HeldStoreInsight(store(), reclaimer),
+        new LiveStoreInsight(store(), reclaimer),
         inbox::transferLeadership,
         space,
         store().alarms()::raised,

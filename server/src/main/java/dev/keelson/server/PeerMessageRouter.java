@@ -4,6 +4,8 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftStatus;
+import dev.keelson.server.bootstrap.BootstrapChecks;
+import dev.keelson.server.bootstrap.ExclusionHandler;
 import dev.keelson.server.bootstrap.rejoin.ReturningMembers;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.lease.LeaseLoop;
@@ -17,7 +19,7 @@ record PeerMessageRouter(
     LeaseLoop leases,
     ReturningMembers returning,
     BootstrapChecks bootstrap,
-    Departure departure)
+    ExclusionHandler departure)
     implements PeerListener {
   @Override
   public void onMessage(Message message) {

@@ -4,7 +4,7 @@ package dev.keelson.server;
 public final class RemovedException extends StartException {
   private static final long serialVersionUID = 1L;
 
-  RemovedException(String message) {
+  public RemovedException(String message) {
     super(message);
   }
 }

@@ -20,22 +20,22 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The real machine of one member, with faults that a test switches on while the member runs. */
-final class FaultyMachine implements PeerFilter {
+public final class FaultyMachine implements PeerFilter {
   private static final long DISK_BYTES = 100L << 30;
   private static final Set<String> DROPPED = Set.of("onMessage", "onExpelled");
 
-  final FaultyWorkers workers = new FaultyWorkers();
-  volatile boolean diskFull;
+  public final FaultyWorkers workers = new FaultyWorkers();
+  public volatile boolean diskFull;
 
   /** Whether the member ignores what its peers send. */
-  volatile boolean isolated;
+  public volatile boolean isolated;
 
   /** The name of a thread whose reads of the store fail. */
-  volatile String failingReader = "";
+  public volatile String failingReader = "";
 
-  volatile long clockAheadNanos;
+  public volatile long clockAheadNanos;
 
-  Machine create(ServerConfig config, int maxWatchers) {
+  public Machine create(ServerConfig config, int maxWatchers) {
     var real = Machine.own(config);
     var clock = new SystemClock();
     return new Machine(

@@ -15,7 +15,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.awaitility.Awaitility;
 
 /** Threads that die, or hang, in their next round once they are told to. */
-final class FaultyWorkers implements Workers {
+public final class FaultyWorkers implements Workers {
   private final WorkerThreads threads = new WorkerThreads();
   private final List<Made> made = new CopyOnWriteArrayList<>();
   private final List<String> begun = new CopyOnWriteArrayList<>();
@@ -50,7 +50,7 @@ final class FaultyWorkers implements Workers {
   }
 
   /** From now on the rounds of this worker end so. */
-  void dies(String name, Error cause) {
+  public void dies(String name, Error cause) {
     faults.put(
         name,
         () -> {
@@ -60,7 +60,7 @@ final class FaultyWorkers implements Workers {
   }
 
   /** Returns once the worker hangs; it goes on when the latch is counted down. */
-  void hangs(String name, CountDownLatch until) {
+  public void hangs(String name, CountDownLatch until) {
     var hanging = new CountDownLatch(1);
     faults.put(
         name,

@@ -5,7 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The first answer on a stream, or what ended it before. */
-final class FirstAnswer<T> implements StreamObserver<T> {
+public final class FirstAnswer<T> implements StreamObserver<T> {
   private final CompletableFuture<T> first = new CompletableFuture<>();
 
   @Override
@@ -23,7 +23,7 @@ final class FirstAnswer<T> implements StreamObserver<T> {
     first.completeExceptionally(new IllegalStateException("the stream ended without an answer"));
   }
 
-  T get() throws Exception {
+  public T get() throws Exception {
     return first.get(60, TimeUnit.SECONDS);
   }
 }

@@ -13,16 +13,16 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
 /** The real disk, whose syncs of the log do not come back for as long as the test says, or fail. */
-final class HangingDisk extends ForwardingDisk {
+public final class HangingDisk extends ForwardingDisk {
   private volatile CountDownLatch gate = new CountDownLatch(0);
   private volatile boolean failing;
 
-  HangingDisk() {
+  public HangingDisk() {
     super(new PosixDisk());
   }
 
   /** A machine with this disk. */
-  Machine machine(ServerConfig config) {
+  public Machine machine(ServerConfig config) {
     long heap = Runtime.getRuntime().maxMemory();
     var usual = Machine.shared(config, heap, new WorkerThreads(), PeerFilter.OPEN);
     return new Machine(
@@ -30,11 +30,11 @@ final class HangingDisk extends ForwardingDisk {
   }
 
   /** From now on a sync of the log waits until {@link #goOn}. */
-  void hang() {
+  public void hang() {
     gate = new CountDownLatch(1);
   }
 
-  void goOn() {
+  public void goOn() {
     gate.countDown();
   }
 

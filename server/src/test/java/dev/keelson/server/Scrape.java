@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
  * What a member answered to GET /metrics, read as Prometheus reads it: whatever is no line of the
  * text format fails.
  */
-final class Scrape {
+public final class Scrape {
   private static final Pattern SAMPLE =
       Pattern.compile(
           "([a-zA-Z_:][a-zA-Z0-9_:]*)(\\{(?:[a-zA-Z_]\\w*=\"(?:[^\"\\\\\\n"
@@ -30,7 +30,7 @@ final class Scrape {
 
   private Scrape() {}
 
-  static Scrape of(int port) {
+  public static Scrape of(int port) {
     try (var http = HttpClient.newHttpClient()) {
       var request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/metrics"))
@@ -78,7 +78,7 @@ final class Scrape {
   }
 
   /** The value of a sample, named with its labels as they are written. */
-  double value(String sample) {
+  public double value(String sample) {
     assertThat(samples).containsKey(sample);
     return requireNonNull(samples.get(sample));
   }

@@ -17,7 +17,7 @@ import io.grpc.stub.MetadataUtils;
 import java.util.concurrent.TimeUnit;
 
 /** A channel on which every call says who it is, and what its caller does to users and roles. */
-record SignedIn(Channel channel) {
+public record SignedIn(Channel channel) {
   private static final int DEADLINE_SECONDS = 60;
 
   static Channel withToken(Channel channel, String token) {
@@ -28,14 +28,14 @@ record SignedIn(Channel channel) {
   }
 
   /** Signs in; the password is the name. */
-  static SignedIn as(Channel channel, String user) {
+  public static SignedIn as(Channel channel, String user) {
     var request = AuthenticateRequest.newBuilder().setName(user).setPassword(user).build();
     var token = new SignedIn(channel).auth().authenticate(request).getToken();
     return new SignedIn(withToken(channel, token));
   }
 
   /** Makes root, switches authentication on, and signs root in. */
-  static SignedIn switchOn(Channel anonymous) {
+  public static SignedIn switchOn(Channel anonymous) {
     var nobody = new SignedIn(anonymous);
     nobody.addUser("root");
     nobody.grantRole("root", "root");
@@ -43,30 +43,30 @@ record SignedIn(Channel channel) {
     return as(anonymous, "root");
   }
 
-  AuthGrpc.AuthBlockingStub auth() {
+  public AuthGrpc.AuthBlockingStub auth() {
     return AuthGrpc.newBlockingStub(channel)
         .withWaitForReady()
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  void addUser(String name) {
+  public void addUser(String name) {
     var request = AuthUserAddRequest.newBuilder().setName(name).setPassword(name).build();
     var _ = auth().userAdd(request);
   }
 
-  void grantRole(String user, String role) {
+  public void grantRole(String user, String role) {
     var request = AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
     var _ = auth().userGrantRole(request);
   }
 
   /** A user, and a role of the same name that it holds. */
-  void addUserWithRole(String name) {
+  public void addUserWithRole(String name) {
     var _ = auth().roleAdd(AuthRoleAddRequest.newBuilder().setName(name).build());
     addUser(name);
     grantRole(name, name);
   }
 
-  void grant(String role, Permission.Type type, String key) {
+  public void grant(String role, Permission.Type type, String key) {
     var permission =
         Permission.newBuilder().setPermType(type).setKey(ByteString.copyFromUtf8(key)).build();
     var request =
@@ -74,7 +74,7 @@ record SignedIn(Channel channel) {
     var _ = auth().roleGrantPermission(request);
   }
 
-  void revoke(String role, String key) {
+  public void revoke(String role, String key) {
     var request =
         AuthRoleRevokePermissionRequest.newBuilder()
             .setRole(role)

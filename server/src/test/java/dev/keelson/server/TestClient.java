@@ -33,22 +33,22 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A client of one member. */
-final class TestClient implements AutoCloseable {
+public final class TestClient implements AutoCloseable {
   private static final int DEADLINE_SECONDS = 60;
 
   private final ManagedChannel connection;
   private final Channel channel;
 
-  TestClient(int port) {
+  public TestClient(int port) {
     this.connection = NettyChannelBuilder.forAddress("127.0.0.1", port).usePlaintext().build();
     this.channel = ClientInterceptors.intercept(connection, new Steadfast());
   }
 
-  Channel channel() {
+  public Channel channel() {
     return channel;
   }
 
-  KVGrpc.KVBlockingStub kv() {
+  public KVGrpc.KVBlockingStub kv() {
     return KVGrpc.newBlockingStub(channel)
         .withWaitForReady()
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
@@ -60,40 +60,40 @@ final class TestClient implements AutoCloseable {
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  ClusterGrpc.ClusterBlockingStub cluster() {
+  public ClusterGrpc.ClusterBlockingStub cluster() {
     return ClusterGrpc.newBlockingStub(channel)
         .withWaitForReady()
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  LeaseGrpc.LeaseBlockingStub leases() {
+  public LeaseGrpc.LeaseBlockingStub leases() {
     return LeaseGrpc.newBlockingStub(channel)
         .withWaitForReady()
         .withDeadlineAfter(DEADLINE_SECONDS, TimeUnit.SECONDS);
   }
 
-  MemberAddResponse addMember(String peerUrl, boolean learner) {
+  public MemberAddResponse addMember(String peerUrl, boolean learner) {
     return cluster()
         .memberAdd(
             MemberAddRequest.newBuilder().addPeerURLs(peerUrl).setIsLearner(learner).build());
   }
 
-  MemberRemoveResponse removeMember(long id) {
+  public MemberRemoveResponse removeMember(long id) {
     return cluster().memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
   }
 
-  MemberPromoteResponse promoteMember(long id) {
+  public MemberPromoteResponse promoteMember(long id) {
     return cluster().memberPromote(MemberPromoteRequest.newBuilder().setID(id).build());
   }
 
-  List<Member> members() {
+  public List<Member> members() {
     return cluster()
         .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
         .getMembersList();
   }
 
   /** The revision of the put. */
-  long put(String key, String value) {
+  public long put(String key, String value) {
     return kv().put(
             PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
@@ -103,12 +103,12 @@ final class TestClient implements AutoCloseable {
         .getRevision();
   }
 
-  String get(String key) {
+  public String get(String key) {
     var response = range(key, false);
     return response.getKvsCount() == 0 ? "" : response.getKvs(0).getValue().toStringUtf8();
   }
 
-  RangeResponse range(String key, boolean serializable) {
+  public RangeResponse range(String key, boolean serializable) {
     return kv().range(
             RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8(key))
@@ -116,29 +116,29 @@ final class TestClient implements AutoCloseable {
                 .build());
   }
 
-  StatusResponse status() {
+  public StatusResponse status() {
     return maintenance().status(StatusRequest.getDefaultInstance());
   }
 
-  HashKVResponse hash(long revision) {
+  public HashKVResponse hash(long revision) {
     return maintenance().hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
   }
 
-  void delete(String key) {
+  public void delete(String key) {
     kv().deleteRange(DeleteRangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).build());
   }
 
-  void compact(long revision) {
+  public void compact(long revision) {
     kv().compact(CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
   }
 
-  AlarmResponse alarm(AlarmRequest.AlarmAction action, long member, AlarmType type) {
+  public AlarmResponse alarm(AlarmRequest.AlarmAction action, long member, AlarmType type) {
     return maintenance()
         .alarm(
             AlarmRequest.newBuilder().setAction(action).setMemberID(member).setAlarm(type).build());
   }
 
-  boolean isLeader() {
+  public boolean isLeader() {
     var status = status();
     return status.getLeader() == status.getHeader().getMemberId();
   }

@@ -24,9 +24,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Members in this process, on ports of loopback, with real disks and sockets. */
-final class TestCluster implements AutoCloseable {
+public final class TestCluster implements AutoCloseable {
   /** Stands for the member's name in flags. */
-  static final String MEMBER = "{member}";
+  public static final String MEMBER = "{member}";
 
   private final Path directory;
   private final List<ReservedPort> clientPorts = new ArrayList<>();
@@ -36,7 +36,7 @@ final class TestCluster implements AutoCloseable {
   private final Map<Integer, KeelsonServer> running = new HashMap<>();
   private final Map<Integer, TestClient> clients = new HashMap<>();
 
-  TestCluster(Path directory, int members, String... extraFlags) {
+  public TestCluster(Path directory, int members, String... extraFlags) {
     this.directory = directory;
     this.extraFlags = flagsFor(members, List.of(extraFlags));
     for (int i = 0; i < members; i++) {
@@ -57,23 +57,23 @@ final class TestCluster implements AutoCloseable {
     return Stream.concat(Stream.of("--election-timeout=20000"), flags.stream()).toList();
   }
 
-  TestCluster startAll() throws StartException {
+  public TestCluster startAll() throws StartException {
     for (int member = 0; member < clientPorts.size(); member++) {
       start(member);
     }
     return this;
   }
 
-  void start(int member) throws StartException {
+  public void start(int member) throws StartException {
     running.put(member, KeelsonServer.start(config(member)));
   }
 
-  void start(int member, Machine machine) throws StartException {
+  public void start(int member, Machine machine) throws StartException {
     running.put(member, KeelsonServer.start(config(member), machine));
   }
 
   /** Another member, not started: its number. It will join those that are listed then. */
-  int addPorts(int... listed) {
+  public int addPorts(int... listed) {
     clientPorts.add(ReservedPort.any());
     peerPorts.add(ReservedPort.any());
     int added = clientPorts.size() - 1;
@@ -82,7 +82,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** From now on the member starts as one that joins a cluster of itself and these. */
-  void joinAgain(int member, int... listed) {
+  public void joinAgain(int member, int... listed) {
     joining.put(
         member,
         IntStream.concat(IntStream.of(listed), IntStream.of(member))
@@ -90,20 +90,20 @@ final class TestCluster implements AutoCloseable {
             .collect(Collectors.joining(",")));
   }
 
-  KeelsonServer server(int member) {
+  public KeelsonServer server(int member) {
     return requireNonNull(running.get(member));
   }
 
   /** From now on its peers reach the member elsewhere. */
-  void move(int member) {
+  public void move(int member) {
     peerPorts.set(member, ReservedPort.any()).close();
   }
 
-  void wipe(int member) throws IOException {
+  public void wipe(int member) throws IOException {
     delete(dataDir(member));
   }
 
-  static void delete(Path directory) throws IOException {
+  public static void delete(Path directory) throws IOException {
     try (var files = Files.walk(directory)) {
       for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(file);
@@ -111,14 +111,14 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  void stop(int member) {
+  public void stop(int member) {
     var server = running.remove(member);
     if (server != null) {
       server.close();
     }
   }
 
-  ServerConfig config(int member) {
+  public ServerConfig config(int member) {
     var flags = new ArrayList<String>();
     flags.addAll(List.of("--name", "m" + member));
     flags.addAll(List.of("--data-dir", dataDir(member).toString()));
@@ -140,21 +140,21 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
-  Path dataDir(int member) {
+  public Path dataDir(int member) {
     return directory.resolve("m" + member);
   }
 
   /** Where the files of a member are in its data directory. */
-  Path home(int member) {
+  public Path home(int member) {
     return dataDir(member).resolve("member");
   }
 
-  int clientPort(int member) {
+  public int clientPort(int member) {
     return clientPorts.get(member).number();
   }
 
   /** The number of a running member that leads, once one does. */
-  int awaitLeader() {
+  public int awaitLeader() {
     return await()
         .atMost(Duration.ofSeconds(60))
         .ignoreExceptions()
@@ -165,7 +165,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** Lets another member lead; while none can, tries again. */
-  void moveLeader() {
+  public void moveLeader() {
     await()
         .atMost(Duration.ofSeconds(60))
         .ignoreExceptions()
@@ -182,7 +182,7 @@ final class TestCluster implements AutoCloseable {
             });
   }
 
-  TestClient client(int member) {
+  public TestClient client(int member) {
     return clients.computeIfAbsent(member, key -> new TestClient(clientPort(key)));
   }
 
@@ -190,7 +190,7 @@ final class TestCluster implements AutoCloseable {
     return clientPorts.get(member).url();
   }
 
-  String peerUrl(int member) {
+  public String peerUrl(int member) {
     return peerPorts.get(member).url();
   }
 

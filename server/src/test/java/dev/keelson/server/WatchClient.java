@@ -17,12 +17,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** A stream with one watcher, which takes answers only as it is told to. */
-final class WatchClient {
+public final class WatchClient {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
   /** An event: "key=value", or "key" where it was deleted. */
-  record Seen(long revision, String what) {}
+  public record Seen(long revision, String what) {}
 
   private final ClientCall<WatchRequest, WatchResponse> call;
   private final List<Seen> seen = new CopyOnWriteArrayList<>();
@@ -39,17 +39,17 @@ final class WatchClient {
   }
 
   /** Follows all keys with a prefix from a revision on, and takes all that comes. */
-  static WatchClient open(Channel channel, String prefix, long from) {
+  public static WatchClient open(Channel channel, String prefix, long from) {
     return new WatchClient(channel, false).create(prefix, from).take(Integer.MAX_VALUE);
   }
 
   /** Wants to be ended when there is no leader (W20). */
-  static WatchClient withLeader(Channel channel, String prefix) {
+  public static WatchClient withLeader(Channel channel, String prefix) {
     return new WatchClient(channel, true).create(prefix, 0).take(Integer.MAX_VALUE);
   }
 
   /** Takes no answer but the first, that it is there. */
-  static WatchClient idle(Channel channel, String prefix) {
+  public static WatchClient idle(Channel channel, String prefix) {
     return new WatchClient(channel, false).create(prefix, 0).take(1);
   }
 
@@ -66,28 +66,28 @@ final class WatchClient {
     return this;
   }
 
-  WatchClient take(int answers) {
+  public WatchClient take(int answers) {
     call.request(answers);
     return this;
   }
 
-  void cancel() {
+  public void cancel() {
     call.cancel("enough", null);
   }
 
-  boolean isCreated() {
+  public boolean isCreated() {
     return created;
   }
 
-  List<Seen> seen() {
+  public List<Seen> seen() {
     return List.copyOf(seen);
   }
 
-  int count() {
+  public int count() {
     return seen.size();
   }
 
-  Optional<Status> end() {
+  public Optional<Status> end() {
     return Optional.ofNullable(end);
   }
 

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A WebSocket as a page has one: messages of text out, messages of text in. */
-final class WebSocketClient implements AutoCloseable {
+public final class WebSocketClient implements AutoCloseable {
   private final LinkedBlockingQueue<String> messages = new LinkedBlockingQueue<>();
   private final CompletableFuture<Integer> closed = new CompletableFuture<>();
   private final WebSocket socket;
 
-  WebSocketClient(HttpClient http, URI uri, String... protocols) {
+  public WebSocketClient(HttpClient http, URI uri, String... protocols) {
     var builder = http.newWebSocketBuilder();
     if (protocols.length > 0) {
       var others = new String[protocols.length - 1];
@@ -29,33 +29,33 @@ final class WebSocketClient implements AutoCloseable {
     socket = builder.buildAsync(uri, new Ear()).join();
   }
 
-  void send(String message) {
+  public void send(String message) {
     socket.sendText(message, true).join();
   }
 
   /** In two frames. */
-  void sendInParts(String first, String second) {
+  public void sendInParts(String first, String second) {
     socket.sendText(first, false).join();
     socket.sendText(second, true).join();
   }
 
-  JsonObject next() throws InterruptedException {
+  public JsonObject next() throws InterruptedException {
     var message = messages.poll(60, TimeUnit.SECONDS);
     return JsonParser.parseString(requireNonNull(message, "no message in a minute"))
         .getAsJsonObject();
   }
 
-  String protocol() {
+  public String protocol() {
     return socket.getSubprotocol();
   }
 
   /** Waits until the server has closed it; negative if it did so without a word. */
-  int closeCode() {
+  public int closeCode() {
     return closed.orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   /** Goes in good order. */
-  void leave() {
+  public void leave() {
     socket.sendClose(WebSocket.NORMAL_CLOSURE, "").join();
   }
 

@@ -1,8 +1,8 @@
 package dev.keelson.simulation;
 
 import dev.keelson.api.command.VersionChange;
-import dev.keelson.server.VersionAgreement;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.state.apply.VersionRegister;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -64,14 +64,14 @@ final class Upgrades {
       return;
     }
     var core = life.core();
-    new VersionAgreement(
+    new ClusterVersionUpdater(
             life.id(),
             core.store().members()::table,
             core.store().version()::current,
             peer -> world.planted().spoken(heard(life, peer)),
             core.replica(),
             life::failed,
-            new SimulatedWorkers(life).worker(VersionAgreement.WORKER))
+            new SimulatedWorkers(life).worker(ClusterVersionUpdater.WORKER))
         .start();
   }
 

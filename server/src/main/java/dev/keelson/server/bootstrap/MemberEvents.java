@@ -1,0 +1,13 @@
+package dev.keelson.server.bootstrap;
+
+import dev.keelson.server.MemberStop;
+import dev.keelson.server.replication.replica.MemberFailure;
+
+/** Events that stop a member. Called on any of its threads; must not block. */
+public interface MemberEvents extends MemberFailure {
+  /** This member has applied its own removal. It keeps responding for a moment. */
+  void memberRemoved();
+
+  /** The other members reject this member. */
+  void memberExpelled(MemberStop how);
+}

@@ -1,0 +1,80 @@
+package dev.keelson.server.bootstrap;
+
+import dev.keelson.server.StartException;
+import dev.keelson.server.bootstrap.discovery.SrvRecords;
+import dev.keelson.server.bootstrap.restore.EtcdCompanions;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.transport.FirstCaller;
+import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.tls.TlsContexts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/**
+ * Peers asked over the network, in real time.
+ *
+ * @param tls for URLs with https
+ * @param records where members are found by their domain
+ */
+public record NetworkMemberLookup(Optional<TlsContexts> tls, SrvRecords records)
+    implements MemberLookup {
+  public NetworkMemberLookup(Optional<TlsContexts> tls) {
+    this(tls, SrvRecords.OF_MACHINE);
+  }
+
+  @Override
+  public ServerConfig.InitialCluster discover(ServerConfig config) throws StartException {
+    return new ClusterDiscovery(config, this, records).find();
+  }
+
+  @Override
+  public Optional<MemberTable> ask(String peerUrl, Duration timeout) {
+    return MemberQuery.ask(peerUrl, timeout, tls);
+  }
+
+  @Override
+  public Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
+    return MemberQuery.ask(peerUrl, Optional.of(returning), timeout, tls);
+  }
+
+  @Override
+  public Optional<EtcdCompanions> companions(ServerConfig config) {
+    return Optional.of(new NetworkImportPeers(config, this));
+  }
+
+  @Override
+  public Set<String> addresses(String host) {
+    try {
+      return Arrays.stream(InetAddress.getAllByName(host))
+          .map(InetAddress::getHostAddress)
+          .collect(Collectors.toUnmodifiableSet());
+    } catch (UnknownHostException e) {
+      return Set.of();
+    }
+  }
+
+  @Override
+  public List<String> awaitCaller(ServerConfig config, long clusterId, Duration timeout)
+      throws StartException {
+    try {
+      return FirstCaller.await(PeerTransportSettings.of(config).withTls(tls), clusterId, timeout);
+    } catch (IOException e) {
+      throw ListenFailure.of("listen-peer-urls", config.listeners().listenPeerUrls(), e);
+    }
+  }
+
+  @Override
+  public void rest(Duration time) {
+    LockSupport.parkNanos(time.toNanos());
+  }
+}

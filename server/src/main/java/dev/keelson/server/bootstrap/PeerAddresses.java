@@ -1,0 +1,67 @@
+package dev.keelson.server.bootstrap;
+
+import dev.keelson.server.cluster.PeerUrl;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Compares peer URLs by where they lead: one member may have a name in its flags, another the
+ * address.
+ */
+record PeerAddresses(MemberLookup lookup) {
+  /** What is known of two lists of URLs. */
+  sealed interface Likeness {
+    /** Each URL leads to a place of the other list. */
+    record Same() implements Likeness {}
+
+    /** One does not. */
+    record Different() implements Likeness {}
+
+    /** No address of this host is known at the moment. */
+    record Unknown(String host) implements Likeness {}
+  }
+
+  Likeness compare(List<String> one, List<String> other) {
+    if (new TreeSet<>(one).equals(new TreeSet<>(other))) {
+      return new Likeness.Same();
+    }
+    var there = leadsInto(one, other);
+    return there instanceof Likeness.Same ? leadsInto(other, one) : there;
+  }
+
+  private Likeness leadsInto(List<String> urls, List<String> others) {
+    for (var url : urls) {
+      var likeness = findIn(others, url);
+      if (!(likeness instanceof Likeness.Same)) {
+        return likeness;
+      }
+    }
+    return new Likeness.Same();
+  }
+
+  private Likeness findIn(List<String> others, String text) {
+    Optional<String> unknown = Optional.empty();
+    var url = PeerUrl.parse(text);
+    for (var other : others) {
+      if (text.equals(other)) {
+        return new Likeness.Same();
+      }
+      var candidate = PeerUrl.parse(other);
+      if (url.isEmpty() || candidate.isEmpty() || url.get().port() != candidate.get().port()) {
+        continue;
+      }
+      Set<String> here = lookup.addresses(url.get().host());
+      Set<String> there = lookup.addresses(candidate.get().host());
+      if (!Collections.disjoint(here, there)) {
+        return new Likeness.Same();
+      }
+      if (here.isEmpty() || there.isEmpty()) {
+        unknown = Optional.of(here.isEmpty() ? url.get().host() : candidate.get().host());
+      }
+    }
+    return unknown.<Likeness>map(Likeness.Unknown::new).orElseGet(Likeness.Different::new);
+  }
+}

@@ -1,0 +1,117 @@
+package dev.keelson.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
+import dev.keelson.etcd.store.SnapshotStatus;
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.Machine;
+import dev.keelson.server.Scrape;
+import dev.keelson.server.StartException;
+import dev.keelson.server.TestCluster;
+import dev.keelson.server.bootstrap.restore.SnapshotRestore;
+import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.config.ServerConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Members with a directory for backups. */
+@Timeout(300)
+class BackupScenarioTest {
+  @TempDir private Path directory;
+
+  @Test
+  void oneOfThemSavesTheStoreAndTellsOfIt() throws StartException, IOException {
+    Path backups = directory.resolve("backups");
+    try (var cluster = new TestCluster(directory, 3, "--backup-dir=" + backups).startAll()) {
+      cluster.client(0).put("k", "v");
+
+      await()
+          .untilAsserted(
+              () ->
+                  assertThat(
+                          Scrape.of(cluster.clientPort(1))
+                              .value("keelson_backup_last_timestamp_seconds"))
+                      .isPositive());
+
+      try (var files = Files.list(backups)) {
+        Path only =
+            files
+                .filter(file -> file.getFileName().toString().endsWith(".db"))
+                .findFirst()
+                .orElseThrow();
+        // Begun before the put or after it.
+        assertThat(only.getFileName().toString())
+            .matches("keelson-\\d{8}T\\d{6}Z-[12]-[0-9a-f]{8}\\.db");
+        assertThat(SnapshotStatus.read(only).totalKeys()).isBetween(0, 1);
+      }
+      assertThat(Scrape.of(cluster.clientPort(1)).value("keelson_backup_failures_total")).isZero();
+    }
+  }
+
+  @Test
+  void aMistakenDeleteByPrefixIsUndone() throws StartException, IOException {
+    Path backups = directory.resolve("backups");
+    try (var cluster = new TestCluster(directory, 3, "--backup-dir=" + backups).startAll()) {
+      var client = cluster.client(0);
+      client.put("shop/1", "apples");
+      long before = client.put("shop/2", "pears");
+      Instant good = awaitSaved(backups, before);
+      await().until(() -> !Instant.now().isBefore(good));
+
+      var _ =
+          client
+              .kv()
+              .deleteRange(
+                  DeleteRangeRequest.newBuilder()
+                      .setKey(ByteString.copyFromUtf8("shop/"))
+                      .setRangeEnd(ByteString.copyFromUtf8("shop0"))
+                      .build());
+      var _ = awaitSaved(backups, before + 1);
+      for (int member = 0; member < 3; member++) {
+        cluster.stop(member);
+        cluster.wipe(member);
+      }
+      for (int member = 0; member < 3; member++) {
+        assertThat(restore(backups, new Wanted.AtTime(good), cluster.config(member)))
+            .isEqualTo(before);
+      }
+      var _ = cluster.startAll();
+
+      assertThat(cluster.client(0).get("shop/1")).isEqualTo("apples");
+      assertThat(cluster.client(1).get("shop/2")).isEqualTo("pears");
+      // Its changes are others than those that were lost: they begin anew.
+      await().untilAsserted(() -> assertThat(spans(backups)).hasSize(2));
+    }
+  }
+
+  private static List<Coverage.Span> spans(Path backups) throws IOException {
+    return Coverage.of(new BackupDirectory(new PosixDisk(), backups)).spans();
+  }
+
+  /** Returns the second before which the newest revision was written. */
+  private static Instant awaitSaved(Path backups, long revision) throws IOException {
+    await()
+        .until(
+            () -> {
+              var spans = spans(backups);
+              return !spans.isEmpty() && spans.getFirst().lastRevision() >= revision;
+            });
+    return spans(backups).getFirst().lastTime();
+  }
+
+  private static long restore(Path backups, Wanted wanted, ServerConfig config) throws IOException {
+    var machine = Machine.own(config);
+    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    var place = new BackupDirectory(machine.disk(), backups);
+    return SnapshotRestore.run(tools, place, wanted, 0, config).revision();
+  }
+}
