@@ -16,6 +16,8 @@ import picocli.CommandLine;
 
 /** The entry point of {@code keelson}: runs the named command with the remaining arguments. */
 public final class Main {
+  private static final KeelsonCommands EXTRA = new KeelsonCommands();
+
   private Main() {}
 
   public static void main(String[] args) {
@@ -53,14 +55,16 @@ public final class Main {
 
   /** Runs a client command of this name, if there is one, and returns the exit code. */
   public static int client(Program program, List<String> line, Map<String, String> environment) {
-    return program != Program.KEELSON || Ctl.isMeant(line.getFirst())
-        ? Ctl.run(new Invocation(program, RawArguments.of(line), environment), Terminal.ofProcess())
+    return program != Program.KEELSON || Ctl.isMeant(line.getFirst(), EXTRA)
+        ? Ctl.run(
+            new Invocation(program, RawArguments.of(line), environment, EXTRA),
+            Terminal.ofProcess())
         : unknown(line.getFirst());
   }
 
   /** Of all commands, or of the client command that is named. */
   private static void help(List<String> line) {
-    if (line.size() > 1 && Ctl.isMeant(line.get(1))) {
+    if (line.size() > 1 && Ctl.isMeant(line.get(1), EXTRA)) {
       Runtime.getRuntime().halt(client(Program.KEELSON, line, System.getenv()));
     }
     System.out.print(Usage.text());

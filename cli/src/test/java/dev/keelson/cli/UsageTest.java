@@ -26,7 +26,7 @@ class UsageTest {
   void itNamesEveryCommandAndNoOther() {
     assertThat(Usage.commands())
         .containsAll(OTHERS)
-        .containsAll(Ctl.commands())
-        .hasSize(OTHERS.size() + Ctl.commands().size());
+        .containsAll(Ctl.commands(new KeelsonCommands()))
+        .hasSize(OTHERS.size() + Ctl.commands(new KeelsonCommands()).size());
   }
 }

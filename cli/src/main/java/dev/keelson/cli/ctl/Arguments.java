@@ -1,6 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.server.config.FlagSuggestion;
+import dev.keelson.server.config.GoDuration;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Parses a command's arguments like etcdctl: flags may be anywhere before {@code --}. */
-final class Arguments {
+public final class Arguments {
   private final Map<String, Flag> flags = new HashMap<>();
   private final Map<String, String> values = new HashMap<>();
   private final List<String> words = new ArrayList<>();
@@ -27,6 +28,21 @@ final class Arguments {
     int next = 0;
     while (next < given.size()) {
       next = arguments.take(given, next);
+    }
+    return arguments;
+  }
+
+  /** Parses flags that have no shorthands, so that {@code -name} means {@code --name}. */
+  public static Arguments parseLongFlags(List<String> given, Collection<Flag> known)
+      throws CtlException {
+    var arguments = new Arguments(known);
+    var line = new ArrayList<>(given);
+    int next = 0;
+    while (next < line.size()) {
+      if (line.get(next).matches("-[^-].*")) {
+        line.set(next, "-" + line.get(next));
+      }
+      next = arguments.take(line, next);
     }
     return arguments;
   }
@@ -169,30 +185,30 @@ final class Arguments {
     }
   }
 
-  String text(String name) {
+  public String text(String name) {
     return values.getOrDefault(name, known(name).initial());
   }
 
   /** The parts of a list, without spaces around them. */
-  List<String> list(String name) {
+  public List<String> list(String name) {
     return Arrays.stream(text(name).split(",", -1)).map(String::strip).toList();
   }
 
-  boolean isOn(String name) {
+  public boolean isOn(String name) {
     return text(name).equals("true");
   }
 
   /** Whether the flag was set, on the command line or by a variable. */
-  boolean isGiven(String name) {
+  public boolean isGiven(String name) {
     return values.containsKey(name);
   }
 
-  long number(String name) {
+  public long number(String name) {
     return Long.parseLong(text(name));
   }
 
   Duration duration(String name) {
-    return GoDuration.parse(text(name)).orElseThrow();
+    return Duration.ofNanos(GoDuration.parse(text(name)).orElseThrow());
   }
 
   private Flag known(String name) {
@@ -204,7 +220,7 @@ final class Arguments {
   }
 
   /** The words that are not flags. */
-  List<String> words() {
+  public List<String> words() {
     return words;
   }
 

@@ -37,44 +37,53 @@ final class Commands {
           "completion",
           "options");
 
-  private static final List<String> OF_KEELSON = with("status", "doctor", "migrate", "recover");
-  private static final List<String> OF_ETCDCTL = with("version");
+  private static final List<String> OF_ETCDCTL = with(List.of("version"));
   private static final List<String> OF_ETCDUTL =
       List.of("snapshot", "defrag", "hashkv", "migrate", "completion", "version");
 
-  private Commands() {}
+  private final Program program;
+  private final ExtraCommands extra;
 
-  private static List<String> with(String... own) {
+  Commands(Program program, ExtraCommands extra) {
+    this.program = program;
+    this.extra = extra;
+  }
+
+  private static List<String> with(List<String> own) {
     var words = new ArrayList<>(WORDS);
-    words.addAll(List.of(own));
+    words.addAll(own);
     return List.copyOf(words);
   }
 
   /** The names of the commands and groups that this program has. */
-  static List<String> words(Program program) {
+  List<String> words() {
     if (program == Program.KEELSON) {
-      return OF_KEELSON;
+      return with(extra.names());
     }
     return program == Program.ETCDCTL ? OF_ETCDCTL : OF_ETCDUTL;
   }
 
-  static List<CtlCommand> all(Program program) {
-    return words(program).stream().flatMap(word -> of(program, word).stream()).toList();
+  List<CtlCommand> all() {
+    return words().stream().flatMap(word -> of(word).stream()).toList();
   }
 
   /** The command of this name, or those of this group; empty if there is neither. */
-  static List<CtlCommand> of(Program program, String word) {
+  List<CtlCommand> of(String word) {
+    if (extra.names().contains(word)
+        && (program != Program.ETCDUTL || !OF_ETCDUTL.contains(word))) {
+      return List.of(extra.create(word));
+    }
     if (program != Program.ETCDUTL) {
-      return of(word);
+      return common(word);
     }
     return switch (word) {
       case "defrag" -> List.of(DirectoryCommand.defrag());
       case "migrate" -> List.of(DirectoryCommand.migrate());
-      default -> of(word);
+      default -> common(word);
     };
   }
 
-  private static List<CtlCommand> of(String word) {
+  private static List<CtlCommand> common(String word) {
     return switch (word) {
       case "put" -> List.of(new PutCommand());
       case "get" -> List.of(new GetCommand());
@@ -97,9 +106,6 @@ final class Commands {
               new MemberRemoveCommand(),
               new MemberUpdateCommand(),
               new MemberPromoteCommand());
-      case "status" -> List.of(new StatusCommand());
-      case "doctor" -> List.of(new DoctorCommand());
-      case "recover" -> List.of(new RecoverCommand());
       case "endpoint" -> EndpointCommands.all();
       case "compaction" -> List.of(MaintenanceCommands.compaction());
       case "alarm" -> MaintenanceCommands.alarm();
@@ -117,7 +123,6 @@ final class Commands {
       case "user" -> UserCommands.all();
       case "role" -> RoleCommands.all();
       case "make-mirror" -> List.of(new MakeMirrorCommand());
-      case "migrate" -> List.of(new MigrateCommand());
       case "check" -> CheckCommands.all();
       case "completion" -> List.of(new CompletionCommand());
       case "options" -> List.of(new OptionsCommand());

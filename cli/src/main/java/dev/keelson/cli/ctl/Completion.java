@@ -35,15 +35,15 @@ final class Completion {
   /** The words that may follow, by what was typed: {@code grant revoke} after {@code lease}. */
   private final Map<String, String> following = new LinkedHashMap<>();
 
-  Completion(Program program) {
+  Completion(Program program, Commands commands) {
     this.program = program.text();
     var first = new LinkedHashSet<String>();
     if (program == Program.KEELSON) {
       first.addAll(OF_KEELSON);
     }
-    for (String word : Commands.words(program)) {
+    for (String word : commands.words()) {
       first.add(word);
-      List<CtlCommand> group = Commands.of(program, word);
+      List<CtlCommand> group = commands.of(word);
       if (!group.getFirst().name().equals(word)) {
         var names = group.stream().map(command -> command.name().split(" ", 2)[1]);
         following.put(this.program + " " + word, names.collect(Collectors.joining(" ")));

@@ -33,7 +33,7 @@ final class CompletionCommand implements LocalCommand {
       throw new CtlException(
           CtlException.FAILED, "completion command needs one of " + String.join(", ", SHELLS));
     }
-    var completion = new Completion(session.call().program());
+    var completion = new Completion(session.call().program(), session.call().commands());
     session
         .out()
         .text(

@@ -10,13 +10,13 @@ public final class Ctl {
   private Ctl() {}
 
   /** The client commands, and groups of them, that {@code keelson} has. */
-  public static List<String> commands() {
-    return Commands.words(Program.KEELSON);
+  public static List<String> commands(ExtraCommands extra) {
+    return new Commands(Program.KEELSON, extra).words();
   }
 
   /** Whether this first word belongs to a client command of {@code keelson}. */
-  public static boolean isMeant(String first) {
-    return first.startsWith("--") || first.equals(Commands.HELP) || commands().contains(first);
+  public static boolean isMeant(String first, ExtraCommands extra) {
+    return first.startsWith("--") || first.equals(Commands.HELP) || commands(extra).contains(first);
   }
 
   /** Runs the command and returns its exit code. */

@@ -4,7 +4,7 @@ import dev.keelson.cli.ctl.print.Format;
 import java.util.List;
 
 /** A client command. */
-interface CtlCommand {
+public interface CtlCommand {
   /** The name on the command line; two words in a group, such as {@code lease grant}. */
   String name();
 

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The other cluster of a command that has two, as its flags name it. */
-final class Destination {
+public final class Destination {
   private static final List<Flag> FLAGS =
       List.of(
           Flag.text("dest-cacert", "", "as --cacert, for the other cluster"),
@@ -22,7 +22,7 @@ final class Destination {
   private Destination() {}
 
   /** These flags of a command, and those for its other cluster. */
-  static List<Flag> flags(List<Flag> own) {
+  public static List<Flag> flags(List<Flag> own) {
     var flags = new ArrayList<>(own);
     flags.addAll(FLAGS);
     return List.copyOf(flags);
@@ -33,7 +33,7 @@ final class Destination {
    *
    * @param usual the login if no flag names one
    */
-  static Settings settings(
+  public static Settings settings(
       List<String> named, Arguments arguments, Settings own, Optional<Settings.Login> usual)
       throws CtlException {
     String user = arguments.text("dest-user");

@@ -19,6 +19,7 @@ import dev.keelson.cli.ctl.print.HealthAnswer.Health;
 import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
 import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.server.config.GoDuration;
 import java.time.Duration;
 import java.util.List;
 

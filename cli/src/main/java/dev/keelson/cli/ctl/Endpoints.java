@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The endpoints of a command that asks each by itself. */
-final class Endpoints {
+public final class Endpoints {
   static final Flag CLUSTER =
       Flag.on("cluster", "all members of the cluster, whichever --endpoints names");
 
@@ -18,7 +18,7 @@ final class Endpoints {
 
   /** What is asked of one endpoint, in a session with it alone. */
   @FunctionalInterface
-  interface Question<T> {
+  public interface Question<T> {
     T of(String endpoint, Session session) throws CtlException;
   }
 
@@ -27,7 +27,7 @@ final class Endpoints {
    *
    * @param failure empty if there is an answer
    */
-  record Asked<T>(String endpoint, Optional<T> answer, String failure) {}
+  public record Asked<T>(String endpoint, Optional<T> answer, String failure) {}
 
   /** The endpoints as they were given, or as the members advertise them. */
   static List<String> of(Arguments arguments, Session session) throws CtlException {
@@ -50,7 +50,8 @@ final class Endpoints {
   }
 
   /** Asks these endpoints at the same time. */
-  static <T> List<Asked<T>> askAll(List<String> endpoints, Session session, Question<T> question) {
+  public static <T> List<Asked<T>> askAll(
+      List<String> endpoints, Session session, Question<T> question) {
     var all = new ArrayList<CompletableFuture<Asked<T>>>();
     for (String endpoint : endpoints) {
       all.add(
@@ -72,7 +73,7 @@ final class Endpoints {
     }
   }
 
-  static <T> List<T> answers(List<Asked<T>> all) {
+  public static <T> List<T> answers(List<Asked<T>> all) {
     return all.stream().flatMap(one -> one.answer().stream()).toList();
   }
 

@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 
 /** Describes a failed call in one line. */
-final class Failures {
+public final class Failures {
   /** etcd's Go client says this of every call without an answer in time. */
-  static final String TOO_LATE = "context deadline exceeded";
+  public static final String TOO_LATE = "context deadline exceeded";
 
   /** Begins the messages that etcd's clients know; others are shown with their code. */
   private static final String SERVER = "etcdserver: ";

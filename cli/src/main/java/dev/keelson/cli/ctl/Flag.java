@@ -8,8 +8,9 @@ import java.util.Locale;
  * @param shorthand one letter, or empty
  * @param initial its default value
  */
-record Flag(String name, String shorthand, Kind kind, String initial, String help) {
-  enum Kind {
+public record Flag(String name, String shorthand, Kind kind, String initial, String help) {
+  /** The type of its value. */
+  public enum Kind {
     SWITCH,
     TEXT,
     /** Several texts, separated by commas; each further flag adds some. */
@@ -18,19 +19,19 @@ record Flag(String name, String shorthand, Kind kind, String initial, String hel
     DURATION
   }
 
-  static Flag on(String name, String help) {
+  public static Flag on(String name, String help) {
     return new Flag(name, "", Kind.SWITCH, "false", help);
   }
 
-  static Flag text(String name, String initial, String help) {
+  public static Flag text(String name, String initial, String help) {
     return new Flag(name, "", Kind.TEXT, initial, help);
   }
 
-  static Flag list(String name, String initial, String help) {
+  public static Flag list(String name, String initial, String help) {
     return new Flag(name, "", Kind.LIST, initial, help);
   }
 
-  static Flag number(String name, long initial, String help) {
+  public static Flag number(String name, long initial, String help) {
     return new Flag(name, "", Kind.NUMBER, Long.toString(initial), help);
   }
 

@@ -8,9 +8,10 @@ import java.util.Map;
  *
  * @param words without the name of the program
  */
-public record Invocation(Program program, List<String> words, Map<String, String> environment) {
-  Invocation with(List<String> others) {
-    return new Invocation(program, others, environment);
+public record Invocation(
+    Program program, List<String> words, Map<String, String> environment, ExtraCommands extra) {
+  Commands commands() {
+    return new Commands(program, extra);
   }
 
   /** Whether it runs under the name of one of etcd's programs. */

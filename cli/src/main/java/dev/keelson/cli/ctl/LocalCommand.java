@@ -4,7 +4,7 @@ import dev.keelson.cli.ctl.print.Format;
 import java.util.List;
 
 /** A command that calls no member: it prints text, whatever the settings are. */
-interface LocalCommand extends CtlCommand {
+public interface LocalCommand extends CtlCommand {
   @Override
   default boolean isLocal() {
     return true;

@@ -15,6 +15,7 @@ import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.cli.ctl.print.AlarmAnswer;
 import dev.keelson.cli.ctl.print.DowngradeAnswer;
 import dev.keelson.cli.ctl.print.HeaderAnswer;
+import dev.keelson.server.config.GoDuration;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -18,7 +18,7 @@ import javax.net.ssl.SSLSocket;
  * Reads the HTTP pages of a member. Uses HTTP/1.0 on a socket, because HttpURLConnection drops the
  * Origin header, and java.net.http cannot use the socket factory that the TLS flags produce.
  */
-record MemberPages(Settings settings) {
+public record MemberPages(Settings settings) {
   private static final int MAX_BYTES = 16 << 20;
   private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
 
@@ -28,19 +28,20 @@ record MemberPages(Settings settings) {
   /** The origin is forbidden, the JSON API is off, or the host name is not allowed. */
   private static final Set<Integer> NOT_SERVED = Set.of(403, 404, 421);
 
-  record Page(int status, String body) {}
+  /** An HTTP response. */
+  public record Page(int status, String body) {}
 
   /** The body of a page, whatever its status. */
-  String get(String endpoint, String path) throws IOException, CtlException {
+  public String get(String endpoint, String path) throws IOException, CtlException {
     return page(endpoint, path).body();
   }
 
-  Page page(String endpoint, String path) throws IOException, CtlException {
+  public Page page(String endpoint, String path) throws IOException, CtlException {
     return request(endpoint, path, "");
   }
 
   /** The body of a page; empty if the member does not serve it. */
-  String getOrEmpty(String endpoint, String path) throws CtlException {
+  public String getOrEmpty(String endpoint, String path) throws CtlException {
     try {
       return get(endpoint, path);
     } catch (IOException e) {
@@ -52,7 +53,7 @@ record MemberPages(Settings settings) {
    * Whether the JSON API accepts requests from a web page of a foreign origin. CORS headers do not
    * decide that: without them a browser hides the response, but still sends the request.
    */
-  boolean allowsAnyOrigin(String endpoint) throws CtlException {
+  public boolean allowsAnyOrigin(String endpoint) throws CtlException {
     try {
       var page = request(endpoint, "/v3/kv/range", "Origin: " + FOREIGN_ORIGIN + "\r\n");
       return !NOT_SERVED.contains(page.status);

@@ -4,7 +4,7 @@ import io.grpc.Status;
 import java.util.concurrent.TimeUnit;
 
 /** Decides whether a broken stream is opened again, and waits a little longer each time. */
-final class Reconnects {
+public final class Reconnects {
   private static final long FIRST_PAUSE_MILLIS = 20;
   private static final int MOST_DOUBLINGS = 5;
 
@@ -12,17 +12,17 @@ final class Reconnects {
   private final long start = System.nanoTime();
   private int failures;
 
-  Reconnects(Session session) {
+  public Reconnects(Session session) {
     this.session = session;
   }
 
   /** Resets the wait after an answer has arrived. */
-  void succeeded() {
+  public void succeeded() {
     failures = 0;
   }
 
   /** Returns when the stream may be opened again. */
-  void after(Status end) throws CtlException, InterruptedException {
+  public void after(Status end) throws CtlException, InterruptedException {
     boolean mayPass =
         switch (end.getCode()) {
           case UNAVAILABLE, CANCELLED, UNKNOWN, INTERNAL, DEADLINE_EXCEEDED, OK -> true;

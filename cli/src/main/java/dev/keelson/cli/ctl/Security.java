@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param sockets with the files of the flags; empty if nothing asks for TLS
  * @param wanted whether an endpoint without a scheme uses it
  */
-record Security(Optional<TlsSockets> sockets, boolean wanted) {
+public record Security(Optional<TlsSockets> sockets, boolean wanted) {
   private static final String SECURE = "https://";
   private static final String PLAIN = "http://";
 
@@ -85,7 +85,7 @@ record Security(Optional<TlsSockets> sockets, boolean wanted) {
   }
 
   /** For connections to this endpoint; empty if they are plain. */
-  Optional<TlsSockets> of(String endpoint) throws CtlException {
+  public Optional<TlsSockets> of(String endpoint) throws CtlException {
     if (!endpoint.startsWith(SECURE) && (!wanted || endpoint.startsWith(PLAIN))) {
       return Optional.empty();
     }
@@ -95,7 +95,7 @@ record Security(Optional<TlsSockets> sockets, boolean wanted) {
   }
 
   /** The endpoint without its scheme. */
-  static String bare(String endpoint) {
+  public static String bare(String endpoint) {
     String rest = endpoint.startsWith(SECURE) ? endpoint.substring(SECURE.length()) : endpoint;
     return rest.startsWith(PLAIN) ? rest.substring(PLAIN.length()) : rest;
   }

@@ -16,17 +16,17 @@ import java.util.Optional;
 record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<String> rest) {
   static Selection of(Invocation call) throws CtlException {
     var rest = new ArrayList<>(call.words());
-    List<String> words = Commands.words(call.program());
+    List<String> words = call.commands().words();
     Optional<String> typed = takeWord(rest, GlobalFlags.ALL);
     if (typed.filter(Commands.HELP::equals).isPresent()) {
       rest.add("--help");
       typed = takeWord(rest, GlobalFlags.ALL);
     }
     if (typed.isEmpty()) {
-      return new Selection(Optional.empty(), Commands.all(call.program()), rest);
+      return new Selection(Optional.empty(), call.commands().all(), rest);
     }
     String word = known(typed.get(), words, call).orElse(typed.get());
-    List<CtlCommand> group = Commands.of(call.program(), word);
+    List<CtlCommand> group = call.commands().of(word);
     if (group.isEmpty()) {
       throw unknown(typed.get(), typed.get(), words, call);
     }

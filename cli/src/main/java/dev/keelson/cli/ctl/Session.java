@@ -15,7 +15,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** The context of a command: the client and the output. Used by one thread. */
-final class Session implements AutoCloseable {
+public final class Session implements AutoCloseable {
   private final Invocation call;
   private final Settings settings;
   private final Terminal terminal;
@@ -71,11 +71,11 @@ final class Session implements AutoCloseable {
   }
 
   /** The same session with other endpoints. */
-  Session at(List<String> endpoints) {
+  public Session at(List<String> endpoints) {
     return with(settings.at(endpoints));
   }
 
-  Session with(Settings others) {
+  public Session with(Settings others) {
     return new Session(call, others, terminal);
   }
 
@@ -83,28 +83,28 @@ final class Session implements AutoCloseable {
     return call;
   }
 
-  Settings settings() {
+  public Settings settings() {
     return settings;
   }
 
-  KeelsonClient client() throws CtlException {
+  public KeelsonClient client() throws CtlException {
     return connected().client();
   }
 
-  Terminal terminal() {
+  public Terminal terminal() {
     return terminal;
   }
 
-  Output out() {
+  public Output out() {
     return terminal.out();
   }
 
-  Printer printer() {
+  public Printer printer() {
     return printer;
   }
 
   /** Describes a failed call in one line. */
-  String line(KeelsonException failure) {
+  public String line(KeelsonException failure) {
     return Failures.line(call.program(), failure);
   }
 
@@ -112,7 +112,7 @@ final class Session implements AutoCloseable {
    * Waits for an answer. Calls are retried until their time is over; but if no member can be
    * reached at all, this fails earlier.
    */
-  <T> T await(CompletableFuture<T> answer) throws CtlException {
+  public <T> T await(CompletableFuture<T> answer) throws CtlException {
     try {
       try {
         return answer.get(settings.dialTimeout().toNanos(), TimeUnit.NANOSECONDS);

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param dialTimeout how long to try to reach a first member
  * @param commandTimeout the limit of a call
  */
-record Settings(
+public record Settings(
     List<String> endpoints,
     Format format,
     boolean hex,
@@ -46,7 +46,7 @@ record Settings(
   }
 
   /** The same settings for other members. */
-  Settings at(List<String> others) {
+  public Settings at(List<String> others) {
     return new Settings(
         others, format, hex, dialTimeout, commandTimeout, keepAlive, security, login);
   }

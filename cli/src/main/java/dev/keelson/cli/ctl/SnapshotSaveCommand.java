@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** {@code snapshot save}: copies a member's keys into a file, from which a cluster can begin. */
-final class SnapshotSaveCommand implements CtlCommand {
-  static final Duration NO_LIMIT = Duration.ofDays(365);
+public final class SnapshotSaveCommand implements CtlCommand {
+  public static final Duration NO_LIMIT = Duration.ofDays(365);
 
   /** Messages of 32 KiB that may come while others are written. */
   private static final int MESSAGES_AHEAD = 64;
@@ -86,7 +86,7 @@ final class SnapshotSaveCommand implements CtlCommand {
   }
 
   /** Returns the member's version, if it tells one. */
-  static String save(Path target, Duration limit, Session session) throws CtlException {
+  public static String save(Path target, Duration limit, Session session) throws CtlException {
     try (var file = new SnapshotFile(target);
         var progress = progress(session);
         var stream =

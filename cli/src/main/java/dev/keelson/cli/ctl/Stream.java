@@ -14,9 +14,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A call with a stream of answers, which one thread reads; the server waits for it. */
-final class Stream<Q, R> implements AutoCloseable {
+public final class Stream<Q, R> implements AutoCloseable {
   /** The end of the call, with its status. */
-  static final class Ended extends Exception {
+  public static final class Ended extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final transient Status status;
@@ -26,7 +26,7 @@ final class Stream<Q, R> implements AutoCloseable {
       this.status = status;
     }
 
-    Status status() {
+    public Status status() {
       return status;
     }
   }
@@ -43,12 +43,12 @@ final class Stream<Q, R> implements AutoCloseable {
   private int unreplaced;
 
   /** Opens the stream at the next member. */
-  Stream(RawCalls calls, MethodDescriptor<Q, R> method) {
+  public Stream(RawCalls calls, MethodDescriptor<Q, R> method) {
     this(listener -> calls.open(method, listener), 1);
   }
 
   /** Opens the stream at this member. */
-  Stream(RawCalls calls, MethodDescriptor<Q, R> method, String endpoint) {
+  public Stream(RawCalls calls, MethodDescriptor<Q, R> method, String endpoint) {
     this(listener -> calls.openAt(endpoint, method, listener), 1);
   }
 
@@ -63,7 +63,8 @@ final class Stream<Q, R> implements AutoCloseable {
    *
    * @param ahead most messages that wait to be read
    */
-  static <Q, R> Stream<Q, R> ahead(RawCalls calls, MethodDescriptor<Q, R> method, int ahead) {
+  public static <Q, R> Stream<Q, R> ahead(
+      RawCalls calls, MethodDescriptor<Q, R> method, int ahead) {
     return new Stream<>(listener -> calls.open(method, listener), ahead);
   }
 
@@ -76,22 +77,22 @@ final class Stream<Q, R> implements AutoCloseable {
     return new Stream<>(listener -> calls.openLocally(method, listener), ahead);
   }
 
-  void send(Q message) {
+  public void send(Q message) {
     call.sendMessage(message);
   }
 
-  void sendLast(Q message) {
+  public void sendLast(Q message) {
     call.sendMessage(message);
     call.halfClose();
   }
 
   /** Waits for the next message. */
-  R next() throws InterruptedException, Ended {
+  public R next() throws InterruptedException, Ended {
     return taken(arrivals.take());
   }
 
   /** Waits for the next message; empty if none comes in time. */
-  Optional<R> next(Duration timeout) throws InterruptedException, Ended {
+  public Optional<R> next(Duration timeout) throws InterruptedException, Ended {
     var arrival = arrivals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     return arrival == null ? Optional.empty() : Optional.of(taken(arrival));
   }

@@ -28,7 +28,7 @@ public final class Terminal implements AutoCloseable {
     return new Terminal(System.in, new FileOutputStream(FileDescriptor.out), System.err);
   }
 
-  Output out() {
+  public Output out() {
     return out;
   }
 
@@ -37,7 +37,7 @@ public final class Terminal implements AutoCloseable {
   }
 
   /** Prints a line to standard error, after everything printed so far. */
-  void say(String line) {
+  public void say(String line) {
     out.flush();
     err.println(line);
   }
@@ -50,7 +50,7 @@ public final class Terminal implements AutoCloseable {
   }
 
   /** Where a line can be drawn that the next one replaces; empty if nobody looks. */
-  Optional<Consumer<String>> screen() {
+  public Optional<Consumer<String>> screen() {
     return console()
         .map(
             _ ->

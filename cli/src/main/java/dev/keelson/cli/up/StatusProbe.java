@@ -1,23 +1,31 @@
 package dev.keelson.cli.up;
 
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.client.Transport.KeepAlive;
+import dev.keelson.client.socket.SocketTransport;
 import dev.keelson.tls.TlsSockets;
-import java.io.DataInputStream;
+import io.grpc.CallOptions;
+import io.grpc.stub.ClientCalls;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 
-/**
- * Asks a member for its status over a socket: an HTTP client or gRPC would take longer to load than
- * the whole cluster to start.
- */
+/** Asks a member for its health and status, over a new connection each time. */
 final class StatusProbe {
   private static final int MAX_ANSWER_BYTES = 64 << 10;
   private static final Pattern ALARM = Pattern.compile("ALARM (\\w+)");
+  private static final KeepAlive KEEP_ALIVE =
+      new KeepAlive(Duration.ofMinutes(1), Duration.ofMinutes(1));
+
   private final int timeoutMillis;
   private final Optional<TlsSockets> tls;
 
@@ -59,19 +67,29 @@ final class StatusProbe {
     }
   }
 
-  /** The member's answer to {@code Maintenance.Status}; empty if none comes in time. */
+  /** The member's response to {@code Maintenance.Status}; empty if none arrives in time. */
   Optional<MemberStatus> status(int port) {
-    return call(port, "/etcdserverpb.Maintenance/Status", new byte[0]).map(StatusProbe::parse);
-  }
-
-  /** The response message of a unary call; empty if none comes in time. */
-  private Optional<byte[]> call(int port, String path, byte[] message) {
-    try (var socket = connect(port)) {
-      OutputStream out = socket.getOutputStream();
-      out.write(UnaryCall.request(path, message));
-      out.flush();
-      return UnaryCall.answer(new DataInputStream(socket.getInputStream()));
-    } catch (IOException e) {
+    var timeout = Duration.ofMillis(timeoutMillis);
+    try (var transport =
+        tls.isPresent()
+            ? new SocketTransport(timeout, tls.get()::over)
+            : new SocketTransport(timeout)) {
+      var channel = transport.connect(ClusterPlan.HOST + ":" + port, KEEP_ALIVE);
+      try {
+        var call = channel.newCall(MaintenanceGrpc.getStatusMethod(), CallOptions.DEFAULT);
+        var status =
+            ClientCalls.futureUnaryCall(call, StatusRequest.getDefaultInstance())
+                .get(timeoutMillis, TimeUnit.MILLISECONDS);
+        return Optional.of(
+            new MemberStatus(
+                status.getHeader().getMemberId(), status.getLeader(), status.getRaftTerm()));
+      } finally {
+        channel.shutdownNow();
+      }
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
       return Optional.empty();
     }
   }
@@ -88,26 +106,5 @@ final class StatusProbe {
       socket.close();
       throw e;
     }
-  }
-
-  /** Parses a StatusResponse: header 1 (member_id 2), leader 4, raftTerm 6. */
-  static MemberStatus parse(byte[] message) {
-    var header = new ProtoFields(new byte[0]);
-    long leader = 0;
-    long term = 0;
-    var fields = new ProtoFields(message);
-    while (fields.next()) {
-      switch (fields.number()) {
-        case 1 -> header = new ProtoFields(fields.bytes());
-        case 4 -> leader = fields.varint();
-        case 6 -> term = fields.varint();
-        default -> {}
-      }
-    }
-    long memberId = 0;
-    while (header.next()) {
-      memberId = header.number() == 2 ? header.varint() : memberId;
-    }
-    return new MemberStatus(memberId, leader, term);
   }
 }

@@ -1,13 +1,13 @@
 package dev.keelson.cli.up;
 
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
 import dev.keelson.server.api.http.HttpPolicy;
-import dev.keelson.server.config.FlagSuggestion;
 import dev.keelson.server.config.PathRefusal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The options of {@code keelson up}.
@@ -44,54 +44,50 @@ record UpOptions(
       Ctrl-C stops all members; the next start finds the data again.
       """;
 
-  private static final List<String> NAMES =
-      List.of("members", "data-dir", "port-base", "tls", "cors", "no-restart", "help");
-  private static final Set<String> SWITCHES = Set.of("tls", "no-restart", "help", "h");
+  /** {@link #USAGE} describes them. */
+  private static final List<Flag> FLAGS =
+      List.of(
+          Flag.text("members", "", ""),
+          Flag.text("data-dir", "keelson-data", ""),
+          Flag.text("port-base", "", ""),
+          Flag.on("tls", ""),
+          Flag.list("cors", "", ""),
+          Flag.on("no-restart", ""),
+          Flag.on("help", ""),
+          Flag.on("h", ""));
+
   private static final int LAST_PORT = 65_535;
 
   static UpOptions parse(List<String> args) throws UpException {
-    var options =
-        new UpOptions(0, 0, Path.of("keelson-data"), false, true, HttpPolicy.LOOPBACK, false);
-    Iterator<String> words = args.iterator();
-    while (words.hasNext()) {
-      options = options.with(words.next(), words);
+    Arguments given;
+    try {
+      given = Arguments.parseLongFlags(args, FLAGS);
+    } catch (CtlException e) {
+      throw new UpException(e.line());
     }
-    return options;
+    if (!given.words().isEmpty()) {
+      throw new UpException(
+          "unexpected argument '" + given.words().getFirst() + "'; see keelson up --help");
+    }
+    for (Flag flag : FLAGS) {
+      // --tls=false could not turn TLS off in an existing cluster.
+      if (flag.kind() == Flag.Kind.SWITCH
+          && given.isGiven(flag.name())
+          && !given.isOn(flag.name())) {
+        throw new UpException("--" + flag.name() + " takes no value");
+      }
+    }
+    return new UpOptions(
+        given.isGiven("members") ? memberCount(given.text("members")) : 0,
+        given.isGiven("port-base") ? port(given.text("port-base")) : 0,
+        directory(given.text("data-dir")),
+        given.isOn("tls"),
+        !given.isOn("no-restart"),
+        given.isGiven("cors") ? corsWith(given.text("cors")) : HttpPolicy.LOOPBACK,
+        given.isOn("help") || given.isOn("h"));
   }
 
-  private UpOptions with(String word, Iterator<String> rest) throws UpException {
-    if (!word.startsWith("-")) {
-      throw new UpException("'" + word + "' is no option; see keelson up --help");
-    }
-    String bare = word.substring(word.startsWith("--") ? 2 : 1);
-    int equals = bare.indexOf('=');
-    String name = equals < 0 ? bare : bare.substring(0, equals);
-    boolean isSwitch = SWITCHES.contains(name);
-    if (isSwitch && equals >= 0) {
-      throw new UpException("--" + name + " takes no value");
-    }
-    if (!isSwitch && !NAMES.contains(name)) {
-      String nearest = FlagSuggestion.nearest(name, NAMES).orElseThrow();
-      throw new UpException("unknown option --" + name + "; did you mean --" + nearest + "?");
-    }
-    if (!isSwitch && equals < 0 && !rest.hasNext()) {
-      throw new UpException("--" + name + " needs a value");
-    }
-    String value = isSwitch ? "" : equals < 0 ? rest.next() : bare.substring(equals + 1);
-    return switch (name) {
-      case "members" ->
-          new UpOptions(memberCount(value), portBase, dataDir, tls, restart, cors, help);
-      case "port-base" -> new UpOptions(members, port(value), dataDir, tls, restart, cors, help);
-      case "data-dir" ->
-          new UpOptions(members, portBase, directory(value), tls, restart, cors, help);
-      case "tls" -> new UpOptions(members, portBase, dataDir, true, restart, cors, help);
-      case "cors" -> new UpOptions(members, portBase, dataDir, tls, restart, corsWith(value), help);
-      case "no-restart" -> new UpOptions(members, portBase, dataDir, tls, false, cors, help);
-      default -> new UpOptions(members, portBase, dataDir, tls, restart, cors, true);
-    };
-  }
-
-  private String corsWith(String origins) throws UpException {
+  private static String corsWith(String origins) throws UpException {
     for (String origin : origins.split(",", -1)) {
       if (!HttpPolicy.isValidOrigin(origin.strip())) {
         throw new UpException(
@@ -99,7 +95,7 @@ record UpOptions(
                 .formatted(origins, origin));
       }
     }
-    return cors + "," + origins;
+    return HttpPolicy.LOOPBACK + "," + origins;
   }
 
   private static int memberCount(String value) throws UpException {

@@ -69,22 +69,9 @@ class ArgumentsTest {
         .hasMessage(message);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "5s, PT5S",
-    "1m30s, PT1M30S",
-    "1.5h, PT1H30M",
-    "100ms, PT0.1S",
-    "0, PT0S",
-    "2us500ns, PT0.0000025S"
-  })
-  void durationsAreThoseOfGo(String text, Duration meant) {
-    assertThat(GoDuration.parse(text)).contains(meant);
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "5", "s", "5 s", "-1s", "1..5s", "5x", "9999999999999999999h"})
-  void otherTextsAreNoDurations(String text) {
-    assertThat(GoDuration.parse(text)).isEmpty();
+  @Test
+  void durationMayStartWithDecimalPoint() throws CtlException {
+    assertThat(parse("--dial-timeout=.5s").duration("dial-timeout"))
+        .isEqualTo(Duration.ofMillis(500));
   }
 }

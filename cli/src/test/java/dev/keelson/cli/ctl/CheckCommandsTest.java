@@ -29,7 +29,7 @@ class CheckCommandsTest {
             InputStream.nullInputStream(),
             said,
             new PrintStream(said, true, StandardCharsets.UTF_8));
-    var call = new Invocation(Program.ETCDCTL, List.of(), Map.of());
+    var call = Run.call(Program.ETCDCTL, List.of(), Map.of());
     var settings = Settings.read(Arguments.parse(List.of(), GlobalFlags.ALL));
     try (terminal;
         var session = new Session(call, settings, terminal)) {

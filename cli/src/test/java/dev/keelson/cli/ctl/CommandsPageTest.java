@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.KeelsonCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,9 +30,10 @@ class CommandsPageTest {
   }
 
   private static String table() {
-    return Commands.all(Program.KEELSON).stream()
-        .map(CommandsPageTest::row)
-        .collect(Collectors.joining("\n", "| command | does |\n|---|---|\n", "\n"));
+    return new Commands(Program.KEELSON, new KeelsonCommands())
+        .all().stream()
+            .map(CommandsPageTest::row)
+            .collect(Collectors.joining("\n", "| command | does |\n|---|---|\n", "\n"));
   }
 
   private static String row(CtlCommand command) {

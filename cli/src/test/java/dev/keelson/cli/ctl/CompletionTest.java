@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.KeelsonCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -31,7 +32,9 @@ class CompletionTest {
   void aWordIsCompletedFromThoseBeforeIt(String line, String completed)
       throws IOException, InterruptedException {
     var words = new ArrayList<>(List.of("bash", "-c"));
-    words.add(new Completion(Program.ETCDCTL).bash() + COMPLETE);
+    words.add(
+        new Completion(Program.ETCDCTL, new Commands(Program.ETCDCTL, new KeelsonCommands())).bash()
+            + COMPLETE);
     words.addAll(List.of("complete", "etcdctl"));
     words.addAll(List.of(line.split(" ")));
     Process bash = new ProcessBuilder(words).redirectErrorStream(true).start();
@@ -47,7 +50,7 @@ class CompletionTest {
     Run script = Run.of("completion " + shell, Map.of());
 
     assertThat(script.exitCode()).isZero();
-    for (CtlCommand command : Commands.all(Program.KEELSON)) {
+    for (CtlCommand command : new Commands(Program.KEELSON, new KeelsonCommands()).all()) {
       assertThat(script.said()).contains("'keelson " + command.name() + "'");
     }
   }

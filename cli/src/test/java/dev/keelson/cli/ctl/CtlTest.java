@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.KeelsonCommands;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.recipe.FencedMutex;
 import dev.keelson.machine.net.ReservedPort;
@@ -89,14 +90,14 @@ class CtlTest {
   private static List<String> endpoints(Map<String, String> environment, String... line)
       throws CtlException {
     var arguments = Arguments.parse(List.of(line), GlobalFlags.ALL);
-    var call = new Invocation(Program.KEELSON, List.of(line), environment);
+    var call = Run.call(Program.KEELSON, List.of(line), environment);
     Variables.fill(arguments, new GetCommand(), call, Terminal.ofProcess());
     return Settings.read(arguments).endpoints();
   }
 
   @Test
   void everyCommandHasItsHelp() {
-    for (CtlCommand command : Commands.all(Program.KEELSON)) {
+    for (CtlCommand command : new Commands(Program.KEELSON, new KeelsonCommands()).all()) {
       var help = Run.of(command.name() + " --help", Map.of());
       assertThat(help.exitCode()).isZero();
       assertThat(help.said()).contains("Usage: keelson " + command.name(), "--endpoints");
@@ -116,7 +117,7 @@ class CtlTest {
           CompletableFuture.supplyAsync(
               () ->
                   Ctl.run(
-                      new Invocation(
+                      Run.call(
                           Program.KEELSON, List.of("lock", "report", "true"), member.environment()),
                       terminal));
       Awaitility.await().atMost(PATIENCE).until(() -> said.size() > 0);

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What differs when the commands run by the name of etcdctl. */
 class EtcdctlTest {
   private static Run run(String line, Map<String, String> environment) {
-    return Run.of(new Invocation(Program.ETCDCTL, List.of(line.split(" ")), environment), "");
+    return Run.of(Run.call(Program.ETCDCTL, List.of(line.split(" ")), environment), "");
   }
 
   @Test

@@ -46,7 +46,7 @@ class EtcdutlTest {
   }
 
   private static Run run(String... words) {
-    return Run.of(new Invocation(Program.ETCDUTL, List.of(words), Map.of()), "");
+    return Run.of(Run.call(Program.ETCDUTL, List.of(words), Map.of()), "");
   }
 
   private void prints(String format, String text) {

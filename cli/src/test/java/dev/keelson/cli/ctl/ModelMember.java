@@ -18,14 +18,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /** A cluster of one member in this JVM, whose content can be compared with a model. */
-final class ModelMember implements AutoCloseable {
+public final class ModelMember implements AutoCloseable {
   private final ReservedPort clientPort = ReservedPort.any();
   private final ReservedPort peerPort = ReservedPort.any();
   private final Path dataDir;
   private final ManagedChannel channel;
   private Optional<KeelsonServer> server = Optional.empty();
 
-  ModelMember(Path dataDir) {
+  public ModelMember(Path dataDir) {
     this.dataDir = dataDir;
     this.channel =
         Grpc.newChannelBuilderForAddress(
@@ -41,14 +41,14 @@ final class ModelMember implements AutoCloseable {
   }
 
   /** Runs {@code snapshot restore} for this member. */
-  Run restore(Path source, String... flags) {
+  public Run restore(Path source, String... flags) {
     var words = new ArrayList<>(List.of("snapshot", "restore", source.toString()));
     words.addAll(identity());
     words.addAll(List.of(flags));
     return Run.of(words, "", Map.of());
   }
 
-  ModelMember start(String... more) throws ConfigException, StartException {
+  public ModelMember start(String... more) throws ConfigException, StartException {
     var flags = new ArrayList<>(identity());
     flags.add("--listen-client-urls=" + endpoint());
     flags.add("--advertise-client-urls=" + endpoint());
@@ -59,15 +59,15 @@ final class ModelMember implements AutoCloseable {
     return this;
   }
 
-  String endpoint() {
+  public String endpoint() {
     return clientPort.url();
   }
 
-  ModelClient client() {
+  public ModelClient client() {
     return new ModelClient(channel);
   }
 
-  StoreImage image() throws IOException {
+  public StoreImage image() throws IOException {
     return client().snapshot(Path.of(dataDir + ".db"));
   }
 

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.KeelsonCommands;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -12,12 +13,16 @@ import java.util.Map;
  *
  * @param said the lines on standard output and standard error, in order
  */
-record Run(int exitCode, String said) {
-  static Run of(List<String> words, String input, Map<String, String> environment) {
-    return of(new Invocation(Program.KEELSON, words, environment), input);
+public record Run(int exitCode, String said) {
+  public static Run of(List<String> words, String input, Map<String, String> environment) {
+    return of(call(Program.KEELSON, words, environment), input);
   }
 
-  static Run of(Invocation call, String input) {
+  static Invocation call(Program program, List<String> words, Map<String, String> environment) {
+    return new Invocation(program, words, environment, new KeelsonCommands());
+  }
+
+  public static Run of(Invocation call, String input) {
     var said = new ByteArrayOutputStream();
     var terminal =
         new Terminal(
@@ -28,7 +33,7 @@ record Run(int exitCode, String said) {
     return new Run(exitCode, said.toString(StandardCharsets.UTF_8));
   }
 
-  static Run of(String line, Map<String, String> environment) {
+  public static Run of(String line, Map<String, String> environment) {
     return of(List.of(line.split(" ")), "", environment);
   }
 }

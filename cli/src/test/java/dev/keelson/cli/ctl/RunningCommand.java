@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
 /** A command in this JVM that goes on until it is interrupted, as by a signal. */
-final class RunningCommand {
+public final class RunningCommand {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();
@@ -27,17 +27,17 @@ final class RunningCommand {
     thread = new Thread(() -> exitCode.set(Ctl.run(call, terminal)), "command");
   }
 
-  static RunningCommand start(Map<String, String> environment, String... words) {
-    var command = new RunningCommand(new Invocation(Program.KEELSON, List.of(words), environment));
+  public static RunningCommand start(Map<String, String> environment, String... words) {
+    var command = new RunningCommand(Run.call(Program.KEELSON, List.of(words), environment));
     command.thread.start();
     return command;
   }
 
-  String said() {
+  public String said() {
     return said.toString(StandardCharsets.UTF_8);
   }
 
-  void awaitText(String text) {
+  public void awaitText(String text) {
     Awaitility.await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofMillis(5))
@@ -48,12 +48,12 @@ final class RunningCommand {
   }
 
   /** Returns what it said by its end. */
-  Run awaitEnd() throws InterruptedException {
+  public Run awaitEnd() throws InterruptedException {
     thread.join(PATIENCE);
     return new Run(exitCode.get(), said());
   }
 
-  Run stop() throws InterruptedException {
+  public Run stop() throws InterruptedException {
     thread.interrupt();
     return awaitEnd();
   }

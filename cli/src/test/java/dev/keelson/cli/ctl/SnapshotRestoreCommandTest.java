@@ -40,7 +40,7 @@ class SnapshotRestoreCommandTest {
   }
 
   private static Run run(String... words) {
-    return Run.of(new Invocation(Program.ETCDUTL, List.of(words), Map.of()), "");
+    return Run.of(Run.call(Program.ETCDUTL, List.of(words), Map.of()), "");
   }
 
   @Test

@@ -26,7 +26,7 @@ class SnapshotSaveCommandTest {
 
   private static Run save(Program program, Path target, Map<String, String> environment) {
     var words = List.of("snapshot", "save", target.toString());
-    return Run.of(new Invocation(program, words, environment), "");
+    return Run.of(Run.call(program, words, environment), "");
   }
 
   @Test

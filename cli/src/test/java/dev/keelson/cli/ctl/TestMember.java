@@ -13,13 +13,13 @@ import java.util.Map;
  *
  * @param peer its peer address, {@code host:port}
  */
-record TestMember(EmbeddedCluster cluster, String peer) implements AutoCloseable {
-  static TestMember start(Path directory) {
+public record TestMember(EmbeddedCluster cluster, String peer) implements AutoCloseable {
+  public static TestMember start(Path directory) {
     return of(EmbeddedCluster.builder().onDisk(directory));
   }
 
   /** Has TLS, and demands certificates that name no user. */
-  static TestMember startSecured(Path directory) {
+  public static TestMember startSecured(Path directory) {
     return of(EmbeddedCluster.builder().onDisk(directory).tls().flag("client-cert-auth", "false"));
   }
 
@@ -36,7 +36,7 @@ record TestMember(EmbeddedCluster cluster, String peer) implements AutoCloseable
   }
 
   /** As {@code host:port}. */
-  String endpoint() {
+  public String endpoint() {
     return withoutScheme(cluster.endpoint(0));
   }
 
@@ -55,7 +55,7 @@ record TestMember(EmbeddedCluster cluster, String peer) implements AutoCloseable
   }
 
   /** With long timeouts, so that a busy machine changes no answer. */
-  Map<String, String> environment() {
+  public Map<String, String> environment() {
     var environment = new HashMap<String, String>();
     environment.put("ETCDCTL_ENDPOINTS", endpoint());
     environment.put("ETCDCTL_COMMAND_TIMEOUT", "120s");

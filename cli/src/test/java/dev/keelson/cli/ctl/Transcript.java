@@ -105,8 +105,7 @@ final class Transcript {
     if (!etcdctl.isEmpty()) {
       return Stream.of(DynamicTest.dynamicTest("recorded anew", () -> record(etcdctl)));
     }
-    Runner own =
-        (words, input) -> Run.of(new Invocation(program, words, member.environment()), input);
+    Runner own = (words, input) -> Run.of(Run.call(program, words, member.environment()), input);
     return steps().stream()
         .map(
             step ->

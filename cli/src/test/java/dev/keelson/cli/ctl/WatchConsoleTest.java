@@ -30,7 +30,7 @@ class WatchConsoleTest {
         var in = new PipedInputStream(lines)) {
       assertThat(Run.of("put a 1", member.environment()).exitCode()).isZero();
       var terminal = new Terminal(in, said, new PrintStream(said, true, StandardCharsets.UTF_8));
-      var call = new Invocation(Program.ETCDCTL, List.of("watch", "-i"), member.environment());
+      var call = Run.call(Program.ETCDCTL, List.of("watch", "-i"), member.environment());
       var exitCode =
           CompletableFuture.supplyAsync(() -> Ctl.run(call, terminal), WatchConsoleTest::start);
 

@@ -32,6 +32,12 @@ class UpOptionsTest {
   }
 
   @Test
+  void valueMayStartWithDash() throws UpException {
+    assertThat(UpOptions.parse(List.of("-data-dir", "-tls")).dataDir()).isEqualTo(Path.of("-tls"));
+    assertThat(UpOptions.parse(List.of("-h")).help()).isTrue();
+  }
+
+  @Test
   void originsAreAddedToLoopback() throws UpException {
     var options = UpOptions.parse(List.of("--cors=https://a,http://b:81", "--cors", "https://c"));
 
@@ -46,7 +52,7 @@ class UpOptionsTest {
           """
           --members=2 | --members=2: must be 1, 3 or 5
           --members= | --members=: must be 1, 3 or 5
-          --members | --members needs a value
+          --members | flag needs an argument: --members
           --port-base=0 | --port-base=0: must be a number from 1 to 65535
           --port-base=65536 | must be a number from 1 to 65535
           --port-base=x | must be a number from 1 to 65535
@@ -55,9 +61,9 @@ class UpOptionsTest {
           --cors=app.example | 'app.example' is not an origin; use scheme://host[:port]
           --cors= | is not an origin
           --tls=false | --tls takes no value
-          --membres=3 | unknown option --membres; did you mean --members?
+          --membres=3 | unknown flag: --membres; did you mean --members?
           --port=1 | did you mean --port-base?
-          3 | '3' is no option
+          3 | unexpected argument '3'
           """)
   void whatCannotBeMeantIsRefusedInOneLine(String word, String line) {
     assertThatThrownBy(() -> UpOptions.parse(List.of(word)))

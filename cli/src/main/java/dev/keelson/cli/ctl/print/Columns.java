@@ -7,6 +7,11 @@ import java.util.List;
 public final class Columns {
   private Columns() {}
 
+  /** Names and reasons come from the members, and must not control the terminal. */
+  public static String printable(String text) {
+    return text.replaceAll("\\p{Cc}", "?");
+  }
+
   /**
    * Prints all rows.
    *

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Writes a JSON object as Go does: omits empty values that are marked {@code omitEmpty}, and writes
  * bytes as Base64.
  */
-final class JsonObject {
+public final class JsonObject {
   private static final int FIRST_PRINTABLE = 0x20;
   private static final int HEX = 16;
 
@@ -22,7 +22,7 @@ final class JsonObject {
     this.out = out;
   }
 
-  static void write(StringBuilder out, Consumer<JsonObject> fields) {
+  public static void write(StringBuilder out, Consumer<JsonObject> fields) {
     out.append('{');
     fields.accept(new JsonObject(out));
     out.append('}');
@@ -35,12 +35,12 @@ final class JsonObject {
   }
 
   /** Adds a value that is JSON already, even if it is empty. */
-  JsonObject raw(String name, String value) {
+  public JsonObject raw(String name, String value) {
     name(name).append(value);
     return this;
   }
 
-  JsonObject number(String name, long value) {
+  public JsonObject number(String name, long value) {
     return value == 0 ? this : raw(name, Long.toString(value));
   }
 
@@ -56,7 +56,7 @@ final class JsonObject {
     return value.isEmpty() ? this : raw(name, base64(value));
   }
 
-  JsonObject text(String name, String value) {
+  public JsonObject text(String name, String value) {
     return value.isEmpty() ? this : raw(name, quoted(value));
   }
 
@@ -75,12 +75,12 @@ final class JsonObject {
     return this;
   }
 
-  <T> JsonObject objects(String name, List<T> values, BiConsumer<JsonObject, T> fields) {
+  public <T> JsonObject objects(String name, List<T> values, BiConsumer<JsonObject, T> fields) {
     return values.isEmpty() ? this : allObjects(name, values, fields);
   }
 
   /** Adds a list, even if it is empty. */
-  <T> JsonObject allObjects(String name, List<T> values, BiConsumer<JsonObject, T> fields) {
+  public <T> JsonObject allObjects(String name, List<T> values, BiConsumer<JsonObject, T> fields) {
     name(name);
     array(out, values, fields);
     return this;

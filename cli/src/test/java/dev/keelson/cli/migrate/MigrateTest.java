@@ -1,7 +1,9 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Run;
+import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.member.testing.Etcdctl;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberSpec;

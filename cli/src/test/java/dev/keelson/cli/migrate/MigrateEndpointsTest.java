@@ -1,7 +1,10 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.ModelMember;
+import dev.keelson.cli.ctl.Run;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;

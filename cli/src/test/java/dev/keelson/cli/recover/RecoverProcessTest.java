@@ -1,7 +1,8 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.recover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;

@@ -1,9 +1,11 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
-import static dev.keelson.cli.ctl.DrillCluster.soon;
+import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.cli.ctl.Run;
+import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;

@@ -1,6 +1,6 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
-import static dev.keelson.cli.ctl.DrillCluster.soon;
+import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.member.testing.External;

@@ -1,8 +1,9 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.StartException;

@@ -1,8 +1,10 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.cli.ctl.Run;
+import dev.keelson.cli.ctl.TestMember;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

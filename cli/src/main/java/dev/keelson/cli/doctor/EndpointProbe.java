@@ -1,16 +1,15 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.StatusRequest;
-import dev.keelson.cli.doctor.Builds;
-import dev.keelson.cli.doctor.Failure;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Endpoints;
+import dev.keelson.cli.ctl.MemberPages;
+import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.doctor.Failure.Kind;
-import dev.keelson.cli.doctor.MetricsPage;
-import dev.keelson.cli.doctor.Probe;
-import dev.keelson.cli.doctor.Waiting;
 import dev.keelson.client.KeelsonException;
 import java.io.IOException;
 import java.util.ArrayList;

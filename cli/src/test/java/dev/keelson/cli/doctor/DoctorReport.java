@@ -1,7 +1,8 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Run;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

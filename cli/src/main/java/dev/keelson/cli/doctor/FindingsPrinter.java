@@ -1,27 +1,24 @@
-package dev.keelson.cli.ctl.print;
+package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.doctor.Finding;
+import dev.keelson.cli.ctl.print.Columns;
+import dev.keelson.cli.ctl.print.JsonObject;
+import dev.keelson.cli.ctl.print.Output;
 import java.util.List;
 import java.util.Locale;
 
 /** Prints what {@code doctor} has found. */
-public final class FindingsPrinter {
+final class FindingsPrinter {
   private FindingsPrinter() {}
 
   /** For people. */
-  public static void text(Output out, List<Finding> found) {
+  static void text(Output out, List<Finding> found) {
     if (found.stream().allMatch(FindingsPrinter::isNote)) {
       out.line("Nothing is wrong.");
     }
     for (var one : found) {
-      out.line(printable("%s  %s %s".formatted(nameOf(one), one.about(), one.problem())));
-      out.line(printable("         " + one.advice()));
+      out.line(Columns.printable("%s  %s %s".formatted(nameOf(one), one.about(), one.problem())));
+      out.line(Columns.printable("         " + one.advice()));
     }
-  }
-
-  /** Names and reasons come from the members, and must not control the terminal. */
-  static String printable(String text) {
-    return text.replaceAll("\\p{Cc}", "?");
   }
 
   private static boolean isNote(Finding finding) {
@@ -37,7 +34,7 @@ public final class FindingsPrinter {
   }
 
   /** For programs. Notes have their own list, so a healthy cluster has no findings. */
-  public static void json(Output out, List<Finding> found) {
+  static void json(Output out, List<Finding> found) {
     var problems = found.stream().filter(one -> !isNote(one)).toList();
     var notes = found.stream().filter(FindingsPrinter::isNote).toList();
     var text = new StringBuilder();

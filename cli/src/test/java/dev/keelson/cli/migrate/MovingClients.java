@@ -1,4 +1,4 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

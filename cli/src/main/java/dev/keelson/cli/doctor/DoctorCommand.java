@@ -1,15 +1,17 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.ctl.print.FindingsPrinter;
-import dev.keelson.cli.doctor.Diagnosis;
-import dev.keelson.cli.doctor.Finding;
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.doctor.Finding.Level;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
 /** {@code doctor}: diagnoses a cluster, or the data directory of a stopped member. */
-final class DoctorCommand implements CtlCommand {
+public final class DoctorCommand implements CtlCommand {
   private static final Flag JSON = Flag.on("json", "print the findings as JSON");
   private static final Flag WAL_DIR =
       Flag.text("wal-dir", "", "the member's WAL directory, if it is outside DATA_DIR");

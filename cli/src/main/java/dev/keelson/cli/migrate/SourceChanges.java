@@ -1,12 +1,12 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
-import dev.keelson.cli.migrate.CatchUp;
-import dev.keelson.cli.migrate.ChangeFeed;
-import dev.keelson.cli.migrate.MigrationException;
-import dev.keelson.cli.migrate.Revision;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Reconnects;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Stream;
 import dev.keelson.client.RawCalls;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
+import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.NewsAnswer;
-import dev.keelson.cli.migrate.News;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,12 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
-import dev.keelson.cli.migrate.CallFailedException;
-import dev.keelson.cli.migrate.ChangeFeed;
-import dev.keelson.cli.migrate.Cluster;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Failures;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Stream;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.OverloadedException;

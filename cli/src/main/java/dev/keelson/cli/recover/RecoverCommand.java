@@ -1,5 +1,10 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.recover;
 
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.LocalCommand;
+import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Columns;
 import dev.keelson.server.Machine;
 import dev.keelson.server.bootstrap.recovery.StoppedMember;
@@ -24,7 +29,7 @@ import java.util.stream.Collectors;
  * {@code recover}: shows what stopped members hold, and makes the newest the only member of its
  * cluster. That gives up the others, so the operator must name them.
  */
-final class RecoverCommand implements LocalCommand {
+public final class RecoverCommand implements LocalCommand {
   private static final Flag WITHOUT =
       Flag.list("without", "", "voters that are lost for good; without this nothing is changed");
   private static final Flag BUMP_REVISION =

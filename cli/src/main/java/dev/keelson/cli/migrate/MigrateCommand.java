@@ -1,15 +1,14 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Destination;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Settings;
+import dev.keelson.cli.ctl.SnapshotSaveCommand;
 import dev.keelson.cli.ctl.print.Format;
-import dev.keelson.cli.migrate.CallFailedException;
-import dev.keelson.cli.migrate.Checks;
-import dev.keelson.cli.migrate.Cluster;
-import dev.keelson.cli.migrate.CutOverNote;
-import dev.keelson.cli.migrate.DistinctClusters;
-import dev.keelson.cli.migrate.EarlierCutOver;
-import dev.keelson.cli.migrate.Migration;
-import dev.keelson.cli.migrate.MigrationException;
-import dev.keelson.cli.migrate.Timing;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +23,7 @@ import java.util.OptionalLong;
  * {@code migrate}: moves a cluster to other members while clients go on, from etcd to Keelson or
  * back.
  */
-final class MigrateCommand implements CtlCommand {
+public final class MigrateCommand implements CtlCommand {
   private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
   private static final long ENDS_WITHIN_MILLIS = 20_000;
 

@@ -1,14 +1,20 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Endpoints;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.MemberPages;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Stream;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.Overview;
 import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
-import dev.keelson.cli.doctor.Builds;
-import dev.keelson.cli.doctor.Waiting;
 import dev.keelson.client.KeelsonException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 
 /** {@code status}: prints the state of each member of the cluster. */
-final class StatusCommand implements CtlCommand {
+public final class StatusCommand implements CtlCommand {
   @Override
   public String name() {
     return "status";

@@ -1,8 +1,10 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.cli.doctor.Failure;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.MemberPages;
+import dev.keelson.cli.ctl.Security;
 import dev.keelson.cli.doctor.Failure.Kind;
 import dev.keelson.client.KeelsonException;
 import java.io.IOException;

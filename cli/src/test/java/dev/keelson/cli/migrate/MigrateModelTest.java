@@ -1,7 +1,9 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.ModelMember;
+import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.model.RandomHistory;

@@ -1,11 +1,7 @@
-package dev.keelson.cli.ctl;
+package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.doctor.Allowance;
-import dev.keelson.cli.doctor.DirectoryDiagnosis;
-import dev.keelson.cli.doctor.Finding;
+import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.doctor.Finding.Level;
-import dev.keelson.cli.doctor.Probe;
-import dev.keelson.cli.doctor.StoredMember;
 import dev.keelson.cli.doctor.StoredMember.Stage;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.limits.ProcessLimits;

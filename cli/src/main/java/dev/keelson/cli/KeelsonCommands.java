@@ -1,0 +1,28 @@
+package dev.keelson.cli;
+
+import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.ExtraCommands;
+import dev.keelson.cli.doctor.DoctorCommand;
+import dev.keelson.cli.doctor.StatusCommand;
+import dev.keelson.cli.migrate.MigrateCommand;
+import dev.keelson.cli.recover.RecoverCommand;
+import java.util.List;
+
+/** The client commands that etcdctl does not have. */
+public final class KeelsonCommands implements ExtraCommands {
+  @Override
+  public List<String> names() {
+    return List.of("status", "doctor", "migrate", "recover");
+  }
+
+  @Override
+  public CtlCommand create(String name) {
+    return switch (name) {
+      case "status" -> new StatusCommand();
+      case "doctor" -> new DoctorCommand();
+      case "migrate" -> new MigrateCommand();
+      case "recover" -> new RecoverCommand();
+      default -> throw new IllegalArgumentException("unknown command " + name);
+    };
+  }
+}
