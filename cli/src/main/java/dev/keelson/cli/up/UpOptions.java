@@ -3,7 +3,7 @@ package dev.keelson.cli.up;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
-import dev.keelson.server.api.http.HttpPolicy;
+import dev.keelson.server.config.HttpPolicy;
 import dev.keelson.server.config.PathRefusal;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.keelson.server.config;
 
-import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.config.ServerConfig.AutoCompaction;
 import dev.keelson.server.state.auth.TokenSetting;
 import java.nio.file.Path;

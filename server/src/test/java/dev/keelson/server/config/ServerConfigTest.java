@@ -3,7 +3,6 @@ package dev.keelson.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.config.ServerConfig.InitialCluster;
 import java.nio.file.Path;
 import java.util.List;

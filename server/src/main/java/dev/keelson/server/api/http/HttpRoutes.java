@@ -2,6 +2,7 @@ package dev.keelson.server.api.http;
 
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ConnectionMeter;
+import dev.keelson.server.config.HttpPolicy;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelPipeline;
@@ -23,7 +24,7 @@ public final class HttpRoutes {
 
   private final Map<String, HttpEndpoint> endpoints;
   private final Map<String, HttpService> services;
-  private final HttpPolicy policy;
+  private final RequestPolicy policy;
   private final BooleanSupplier open;
   private final HttpReply notFound;
 
@@ -50,7 +51,7 @@ public final class HttpRoutes {
       HttpReply notFound) {
     this.endpoints = Map.copyOf(endpoints);
     this.services = Map.copyOf(services);
-    this.policy = policy;
+    this.policy = new RequestPolicy(policy);
     this.open = open;
     this.notFound = notFound;
   }
@@ -94,12 +95,12 @@ public final class HttpRoutes {
   }
 
   HttpReceiver open(HttpHead head, HttpExchange exchange, ClientAccount account) {
-    var host = HttpPolicy.hostOf(head.headers());
+    var host = RequestPolicy.hostOf(head.headers());
     if (!mayName(host, head) && !FOR_EVERYBODY.contains(head.path())) {
       return new Whole(exchange, () -> exchange.reply(wrongHost(host)));
     }
     if (policy.refusesOrigin(head.headers())) {
-      return new Whole(exchange, () -> exchange.reply(HttpPolicy.originRefusal()));
+      return new Whole(exchange, () -> exchange.reply(RequestPolicy.originRefusal()));
     }
     var answers = new CrossOriginExchange(exchange, policy.crossOriginHeaders(head.headers()));
     if (head.method().equals("OPTIONS")) {
@@ -117,7 +118,8 @@ public final class HttpRoutes {
    * The service for a WebSocket at this path; empty if there is none or the client is not allowed.
    */
   Optional<HttpService> socketService(HttpHead head) {
-    return mayName(HttpPolicy.hostOf(head.headers()), head) && !policy.refusesOrigin(head.headers())
+    return mayName(RequestPolicy.hostOf(head.headers()), head)
+            && !policy.refusesOrigin(head.headers())
         ? Optional.ofNullable(services.get(parentOf(head.path())))
         : Optional.empty();
   }

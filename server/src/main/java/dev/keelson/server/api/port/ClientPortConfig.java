@@ -3,7 +3,7 @@ package dev.keelson.server.api.port;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.StreamTiming;
-import dev.keelson.server.api.http.HttpPolicy;
+import dev.keelson.server.config.HttpPolicy;
 import dev.keelson.server.config.ServerConfig;
 import java.util.List;
 import java.util.Optional;

@@ -4,12 +4,12 @@ import dev.keelson.server.api.http.ApiVersions;
 import dev.keelson.server.api.http.HealthEndpoint;
 import dev.keelson.server.api.http.HealthReads;
 import dev.keelson.server.api.http.HttpEndpoint;
-import dev.keelson.server.api.http.HttpPolicy;
 import dev.keelson.server.api.http.HttpRoutes;
 import dev.keelson.server.api.http.HttpService;
 import dev.keelson.server.api.http.ProbeEndpoint;
 import dev.keelson.server.api.port.ListenAddress.Serves;
 import dev.keelson.server.api.service.ServiceDependencies;
+import dev.keelson.server.config.HttpPolicy;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -1,52 +1,20 @@
 package dev.keelson.server.api.http;
 
+import static dev.keelson.server.config.HttpPolicy.ANY;
+import static dev.keelson.server.config.HttpPolicy.LOOPBACK;
+
+import dev.keelson.server.config.HttpPolicy;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
-/**
- * What the client port allows over HTTP, from etcd's flags.
- *
- * @param origins of pages that may read answers; {@code *} for all (GW13); see {@link #LOOPBACK}
- * @param hosts that a request may name; {@code *} for all (GW14)
- * @param gateway whether the API is served as JSON
- */
-public record HttpPolicy(Set<String> origins, Set<String> hosts, boolean gateway) {
-  public static final String ANY = "*";
-
-  /**
-   * As an origin: allows pages served from a loopback address, and refuses requests from all pages
-   * that are not allowed. Without it these are executed, as in etcd, and only the response is
-   * hidden.
-   */
-  public static final String LOOPBACK = "loopback";
-
-  private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/?#\\s]+");
-
+/** Applies the configured {@link HttpPolicy} to the Origin and Host headers of a request. */
+record RequestPolicy(HttpPolicy policy) {
   /** Never resolves a name: the owner of a name decides what it resolves to. */
   private static final Pattern LOOPBACK_ORIGIN =
       Pattern.compile("https?://(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d{1,5})?");
-
-  /** Allows everything, which is the default. */
-  public static final HttpPolicy OPEN = new HttpPolicy(Set.of(ANY), Set.of(ANY));
-
-  public HttpPolicy {
-    origins = Set.copyOf(origins);
-    hosts = Set.copyOf(hosts);
-  }
-
-  /** With the gateway. */
-  public HttpPolicy(Set<String> origins, Set<String> hosts) {
-    this(origins, hosts, true);
-  }
-
-  /** Whether the text is a valid element of {@code --cors}. */
-  public static boolean isValidOrigin(String text) {
-    return text.equals(ANY) || text.equals(LOOPBACK) || ORIGIN.matcher(text).matches();
-  }
 
   /**
    * Whether the request comes from a web page that must not use this port. Browsers send forms,
@@ -55,7 +23,7 @@ public record HttpPolicy(Set<String> origins, Set<String> hosts, boolean gateway
    * port (DNS rebinding).
    */
   boolean refusesOrigin(HttpHeaders request) {
-    return origins.contains(LOOPBACK)
+    return policy.origins().contains(LOOPBACK)
         && !request.getAll(HttpHeaderNames.ORIGIN).stream().allMatch(this::allowsOrigin);
   }
 
@@ -68,20 +36,20 @@ public record HttpPolicy(Set<String> origins, Set<String> hosts, boolean gateway
   }
 
   private boolean allowsOrigin(String origin) {
-    return origins.contains(ANY)
+    return policy.origins().contains(ANY)
         || isNamed(origin)
-        || (origins.contains(LOOPBACK) && LOOPBACK_ORIGIN.matcher(origin).matches());
+        || (policy.origins().contains(LOOPBACK) && LOOPBACK_ORIGIN.matcher(origin).matches());
   }
 
   private boolean isNamed(String origin) {
-    return !origin.equals(LOOPBACK) && origins.contains(origin);
+    return !origin.equals(LOOPBACK) && policy.origins().contains(origin);
   }
 
   /** The CORS headers of an answer; none for a page that may not read it. */
   Map<String, String> crossOriginHeaders(HttpHeaders request) {
     var headers = new HashMap<String, String>();
     String origin = request.get(HttpHeaderNames.ORIGIN, "");
-    if (origins.contains(ANY)) {
+    if (policy.origins().contains(ANY)) {
       headers.put("Access-Control-Allow-Origin", ANY);
     } else {
       headers.put("Vary", "Origin"); // otherwise a cache would serve one origin's answer to another
@@ -110,7 +78,7 @@ public record HttpPolicy(Set<String> origins, Set<String> hosts, boolean gateway
    * @param host without port
    */
   boolean allowsHost(String host) {
-    return hosts.contains(ANY) || hosts.contains(host);
+    return policy.hosts().contains(ANY) || policy.hosts().contains(host);
   }
 
   /** The host that the request names. */
