@@ -2,12 +2,12 @@
 #
 #   docker compose -f docker-compose.yml -f docker-compose.tls.yml up -d
 #
-# The first start makes the certificates. docs/operate/deploy.md, "Containers".
+# The first start creates the certificates. docs/operate/deploy.md, "Containers".
 
 x-secure: &secure
   KEELSON_LISTEN_CLIENT_URLS: https://0.0.0.0:2379
   KEELSON_LISTEN_PEER_URLS: https://0.0.0.0:2380
-  # Health and metrics alone, without TLS: for the image's own check, and for Prometheus.
+  # Serves only health and metrics, without TLS, for the image's health check and Prometheus.
   KEELSON_LISTEN_METRICS_URLS: http://0.0.0.0:2381
   HEALTH_PORT: "2381"
   KEELSON_INITIAL_CLUSTER: m1=https://m1:2380,m2=https://m2:2380,m3=https://m3:2380
@@ -30,7 +30,7 @@ services:
         BUILD_IMAGE: ${KEELSON_BUILD_IMAGE:-maven:3-eclipse-temurin-25}
         RUN_IMAGE: ${KEELSON_RUN_IMAGE:-debian:bookworm-slim}
         DISTRIBUTION: ${KEELSON_DISTRIBUTION:-source}
-    # Where the image lets its user write.
+    # The only directory that the image's user can write to.
     command: ["certificates", "/var/lib/keelson", "m1", "m2", "m3"]
     healthcheck:
       disable: true

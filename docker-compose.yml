@@ -1,10 +1,10 @@
-# Three members on one machine, with Prometheus and Grafana: to try out, and to break.
+# Three members on one machine, with Prometheus and Grafana: for evaluation and failure testing.
 # For docker-compose 1.29 and `docker compose` 2. docs/operate/deploy.md, "Containers".
 #
-#   docker compose up -d               all of it
-#   docker compose up -d m1 m2 m3      the members alone
-#   docker-compose.tls.yml             lays TLS over this file
-#   deploy/compose.sh                  the members from nothing on a Debian without a registry
+#   docker compose up -d               all services
+#   docker compose up -d m1 m2 m3      only the members
+#   docker-compose.tls.yml             adds TLS to this file
+#   deploy/compose.sh                  builds and starts the members on Debian, without a registry
 #
 # Clients: 127.0.0.1:2379, 127.0.0.1:22379, 127.0.0.1:32379. Prometheus: 9090. Grafana: 3000.
 
@@ -17,7 +17,7 @@ x-member: &member
       RUN_IMAGE: ${KEELSON_RUN_IMAGE:-debian:bookworm-slim}
       DISTRIBUTION: ${KEELSON_DISTRIBUTION:-source}
   restart: unless-stopped
-  # A leader that is asked to stop hands over first.
+  # A leader transfers its leadership before it stops.
   stop_grace_period: 30s
   read_only: true
   tmpfs:
@@ -40,7 +40,7 @@ x-environment: &environment
   KEELSON_INITIAL_CLUSTER_TOKEN: keelson-compose
   # A browser on this machine reaches the published ports. To allow a page, append its origin.
   KEELSON_CORS: loopback
-  # Of what the container may use: a smaller store in memory leaves the heap its share.
+  # Smaller caches leave more of the container's memory for the heap.
   KEELSON_BLOCK_CACHE_BYTES: 64MiB
   KEELSON_MEMTABLE_BYTES: 32MiB
 
@@ -54,7 +54,7 @@ services:
       KEELSON_INITIAL_ADVERTISE_PEER_URLS: http://m1:2380
     volumes:
       - m1:/var/lib/keelson
-    # On loopback only: nobody is asked for a name before authentication is enabled.
+    # Loopback only, because authentication is disabled at first.
     ports:
       - 127.0.0.1:${KEELSON_PORT_M1-2379}:2379
     networks:
@@ -109,7 +109,7 @@ services:
   grafana:
     image: ${GRAFANA_IMAGE:-grafana/grafana:12.1.1}
     environment:
-      # Whoever reaches loopback may look; changes need the password.
+      # Anonymous users can view dashboards. Changes need the password.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_SECURITY_ADMIN_PASSWORD: ${GRAFANA_ADMIN_PASSWORD:-admin}
@@ -140,5 +140,5 @@ networks:
     driver: bridge
     ipam:
       config:
-        # For tests by RFC 2544, so that it is nobody's.
+        # RFC 2544 reserves this range for testing, so it is unlikely to be in use.
         - subnet: ${KEELSON_NET:-198.18.17}.0/24

@@ -186,7 +186,7 @@
   <build>
     <plugins>
 
-      <!-- The distribution, target/dist: lib/ natives/ *.jvm, the AOT cache, and last "complete". -->
+      <!-- The distribution, target/dist: bin/ lib/ natives/ *.jvm, the AOT cache, and last "complete". -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
@@ -260,7 +260,7 @@
         <artifactId>maven-resources-plugin</artifactId>
         <executions>
           <execution>
-            <id>jvm-flags</id>
+            <id>launcher-and-jvm-flags</id>
             <phase>package</phase>
             <goals>
               <goal>copy-resources</goal>

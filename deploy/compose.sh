@@ -1,26 +1,26 @@
 #!/usr/bin/env bash
-# Three members in containers from nothing, on a Debian without a container registry: installs
-# docker, starts it, makes the base images, builds, starts, tries, stops. Needs root.
+# Runs three members in containers on a Debian machine without access to an image registry: installs and
+# starts Docker, builds the images, then starts, tests and stops the members. Needs root.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd "$root"
 
 usage() {
   cat <<'TXT'
-deploy/compose.sh [step ...]     without steps: install daemon images up smoke down
+deploy/compose.sh [step ...]     default: install daemon images up smoke down
 
-  install    docker, docker-compose, debootstrap, iptables and etcdctl from Debian's packages
-  daemon     dockerd, if none runs
-  base       the base image by debootstrap, and one with this machine's JDK 25, if they are missing
-  images     the member's image, after building what is not built
-  prometheus an image with Debian's prometheus, for `up` to use
-  up         the three members, each healthy; with KEELSON_MONITORING=1 prometheus too
-  smoke      writes, reads, the leader killed, a member restarted, with etcdctl
-  down       stops them and removes their data
-  stop       the dockerd that `daemon` started
+  install    install docker, docker-compose, debootstrap, iptables and etcdctl from Debian
+  daemon     start dockerd, unless it is running
+  base       create the base images, if missing: Debian, and Debian with this machine's JDK 25
+  images     build Keelson if necessary, then its image
+  prometheus build an image with Debian's Prometheus, for `up`
+  up         start three members and wait until they are healthy; KEELSON_MONITORING=1 adds Prometheus
+  smoke      test writes, reads, failover and a restart with etcdctl
+  down       stop the members and delete their data
+  stop       stop the dockerd that `daemon` started
 
-All containers, networks and volumes are of the project keelson-smoke, unless COMPOSE_PROJECT_NAME
-says otherwise.
+Containers, networks and volumes belong to the Compose project keelson-smoke, unless you set
+COMPOSE_PROJECT_NAME.
 TXT
 }
 
@@ -30,6 +30,13 @@ fail() {
   say "$1"
   exit 1
 }
+
+skip() { fail "$1"; }
+
+# shellcheck source=tools/build/machine.sh
+. tools/build/machine.sh
+# shellcheck source=tools/build/trees.sh
+. tools/build/trees.sh
 
 export COMPOSE_PROJECT_NAME=${COMPOSE_PROJECT_NAME:-keelson-smoke}
 export KEELSON_BUILD_IMAGE=${KEELSON_BUILD_IMAGE:-keelson-jdk:local}
@@ -50,7 +57,7 @@ compose() {
   fi
 }
 
-as_root() { [ "$(id -u)" -eq 0 ] || fail "$1 needs root"; }
+require_root() { [ "$(id -u)" -eq 0 ] || fail "$1 needs root"; }
 
 install() {
   local packages=()
@@ -62,8 +69,8 @@ install() {
   if [ ${#packages[@]} -eq 0 ]; then
     return
   fi
-  as_root install
-  command -v apt-get >/dev/null || fail "please install: ${packages[*]}"
+  require_root install
+  command -v apt-get >/dev/null || fail "required packages are missing: ${packages[*]}"
   apt-get update -qq
   DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends \
     "${packages[@]}" >/dev/null
@@ -73,7 +80,7 @@ daemon() {
   if docker info >/dev/null 2>&1; then
     return
   fi
-  as_root daemon
+  require_root daemon
   mkdir -p "$state"
   # Its networks too are of RFC 2544, which no machine has elsewhere.
   nohup dockerd --pidfile "$state/dockerd.pid" --bip 198.18.0.1/24 \
@@ -81,7 +88,7 @@ daemon() {
   local daemon=$! waited
   for ((waited = 0; waited < 60; waited++)); do
     if docker info >/dev/null 2>&1; then
-      say "dockerd runs; its log is $state/dockerd.log"
+      say "dockerd started; its log is $state/dockerd.log"
       return
     fi
     kill -0 "$daemon" 2>/dev/null || break
@@ -94,43 +101,25 @@ daemon() {
 stop() {
   if [ -e "$state/dockerd.pid" ]; then
     kill "$(<"$state/dockerd.pid")"
-    say 'dockerd is told to end'
+    say 'stopping dockerd'
   fi
-}
-
-jdk25() {
-  local home
-  for home in "${KEELSON_JAVA_HOME:-/nowhere}" "${JAVA_HOME:-/nowhere}" /usr/lib/jvm/* \
-    /opt/java/* /opt/jdk* "${HOME:-/nowhere}"/.sdkman/candidates/java/*; do
-    if [ -x "$home/bin/jlink" ] && grep -qs '^JAVA_VERSION="25[".]' "$home/release"; then
-      (cd "$home" && pwd -P)
-      return
-    fi
-  done
-  fail 'no JDK 25 found: install one, or point KEELSON_JAVA_HOME at it'
 }
 
 has_image() { docker image inspect "$1" >/dev/null 2>&1; }
 
 base() {
   if ! has_image keelson-base:local; then
-    as_root base
-    local place suite
+    require_root base
+    local suite
     # shellcheck disable=SC1091 # Debian's own.
     suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-bookworm}")
-    place=$(mktemp -d)
-    say "making a base image of Debian $suite (some minutes)"
-    if ! debootstrap --variant=minbase --include=libstdc++6,ca-certificates "$suite" \
-      "$place/root" >"$place/log" 2>&1; then
-      fail "debootstrap failed: $(tail -1 "$place/log"); all of it is in $place/log"
-    fi
-    tar -C "$place/root" --exclude='./var/cache/apt/*.bin' --exclude='./var/lib/apt/lists/*' \
-      --exclude='./var/cache/apt/archives/*.deb' -c . | docker import - keelson-base:local >/dev/null
-    rm -rf --one-file-system "$place"
+    make_tree "$suite"
+    docker import "$trees/$suite.tar" keelson-base:local >/dev/null
   fi
   if ! has_image keelson-jdk:local; then
     local jdk context
-    jdk=$(jdk25)
+    require jdk
+    jdk=$(find_jdk25)
     context=$(mktemp -d)
     # shellcheck disable=SC2016 # For the Dockerfile, not for this shell.
     printf '%s\n' 'FROM keelson-base:local' 'COPY jdk /opt/jdk' \
@@ -144,7 +133,7 @@ base() {
 
 images() {
   [ "$KEELSON_RUN_IMAGE" != keelson-base:local ] || base
-  if [ "$KEELSON_DISTRIBUTION" = built ] && [ ! -e cli/target/dist/complete ]; then
+  if [ "$KEELSON_DISTRIBUTION" = built ]; then
     ./keelson --version >/dev/null
   fi
   compose build --quiet m1
@@ -174,7 +163,7 @@ within() {
     fi
     sleep 1
   done
-  fail "not within $seconds s: $*"
+  fail "timed out after $seconds s waiting for: $*"
 }
 
 is_healthy() { [ "$(docker inspect -f '{{.State.Health.Status}}' "$(container "$1")")" = healthy ]; }
@@ -229,18 +218,18 @@ reads() { [ "$(ctl get --print-value-only "$1")" = "$2" ]; }
 smoke() {
   local victim id
   ctl put greeting hello >/dev/null
-  reads greeting hello || fail 'what was put is not read'
+  reads greeting hello || fail 'a read did not return the value that was written'
   id=$(docker exec "$(container m1)" id -u)
   [ "$id" = 10001 ] || fail "a member runs as user $id"
   if docker exec "$(container m1)" touch /opt/keelson/x 2>/dev/null; then
-    fail 'the root file system can be written'
+    fail 'the root file system is writable'
   fi
 
   within 30 has_leader
   victim=$(leader)
   docker kill "$(container "$victim")" >/dev/null
   within 60 ctl put after-the-kill of-the-leader
-  reads greeting hello || fail 'a write is lost with its leader'
+  reads greeting hello || fail 'a write was lost when the leader was killed'
   docker start "$(container "$victim")" >/dev/null
   within 120 is_healthy "$victim"
 
@@ -248,10 +237,10 @@ smoke() {
   victim=$(leader)
   docker stop -t 60 "$(container "$victim")" >/dev/null
   id=$(docker inspect -f '{{.State.ExitCode}}' "$(container "$victim")")
-  [ "$id" = 143 ] || fail "a member that is told to stop ends with $id"
+  [ "$id" = 143 ] || fail "a stopped member exited with code $id instead of 143"
   docker start "$(container "$victim")" >/dev/null
   within 120 is_healthy "$victim"
-  reads after-the-kill of-the-leader || fail 'a write is lost with a restart'
+  reads after-the-kill of-the-leader || fail 'a write was lost in a restart'
 
   if [ -n "$(container prometheus)" ]; then
     within 60 scraped
@@ -272,6 +261,6 @@ for step in "$@"; do
   case $step in
     install | daemon | base | images | prometheus | up | smoke | down | stop) "$step" ;;
     -h | --help | help) usage ;;
-    *) usage >&2 && fail "no step $step" ;;
+    *) usage >&2 && fail "unknown step '$step'" ;;
   esac
 done

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes what can be installed: a tarball with its own Java runtime, and a Debian package of the same.
+# Builds a tarball and a Debian package, both with their own Java runtime.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd "$root"
@@ -9,8 +9,8 @@ usage() {
   cat <<'TXT'
 deploy/package.sh [built]
 
-Leaves target/package/keelson-VERSION-linux-ARCH.tar.gz and, where dpkg-deb is installed, a .deb.
-It builds first; with "built" it takes cli/target/dist as it lies there.
+Creates target/package/keelson-VERSION-linux-ARCH.tar.gz and, if dpkg-deb is installed, a .deb.
+Builds Keelson first. With "built", uses the existing build in cli/target/dist.
 TXT
 }
 
@@ -41,15 +41,15 @@ identify() {
 
 lay_out() {
   rm -rf "$home"
-  mkdir -p "$home/bin" "$home/natives"
-  cp -r "$dist/lib" "$dist"/*.jvm "$home"
+  mkdir -p "$home/natives"
+  cp -r "$dist/bin" "$dist/lib" "$dist"/*.jvm "$home"
   cp "$dist"/natives/*"$rocksdb"*.so "$dist"/natives/libnetty_*"$netty"*.so "$home/natives"
-  install -m 755 deploy/package/keelson "$home/bin/keelson"
   for program in etcd etcdctl etcdutl; do
     ln -s keelson "$home/bin/$program"
   done
   "$jdk/bin/jlink" --no-header-files --no-man-pages --add-modules "$modules" \
-    --output "$home/runtime"
+    --output "$home/runtime" ||
+    fail "cannot create a Java runtime from $jdk. Set KEELSON_JAVA_HOME to a JDK 25 that supports jlink, such as Temurin"
   chmod -R u=rwX,go=rX "$home"
   # One time for all files, that of the commit. The cache made next knows the jars by theirs.
   find "$home" -exec touch -h -d "@$committed" {} +
@@ -96,9 +96,9 @@ Depends: libc6, libstdc++6, passwd
 Suggests: etcd-client
 Section: database
 Priority: optional
-Description: consistent store for cluster state that speaks etcd's v3 API
- Three or five members replicate every write by Raft and answer once a majority
- has it on disk. Brings its own Java runtime.
+Description: etcd-compatible, strongly consistent key-value store
+ Three or five members replicate every write with Raft and respond once a
+ majority has stored it on disk. Includes its own Java runtime.
 TXT
   find "$tree" -newermt "@$committed" -exec touch -h -d "@$committed" {} +
   file=$out/keelson_${number}_$debian.deb
@@ -115,12 +115,12 @@ if [ $# -eq 0 ]; then
   say 'building'
   ./dev build
 fi
-[ -e "$dist/complete" ] || fail 'nothing is built: ./dev build'
+[[ -e $dist/complete && -e $dist/bin/keelson ]] || fail 'the distribution is not built: run ./dev build'
 
 case $(uname -m) in
   x86_64) arch=x64 debian=amd64 rocksdb=linux64 netty=x86_64 ;;
   aarch64) arch=arm64 debian=arm64 rocksdb=linux-aarch64 netty=aarch_64 ;;
-  *) fail "no natives for $(uname -m)" ;;
+  *) fail "cannot package for $(uname -m): only x86_64 and aarch64 are supported" ;;
 esac
 identify
 name=keelson-$version-linux-$arch
@@ -128,12 +128,12 @@ out=$root/target/package
 home=$out/$name
 rm -rf "$out"
 mkdir -p "$out"
-say "laying out $name, commit $commit"
+say "assembling $name, commit $commit"
 lay_out
 tarball
 if command -v dpkg-deb >/dev/null; then
   deb
 else
-  say 'no dpkg-deb here: no Debian package'
+  say 'skipping the Debian package: dpkg-deb is not installed'
 fi
 ls -lh "$out"/*.tar.gz "$out"/*.deb >&2

@@ -1,43 +1,19 @@
 # shellcheck shell=bash
-# What building and testing need of a machine: found, or installed after saying so.
-# Sourced by ./keelson, ./dev and .ci/run, which define fail() and set -euo pipefail.
+# Finds the tools that building and testing need, and installs the missing ones.
+# Sourced by scripts that define fail() and set -euo pipefail.
 
-readonly JDK_PLACES='KEELSON_JAVA_HOME, JAVA_HOME, the java on the path, /usr/lib/jvm, /opt, ~/.sdkman, ~/.jdks'
+build_tools=${BASH_SOURCE[0]%/*}
+[[ $build_tools == /* ]] || build_tools=$PWD/$build_tools
 
-# The release file tells the version without the cost of starting a JVM. Each command asks, so no other
-# program is started for it either.
-is_jdk25() {
-  local line
-  [ -x "$1/bin/java" ] && [ -r "$1/release" ] || return 1
-  while read -r line; do
-    case $line in
-      'JAVA_VERSION="25"'* | 'JAVA_VERSION="25.'*) return ;;
-    esac
-  done <"$1/release"
-  return 1
-}
+# shellcheck source=tools/build/jdk.sh
+. "$build_tools/jdk.sh"
 
-# Prints the home of the first JDK 25, or nothing.
-find_jdk25() {
-  local candidate on_path user=${HOME:-/nowhere}
-  if [ -n "${KEELSON_JAVA_HOME:-}" ]; then
-    is_jdk25 "$KEELSON_JAVA_HOME" || fail "KEELSON_JAVA_HOME=$KEELSON_JAVA_HOME is no JDK 25"
-    printf '%s\n' "$KEELSON_JAVA_HOME"
-    return
+# lock DESCRIPTOR HOLDER: waits for an exclusive lock on an open file, on systems that have flock.
+lock() {
+  if command -v flock >/dev/null && ! flock -n "$1"; then
+    printf 'Waiting for %s to finish\n' "$2" >&2
+    flock "$1" || true # some network file systems have no locks
   fi
-  on_path=$(command -v java || true)
-  if [ -n "$on_path" ]; then
-    on_path=$(readlink -f "$on_path" 2>/dev/null || printf '%s' "$on_path")
-    on_path=${on_path%/bin/java}
-  fi
-  for candidate in "${JAVA_HOME:-/nowhere}" "${on_path:-/nowhere}" \
-    /usr/lib/jvm/* /opt/java/* /opt/jdk* "$user"/.sdkman/candidates/java/* "$user"/.jdks/* \
-    /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-    if is_jdk25 "$candidate"; then
-      printf '%s\n' "$candidate"
-      return
-    fi
-  done
 }
 
 # Debian's package for each thing that may be missing.
@@ -54,17 +30,13 @@ package_of() {
 
 is_there() {
   case $1 in
-    jdk)
-      local home
-      home=$(find_jdk25)
-      [ -n "$home" ] && [ -x "$home/bin/javac" ]
-      ;;
+    jdk) is_jdk25 "$(find_jdk25)" ;;
     python3-etcd3) [ -d /usr/lib/python3/dist-packages/etcd3 ] ;;
     *) command -v "$1" >/dev/null ;;
   esac
 }
 
-# How to become root without a question that nobody can answer; fails where there is no way.
+# Asks for a password only on a terminal.
 as_root() {
   if [ "$(id -u)" -eq 0 ]; then
     "$@"
@@ -82,7 +54,7 @@ may_install() {
   { [ -t 0 ] && [ -t 2 ]; } || sudo -n true 2>/dev/null
 }
 
-# Some packages start a service when they are installed; what is tested starts its own.
+# Some packages start a service when they are installed; the tests start their own.
 without_services() {
   local policy=/usr/sbin/policy-rc.d status=0
   if [ -e "$policy" ]; then
@@ -100,16 +72,23 @@ has_package() {
   [ -n "$(apt-cache show "$1" 2>/dev/null)" ]
 }
 
-# What to do about a thing that is missing.
+# Whether require can provide a JDK by downloading it.
+can_download_jdk() {
+  [ -z "${KEELSON_JAVA_HOME:-}" ] && [ -n "$(pinned_jdks)" ]
+}
+
+# remedy THING INSTALL: prints how to get a missing tool.
 remedy() {
-  case $1 in
-    jdk)
-      printf '  %s\n' "a JDK 25: apt-get install openjdk-25-jdk-headless (Debian 13 and later), or unpack" \
-        "  Temurin 25 (https://adoptium.net) below /opt or ~/.jdks, or name its folder in JAVA_HOME" \
-        "  (looked for in $JDK_PLACES)"
-      ;;
-    *) printf '  %s: apt-get install %s\n' "$1" "$(package_of "$1")" ;;
-  esac
+  if [ "$1" != jdk ]; then
+    printf '  %s: apt-get install %s\n' "$1" "$(package_of "$1")"
+  elif [ -n "${KEELSON_JAVA_HOME:-}" ]; then
+    printf '  a JDK 25: KEELSON_JAVA_HOME=%s has no compiler. Unset it, or set it to a JDK\n' "$KEELSON_JAVA_HOME"
+  else
+    echo '  a JDK 25: apt-get install openjdk-25-jdk-headless (Debian 13 and later), or set JAVA_HOME to one'
+    if can_download_jdk; then
+      echo '    Without --no-install, a JDK is downloaded once the other tools are present.'
+    fi
+  fi
 }
 
 missing_things() {
@@ -119,54 +98,77 @@ missing_things() {
   done
 }
 
-# require [--no-install] THING...: returns once all are there, else ends with one message that lists
-# all that is missing.
+# require [--no-install] THING...: installs the missing tools, or exits with one message that lists them.
 require() {
-  local install=yes missing packages
+  local install=yes missing thing
   if [ "${1:-}" = --no-install ]; then
     install=no
     shift
   fi
+  case " $* " in *' jdk '*) find_jdk25 >/dev/null ;; esac # reports a wrong KEELSON_JAVA_HOME
   missing=$(missing_things "$@")
   [ -n "$missing" ] || return 0
   if [ "$install" = yes ] && may_install; then
-    packages=$(for thing in $missing; do package_of "$thing"; done)
-    install_packages "$packages"
+    (lock 9 'another installation' && install_missing "$@" 9<&-) 9<"$build_tools/machine.sh" || exit
     missing=$(missing_things "$@")
-    [ -n "$missing" ] || return 0
   fi
-  fail "missing on this machine:
+  if [ "$install" = yes ] && [ "$missing" = jdk ] && can_download_jdk; then
+    if is_there curl || is_there wget; then
+      download_jdk || exit
+      return 0
+    fi
+  fi
+  [ -n "$missing" ] || return 0
+  if [[ $missing == *jdk* ]] && can_download_jdk && ! is_there curl && ! is_there wget; then
+    missing="$missing curl"
+  fi
+  fail "required tools are missing:
 $(for thing in $missing; do remedy "$thing"; done)"
 }
 
-# Installs nothing where one is unknown: what is missing is then told as a whole.
-install_packages() {
-  local package
-  # One name a line, and no name has a space.
-  # shellcheck disable=SC2086
-  set -- $1
+# install_missing THING...: installs the Debian packages that exist for the missing tools. If there is
+# none for the JDK, installs the tools that download it.
+install_missing() {
+  local missing thing package packages=()
+  missing=$(missing_things "$@")
+  [ -n "$missing" ] || return 0
   as_root apt-get update -qq >&2 || true
-  for package in "$@"; do
-    has_package "$package" || return 0
+  for thing in $missing; do
+    if [ "$thing" = jdk ] && [ -n "${KEELSON_JAVA_HOME:-}" ]; then
+      continue
+    elif [ "$thing" = jdk ] && ! has_package "$(package_of jdk)"; then
+      thing=$(download_packages)
+    else
+      thing=$(package_of "$thing")
+    fi
+    for package in $thing; do
+      if has_package "$package"; then packages+=("$package"); fi
+    done
   done
-  printf 'Installing with apt-get: %s\n' "$*" >&2
+  [ ${#packages[@]} -gt 0 ] || return 0
+  printf 'Installing with apt-get: %s\n' "${packages[*]}" >&2
   without_services as_root env DEBIAN_FRONTEND=noninteractive \
-    apt-get install -y -qq --no-install-recommends "$@" >/dev/null ||
-    fail "apt-get could not install $*"
+    apt-get install -y -qq --no-install-recommends "${packages[@]}" >/dev/null ||
+    fail "apt-get failed to install ${packages[*]}"
 }
 
-# maven ARGUMENT...: runs Maven on the JDK 25, so that the compiler can run in Maven's process.
-# A first argument of --no-install is passed on to require.
+# maven [--no-install] ARGUMENT...: runs Maven on the JDK 25, so that the compiler can run in its process.
 maven() {
-  local no_install=
+  local no_install='' jdk options store
   if [ "${1:-}" = --no-install ]; then
     no_install=$1
     shift
   fi
   require ${no_install:+"$no_install"} jdk mvn
-  local jdk
   jdk=$(find_jdk25)
-  # The last two options silence the JDK's warnings about Maven's own libraries.
-  JAVA_HOME=$jdk JAVA25_HOME=$jdk MAVEN_OPTS=${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC \
---sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED} mvn -B -ntp "$@"
+  # The first two options silence the JDK's warnings about Maven's own libraries.
+  options="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED"
+  # Like an installed JDK, a downloaded one must trust the system's CAs, such as that of a company's proxy.
+  if [[ $jdk == *keelson/jdks/jdk-* ]]; then
+    for store in /etc/ssl/certs/java/cacerts /etc/pki/java/cacerts; do
+      [ ! -r "$store" ] || options="$options -Djavax.net.ssl.trustStore=$store"
+    done
+  fi
+  JAVA_HOME=$jdk JAVA25_HOME=$jdk MAVEN_OPTS="$options ${MAVEN_OPTS:--XX:TieredStopAtLevel=1 -XX:+UseSerialGC}" \
+    mvn -B -ntp "$@"
 }

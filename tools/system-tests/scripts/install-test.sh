@@ -6,11 +6,11 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
 
 usage() {
   cat <<'TXT'
-tools/system-tests/scripts/install-test.sh [suite ...]     without suites: bookworm trixie
-tools/system-tests/scripts/install-test.sh able            only whether this machine can run it
+tools/system-tests/scripts/install-test.sh [suite ...]     default: bookworm trixie
+tools/system-tests/scripts/install-test.sh able            only check whether this machine can run the test
 
-Ends with 0 if all worked, with 1 if something did not, and with 77 and one line if this machine
-cannot run it. The trees are kept in .keelson/trees for the next run.
+Exits with 0 on success, 1 on failure, and 77 if this machine cannot run the test.
+The Debian systems are kept in .keelson/trees for the next run.
 TXT
 }
 
@@ -26,8 +26,8 @@ skip() {
   exit 77
 }
 
-# shellcheck source=tools/system-tests/scripts/trees.sh
-. "$root/tools/system-tests/scripts/trees.sh"
+# shellcheck source=tools/build/trees.sh
+. "$root/tools/build/trees.sh"
 
 packages=$root/target/package
 # Of the second generation; beside the first one where the machine has both.
@@ -45,7 +45,7 @@ require_rights() {
 
 require_packages() {
   [ -n "$(find "$packages" -name 'keelson_*.deb' 2>/dev/null)" ] ||
-    fail 'nothing to install: ./dev package'
+    fail 'no packages found: run ./dev package'
 }
 
 # Starts systemd in the tree, with a network, processes and mounts of its own: all end with it.
@@ -94,7 +94,7 @@ boot() {
     kill -0 "$machine" 2>/dev/null || break
     sleep 0.2
   done
-  skip "systemd does not start in a namespace here; $tree.boot.log may say why"
+  skip "systemd does not start in a namespace here; see $tree.boot.log"
 }
 
 # Runs a command on the machine, by the namespaces of its process 1.
@@ -130,7 +130,7 @@ try() {
   install -m 755 "$root/tools/system-tests/scripts/try-installed" "$tree/usr/local/bin/"
   boot "$tree"
   say "Debian $suite:"
-  inside /usr/local/bin/try-installed /packages || fail "on Debian $suite it does not work"
+  inside /usr/local/bin/try-installed /packages || fail "failed on Debian $suite"
   shut_down
   rm -rf --one-file-system "${tree:?}"
 }

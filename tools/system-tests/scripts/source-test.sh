@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# Runs the README's two commands in a fresh clone on bare Debian systems: on Debian 12 as a user who may
-# install nothing, on others as root. Needs root, and the package registries.
+# Runs the README's two commands in a fresh clone on bare Debian systems, which have neither Java nor
+# Maven. Needs root and access to the package registries.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
 
 usage() {
   cat <<'TXT'
-tools/system-tests/scripts/source-test.sh [suite ...]     without suites: bookworm trixie
+tools/system-tests/scripts/source-test.sh [--all-tests] [suite ...]     default: bookworm trixie
 
-Ends with 0 if all worked, with 1 if something did not, and with 77 and one line if this machine
-cannot run it. Debian 12 has no JDK 25: there the one of this machine is put into /opt.
+Runs ./keelson up, then ./dev test for one test class; with --all-tests, plain ./dev test.
+Debian 12 (bookworm) has no JDK 25 package, so the JDK is downloaded there.
+Exits with 0 on success, 1 on failure, and 77 if this machine cannot run the test.
 TXT
 }
 
@@ -25,10 +26,8 @@ skip() {
   exit 77
 }
 
-# shellcheck source=tools/system-tests/scripts/trees.sh
-. "$root/tools/system-tests/scripts/trees.sh"
-# shellcheck source=tools/build/machine.sh
-. "$root/tools/build/machine.sh"
+# shellcheck source=tools/build/trees.sh
+. "$root/tools/build/trees.sh"
 
 # The machine's names, certificates and registries: what a bare machine has from its network.
 copy_network() {
@@ -50,38 +49,37 @@ inside() {
     mount --bind "$tree" "$tree"
     mount -t proc proc "$tree/proc"
     mount --rbind /dev "$tree/dev"
-    if [ -d "$tree/opt/jdk-25" ]; then
-      mount --bind "$JDK" "$tree/opt/jdk-25"
-    fi
-    exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root chroot "$tree" "$@"
+    exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root \
+      ${KEELSON_JDK_MIRROR:+"KEELSON_JDK_MIRROR=$KEELSON_JDK_MIRROR"} chroot "$tree" "$@"
   ' inside "$tree" "$@"
 }
 
 try() {
-  local suite=$1 who=as_root
+  local suite=$1
   local tree=$trees/source-$suite
   unpack_tree "$suite" "$tree"
+  # Debian's own container images have no CA certificates.
+  inside "$tree" dpkg --purge ca-certificates openssl >/dev/null
   copy_network "$tree"
   git clone -q --no-hardlinks "$root" "$tree/home/keelson"
   install -m 755 "$root/tools/system-tests/scripts/try-source" "$tree/usr/local/bin/"
-  if [ "$suite" = bookworm ]; then
-    mkdir "$tree/opt/jdk-25"
-    who=as_newcomer
-  fi
   say "Debian $suite:"
-  inside "$tree" /usr/local/bin/try-source "$who" || fail "on Debian $suite it does not work"
+  inside "$tree" /usr/local/bin/try-source "$suite" "$tests" || fail "failed on Debian $suite"
   rm -rf --one-file-system "${tree:?}"
 }
 
+tests=one
 case ${1:-} in
+  --all-tests)
+    tests=all
+    shift
+    ;;
   -h | --help | help)
     usage
     exit
     ;;
 esac
 [ $# -gt 0 ] || set -- bookworm trixie
-JDK=$(find_jdk25)
-export JDK
 require_trees
 for suite in "$@"; do
   try "$suite"

@@ -3,6 +3,7 @@ package dev.keelson.cli.distribution;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -26,6 +27,9 @@ public final class FinishDistribution {
   public static void main(String[] args) throws IOException, InterruptedException {
     Path home = Path.of(args[0]).toAbsolutePath();
     writeClassPath(home);
+    // Maven does not reliably preserve the mode of the resources that it copies.
+    Files.setPosixFilePermissions(
+        home.resolve("bin/keelson"), PosixFilePermissions.fromString("rwxr-xr-x"));
     if (!Boolean.parseBoolean(args[1])) {
       warnWithout(new AotCache(home).make(), "members", AotCache.log(home));
       warnWithout(new CommandCache(home).make(), "commands", CommandCache.log(home));
@@ -36,9 +40,9 @@ public final class FinishDistribution {
   private static void warnWithout(boolean made, String whose, Path log) {
     if (!made) {
       System.out.println(
-          "[WARNING] no AOT cache, "
+          "[WARNING] failed to create an AOT cache, so "
               + whose
-              + " will start slower; the training run says why: "
+              + " will start more slowly; see "
               + log);
     }
   }

@@ -71,7 +71,7 @@ public final class TrainingRun {
     command.add(TrainingLoad.class.getName());
     command.addAll(endpoints);
     if (!AotCache.succeeds(new ProcessBuilder(command).inheritIO().start())) {
-      throw new IOException("the members did not serve the load");
+      throw new IOException("the training run failed: the members did not serve its requests");
     }
   }
 

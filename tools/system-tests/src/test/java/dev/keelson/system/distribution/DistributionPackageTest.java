@@ -11,14 +11,30 @@ import org.junit.jupiter.api.io.TempDir;
 /** Installs the tarball and the Debian package on systems without anything else. */
 @Tag("full")
 class DistributionPackageTest {
+  private static final String INSTALL_TEST = "tools/system-tests/scripts/install-test.sh";
+  private static boolean packaged;
+
   @TempDir private Path scratch;
 
   @Test
-  void bothServeOnBareDebians() throws IOException, InterruptedException {
-    var able = DeployScript.run(scratch, "tools/system-tests/scripts/install-test.sh", "able");
+  void bothServeOnDebian12() throws IOException, InterruptedException {
+    installOn("bookworm");
+  }
+
+  @Test
+  @Tag("extended")
+  void bothServeOnDebian13() throws IOException, InterruptedException {
+    installOn("trixie");
+  }
+
+  private void installOn(String suite) throws IOException, InterruptedException {
+    var able = DeployScript.run(scratch, INSTALL_TEST, "able");
     assumeTrue(!able.isSkipped(), able::lastLine);
 
-    DeployScript.run(scratch, "deploy/package.sh", "built").assertWorked();
-    DeployScript.run(scratch, "tools/system-tests/scripts/install-test.sh").assertWorked();
+    if (!packaged) {
+      DeployScript.run(scratch, "deploy/package.sh", "built").assertWorked();
+      packaged = true;
+    }
+    DeployScript.run(scratch, INSTALL_TEST, suite).assertWorked();
   }
 }
