@@ -78,7 +78,7 @@ find_jdk25() {
   cached_jdk || printf '%s' "$jre"
 }
 
-# Prints the Debian packages that downloading the first pinned JDK needs and this machine lacks.
+# Prints the Debian packages that downloading a pinned JDK needs and this machine lacks.
 download_packages() {
   command -v curl >/dev/null || command -v wget >/dev/null || echo curl
   [ -e /etc/ssl/certs/ca-certificates.crt ] || echo ca-certificates
@@ -127,12 +127,12 @@ install_jdk() {
     return 1
   fi
   printf 'Downloading a JDK 25 into %s from %s\n' "$cache" "$shown" >&2
-  mkdir "$scratch/$sum" || return 1
+  rm -rf "${scratch:?}"/* && mkdir "$scratch/unpacked" || return 1
   if ! fetch "$url" "$archive"; then
     problem='the download failed'
   elif ! actual=$(sha256_of "$archive") || [ "${actual%% *}" != "$sum" ]; then
     problem="its SHA-256 is ${actual%% *}, but must be $sum"
-  elif ! unpacked=$(unpack_jdk "$archive" "$scratch/$sum"); then
+  elif ! unpacked=$(unpack_jdk "$archive" "$scratch/unpacked"); then
     problem="unpacking failed; check the free disk space in $cache"
   elif ! actual=$("$unpacked/bin/java" -version 2>&1); then
     problem="it does not run on this system: $actual"

@@ -59,9 +59,11 @@ try() {
   local tree=$trees/source-$suite
   unpack_tree "$suite" "$tree"
   # Debian's own container images have no CA certificates.
-  inside "$tree" dpkg --purge ca-certificates openssl >/dev/null
+  inside "$tree" env DEBIAN_FRONTEND=noninteractive dpkg --purge ca-certificates openssl >/dev/null
   copy_network "$tree"
   git clone -q --no-hardlinks "$root" "$tree/home/keelson"
+  # This test uses only package registries, like the rest of the build.
+  sed -i '\,https://github.com/,d' "$tree/home/keelson/tools/build/jdks.txt"
   install -m 755 "$root/tools/system-tests/scripts/try-source" "$tree/usr/local/bin/"
   say "Debian $suite:"
   inside "$tree" /usr/local/bin/try-source "$suite" "$tests" || fail "failed on Debian $suite"

@@ -13,11 +13,22 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The launcher in a source tree in which nothing is built yet. */
+/** {@code ./keelson} in a source tree in which nothing is built yet. */
 class LauncherTest {
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final String USAGE = "cli/src/main/resources/dev/keelson/cli/usage.txt";
+  private static final List<String> SCRIPTS =
+      List.of(
+          "keelson",
+          "tools/build/first-build.sh",
+          "tools/build/machine.sh",
+          "tools/build/jdk.sh",
+          "tools/build/jdks.txt",
+          "tools/build/run-tool",
+          USAGE);
 
   @TempDir private Path scratch;
   private Path tree;
@@ -25,7 +36,7 @@ class LauncherTest {
   @BeforeEach
   void copyWhatTheLauncherReads() throws IOException {
     tree = scratch.resolve("tree");
-    for (String file : List.of("keelson", "tools/build/machine.sh", USAGE)) {
+    for (String file : SCRIPTS) {
       Path copy = tree.resolve(file);
       Files.createDirectories(copy.getParent());
       Files.copy(ROOT.resolve(file), copy);
@@ -46,7 +57,7 @@ class LauncherTest {
     try (var keelson = launch(List.of(), Map.of(), "sevrer")) {
       assertThat(keelson.awaitExit()).isEqualTo(2);
       assertThat(keelson.lines())
-          .containsExactly("keelson: unknown command 'sevrer'; ./keelson help lists them");
+          .containsExactly("keelson: unknown command 'sevrer'; run ./keelson help for a list");
     }
   }
 
@@ -65,8 +76,9 @@ class LauncherTest {
     try (var keelson = launch(List.of(), environment, "up", "--no-install")) {
       assertThat(keelson.awaitExit()).isEqualTo(1);
       assertThat(keelson.lines())
-          .startsWith("keelson: missing on this machine:")
-          .anyMatch(line -> line.contains("a JDK 25: apt-get install openjdk-25-jdk-headless"))
+          .startsWith("keelson: required tools are missing:")
+          .anyMatch(
+              line -> line.contains("a JDK 25: KEELSON_JAVA_HOME=" + jre + " has no compiler"))
           .contains("  mvn: apt-get install maven");
     }
   }
@@ -85,7 +97,7 @@ class LauncherTest {
       assertThat(keelson.lines())
           .singleElement()
           .asString()
-          .contains("may not write to " + tree.toRealPath());
+          .contains("cannot write to " + tree.toRealPath());
     } finally {
       Files.setPosixFilePermissions(tree, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
@@ -95,6 +107,30 @@ class LauncherTest {
   void aServiceWithoutAHomeIsServed() throws IOException, InterruptedException {
     try (var keelson = launch(List.of("env", "-u", "HOME", "-u", "JAVA_HOME"), Map.of(), "help")) {
       assertThat(keelson.awaitExit()).isZero();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "simulate, tools/simulation, dev.keelson.simulation.Main simulate --help",
+    "chaos, chaos-tests, dev.keelson.chaos.Main chaos --help",
+    "example, examples, dev.keelson.examples.Main --help",
+    "bench-clients, tools/bench-extra, dev.keelson.clientbench.Main --help",
+    "bench-control-plane, tools/bench-extra, kubernetes.ControlPlaneBench --help"
+  })
+  void developerCommandsKeepTheirReleasedSpelling(String command, String module, String end)
+      throws IOException, InterruptedException {
+    Files.createFile(Files.createDirectories(tree.resolve("cli/target/dist")).resolve("complete"));
+    Path built = Files.createDirectories(tree.resolve(module).resolve("target/quick"));
+    Files.writeString(built.resolve("class-path"), "library.jar");
+    var environment =
+        Map.of("KEELSON_JAVA_HOME", FakeJdk.create(scratch.resolve("jdk")).toString());
+
+    try (var keelson = launch(List.of(), environment, command, "--help")) {
+      assertThat(keelson.awaitExit()).isZero();
+      assertThat(String.join(" ", keelson.lines()))
+          .contains("-Dkeelson.root=" + tree.toRealPath(), "library.jar")
+          .endsWith(end);
     }
   }
 

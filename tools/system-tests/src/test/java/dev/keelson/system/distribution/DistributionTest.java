@@ -58,7 +58,8 @@ class DistributionTest {
     try (var keelson = launch(environment, ROOT.resolve("keelson"), "version")) {
       assertThat(keelson.awaitExit()).isEqualTo(1);
       assertThat(keelson.lines())
-          .containsExactly("keelson: KEELSON_JAVA_HOME=" + scratch + " is not a Java 25 installation");
+          .containsExactly(
+              "keelson: KEELSON_JAVA_HOME=" + scratch + " is not a Java 25 installation");
     }
   }
 
