@@ -103,6 +103,16 @@ public final class TestCluster implements AutoCloseable {
     delete(dataDir(member));
   }
 
+  /** Copies the files of a stopped member. A running one replaces its files at any time. */
+  public static Path copy(Path from, Path to) throws IOException {
+    try (var files = Files.walk(from)) {
+      for (var file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+    return to;
+  }
+
   public static void delete(Path directory) throws IOException {
     try (var files = Files.walk(directory)) {
       for (var file : files.sorted(Comparator.reverseOrder()).toList()) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.server.Machine;
-import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.MemberTable;
@@ -63,22 +62,5 @@ class BackupGuardTest {
     var running = initial.with(initial.find(other).orElseThrow().published("b", List.of()));
 
     assertThat(enter(Optional.of(running)).identity().clusterId()).isEqualTo(initial.clusterId());
-  }
-
-  private static final class UnexpectedEvents implements MemberEvents {
-    @Override
-    public void memberFailed(String worker, Throwable cause) {
-      throw new AssertionError(worker, cause);
-    }
-
-    @Override
-    public void memberRemoved() {
-      throw new AssertionError("removed");
-    }
-
-    @Override
-    public void memberExpelled(MemberStop how) {
-      throw new AssertionError(how);
-    }
   }
 }

@@ -3,17 +3,20 @@ package dev.keelson.server.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.raft.LogPosition;
+import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
+import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** After a crash before the first flush, only the WAL holds the acknowledged writes. */
 class WalLocationTest {
-  @TempDir private Path live;
   @TempDir private Path directory;
 
   @Test
@@ -37,7 +40,7 @@ class WalLocationTest {
   @Test
   void aForgottenWalDirIsRefusedUntilTheWalIsMovedBack() throws StartException, IOException {
     Path wal = directory.resolve("fast-disk");
-    writeAndCrash("--wal-dir=" + live.resolve("fast-disk"));
+    writeAndCrash("--wal-dir=" + wal);
 
     try (var cluster = new TestCluster(directory, 1)) {
       assertThatThrownBy(() -> cluster.start(0))
@@ -67,15 +70,29 @@ class WalLocationTest {
     }
   }
 
-  /** Copies the files of a running member, because even a kill in this JVM flushes the store. */
+  /**
+   * Leaves a WAL with a write and a store without it. Even a kill in this JVM flushes the store, so
+   * the store is put back as it was before the member first ran. Files are copied only while
+   * nothing has them open.
+   */
   private void writeAndCrash(String... flags) throws StartException, IOException {
-    try (var cluster = new TestCluster(live, 1, flags).startAll()) {
-      cluster.client(0).put("k", "1");
-      try (var files = Files.walk(live)) {
-        for (Path file : files.skip(1).toList()) {
-          Files.copy(file, directory.resolve(live.relativize(file)));
-        }
+    try (var cluster = new TestCluster(directory, 1, flags)) {
+      var config = cluster.config(0);
+      var context =
+          Machine.own(config).startupContext((_, _) -> Optional.empty(), new UnexpectedEvents());
+      try (var storage = MemberStorage.open(config, context)) {
+        assertThat(storage.store().current().applied()).isEqualTo(LogPosition.ZERO);
       }
+      Path state = cluster.home(0).resolve(ServerConfig.Identity.STATE);
+      Path unflushed = directory.resolve("unflushed");
+      TestCluster.copy(state, unflushed);
+
+      cluster.start(0);
+      cluster.client(0).put("k", "1");
+      cluster.stop(0);
+
+      TestCluster.delete(state);
+      Files.move(unflushed, state);
     }
   }
 }

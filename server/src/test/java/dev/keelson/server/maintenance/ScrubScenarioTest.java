@@ -13,9 +13,12 @@ import dev.keelson.server.TestCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -78,9 +81,9 @@ class ScrubScenarioTest {
     try (var cluster = new TestCluster(directory, 3, OFTEN).startAll()) {
       fill(cluster);
       cluster.stop(VICTIM);
+      Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
       cluster.start(VICTIM);
       var stop = stopOf(cluster.server(VICTIM));
-      Path table = largestTable(cluster.home(VICTIM).resolve("state"));
 
       flip(table, 100);
 
@@ -101,9 +104,10 @@ class ScrubScenarioTest {
     try (var cluster = new TestCluster(directory, 3).startAll()) {
       fill(cluster);
       cluster.stop(VICTIM);
+      Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
       cluster.start(VICTIM);
       var stop = stopOf(cluster.server(VICTIM));
-      flip(largestTable(cluster.home(VICTIM).resolve("state")), 100);
+      flip(table, 100);
 
       assertThatThrownBy(() -> readAll(cluster.client(VICTIM))).isNotNull();
 
@@ -154,13 +158,20 @@ class ScrubScenarioTest {
     }
   }
 
-  private static Path largestTable(Path state) throws IOException {
+  /**
+   * Call it while the member is stopped. RocksDB may replace the tables of the indexes right after
+   * a start, so this picks one whose properties name the column family of the values.
+   */
+  private static Path largestTableOfValues(Path state) throws IOException {
+    var tables = new ArrayList<Path>();
     try (var files = Files.walk(state)) {
-      return files
-          .filter(file -> file.toString().endsWith(".sst"))
-          .max(Comparator.comparingLong(file -> file.toFile().length()))
-          .orElseThrow();
+      for (Path file : files.filter(one -> one.toString().endsWith(".sst")).toList()) {
+        if (Files.readString(file, StandardCharsets.ISO_8859_1).contains("changes")) {
+          tables.add(file);
+        }
+      }
     }
+    return Collections.max(tables, Comparator.comparingLong(file -> file.toFile().length()));
   }
 
   private static void flip(Path file, long at) throws IOException {
