@@ -29,7 +29,7 @@ class RejoinProcessTest {
       cluster.member(1).start();
 
       wiped.awaitLine("starting the member again to rejoin its cluster");
-      wiped.awaitLine("this member is back as a voter");
+      wiped.awaitLine("this member has rejoined as a voter");
       assertThat(wiped.isAlive()).isTrue();
       assertThat(cluster.member(0).logText() + cluster.member(1).logText())
           .contains("replaced a member automatically name=" + wiped.spec().name());

@@ -43,7 +43,7 @@ final class AuthSetup {
     if (wanted >= MIN_COST && wanted <= MAX_COST) {
       return wanted;
     }
-    log.warn("--bcrypt-cost={} is not one of 4 to 31: taking {}", wanted, DEFAULT_COST);
+    log.warn("--bcrypt-cost={} is outside the range 4 to 31; using {}", wanted, DEFAULT_COST);
     return DEFAULT_COST;
   }
 }

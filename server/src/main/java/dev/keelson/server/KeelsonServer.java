@@ -131,7 +131,7 @@ public final class KeelsonServer implements AutoCloseable {
     try {
       return stop.get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("it ends without an exception", e);
+      throw new IllegalStateException("shutdown failed unexpectedly", e);
     }
   }
 
@@ -146,7 +146,7 @@ public final class KeelsonServer implements AutoCloseable {
       CompletableFuture.anyOf(published, stop).get();
       return isRunning();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("neither ends with an exception", e);
+      throw new IllegalStateException("shutdown failed unexpectedly", e);
     }
   }
 
@@ -158,7 +158,7 @@ public final class KeelsonServer implements AutoCloseable {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      throw new IllegalStateException("it ends without an exception", e);
+      throw new IllegalStateException("shutdown failed unexpectedly", e);
     }
   }
 
@@ -170,7 +170,7 @@ public final class KeelsonServer implements AutoCloseable {
     try {
       return result.get();
     } catch (ExecutionException e) {
-      throw new IllegalStateException("neither part ends with an exception", e);
+      throw new IllegalStateException("shutdown failed unexpectedly", e);
     }
   }
 
@@ -243,12 +243,12 @@ public final class KeelsonServer implements AutoCloseable {
    * @return on how many
    */
   public int onEventLoops(Runnable task) {
-    int clients = requireNonNull(clientPort, "set when the member has started").onEventLoops(task);
+    int clients = requireNonNull(clientPort, "the member has not started").onEventLoops(task);
     return transport().onEventLoop(task) ? clients + 1 : clients;
   }
 
   private MemberCore core() {
-    return requireNonNull(core, "set when the member has started");
+    return requireNonNull(core, "the member has not started");
   }
 
   private void shutDown() {
@@ -289,7 +289,7 @@ public final class KeelsonServer implements AutoCloseable {
       var files = MemberDirectory.of(disk, identity.dataDir(), identity.walDir());
       new DivergedMarker(disk, files.home()).set(String.valueOf(cause.getMessage()));
     } catch (IOException e) {
-      log.error("cannot note in the data directory that it is damaged", e);
+      log.error("failed to mark the data directory as corrupt", e);
     }
   }
 
@@ -299,13 +299,13 @@ public final class KeelsonServer implements AutoCloseable {
       return;
     }
     switch (how) {
-      case MemberStop.Replaced(var detail, _) -> log.error("member stops: {}", detail);
+      case MemberStop.Replaced(var detail, _) -> log.error("stopping member: {}", detail);
       case MemberStop.Removed _ ->
           log.warn(
-              "member was removed from the cluster for good and stops; delete its data directory"
-                  + " {} before it is added again",
+              "stopping member: it was permanently removed from the cluster; delete its"
+                  + " data directory {} before you add it again",
               config.identity().dataDir());
-      case MemberStop.OtherData(var reason) -> log.error("member stops: {}", reason);
+      case MemberStop.OtherData(var reason) -> log.error("stopping member: {}", reason);
       case MemberStop.Closed _, MemberStop.Failed _ -> {}
     }
     CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
@@ -371,14 +371,14 @@ public final class KeelsonServer implements AutoCloseable {
   }
 
   private CertificateWatch certificates() {
-    return requireNonNull(certificates, "opened first");
+    return requireNonNull(certificates, "the certificates are not loaded yet");
   }
 
   private void leaveInOrder(ShutdownLeaderTransfer handOver) {
     if (killed || hasFailed()) {
       // A member that has failed serves no client any more (DK-stop), but a peer may lead the
       // sooner.
-      requireNonNull(clientPort, "opened before").breakOff();
+      requireNonNull(clientPort, "the client port is not open yet").breakOff();
     }
     if (!killed) {
       handOver.close();
@@ -440,7 +440,7 @@ public final class KeelsonServer implements AutoCloseable {
   }
 
   private NettyPeerTransport transport() {
-    return requireNonNull(transport, "made while the core is opened");
+    return requireNonNull(transport, "the peer transport is not created yet");
   }
 
   private void listenToPeers(MemberCore core) throws StartException {
@@ -512,8 +512,8 @@ public final class KeelsonServer implements AutoCloseable {
       return tracing.calls();
     } catch (NoClassDefFoundError e) {
       throw new StartException(
-          "--enable-distributed-tracing needs OpenTelemetry's SDK and OTLP exporter on the class"
-              + " path, which lacks "
+          "--enable-distributed-tracing requires the OpenTelemetry SDK and OTLP"
+              + " exporter on the class path; missing class: "
               + e.getMessage(),
           e);
     }

@@ -280,10 +280,11 @@ public final class MemberCore implements AutoCloseable {
     var rule = QuotaRule.of(configured, diskBytes);
     if (configured == 0 && diskBytes == 0) {
       log.warn(
-          "the file system of {} does not tell its size: no quota; --quota-backend-bytes sets one",
+          "failed to determine the size of the file system of {}, so no storage quota"
+              + " applies; set one with --quota-backend-bytes",
           config.identity().dataDir());
     } else {
-      log.info("quota bytes={} disk={}", rule.reportedBytes(), diskBytes);
+      log.info("storage quota bytes={} disk={}", rule.reportedBytes(), diskBytes);
     }
     return rule;
   }
@@ -293,7 +294,7 @@ public final class MemberCore implements AutoCloseable {
     try {
       return disk.volumes().stream().map(DiskSpace.Volume::totalBytes).toList();
     } catch (IOException e) {
-      throw new StartException("the disk does not tell its size: " + e, e);
+      throw new StartException("failed to determine the disk size: " + e, e);
     }
   }
 

@@ -1,4 +1,4 @@
-/** A running member: everything is wired here, and closed here in reverse order. */
+/** Wires the layers into a running member, and closes them in reverse order. */
 @NullMarked
 package dev.keelson.server;
 

@@ -162,7 +162,8 @@ class KeelsonServerScenarioTest {
       assertThatThrownBy(() -> KeelsonServer.start(config))
           .isInstanceOf(StartException.class)
           .hasMessage(
-              "--%s=http://127.0.0.1:%d: another program uses this port; stop it or choose another"
+              ("--%s=http://127.0.0.1:%d: the port is already in use; stop the process that"
+                      + " uses it, or choose another port")
                   .formatted(flag, taken.getLocalPort()));
     }
   }
@@ -197,10 +198,10 @@ class KeelsonServerScenarioTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "member/notes.txt, holds 'notes.txt' and is not a Keelson data directory",
-    "member/snap/db, not a database of etcd",
-    "state/store-1/CURRENT, holds 'state' and is not a Keelson data directory",
-    "wal/1.wal, holds 'wal' and is not a Keelson data directory"
+    "member/notes.txt, contains 'notes.txt' and is not a Keelson data directory",
+    "member/snap/db, not an etcd database",
+    "state/store-1/CURRENT, contains 'state' and is not a Keelson data directory",
+    "wal/1.wal, contains 'wal' and is not a Keelson data directory"
   })
   void dataThatIsNotTheMembersIsRefusedAndLeftAlone(String name, String reason) throws IOException {
     try (var cluster = new TestCluster(directory, 1)) {
@@ -227,7 +228,7 @@ class KeelsonServerScenarioTest {
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("belongs to member 'm0'")
-          .hasMessageContaining("told to be 'm1'");
+          .hasMessageContaining("configured as 'm1'");
     }
   }
 
@@ -257,7 +258,7 @@ class KeelsonServerScenarioTest {
 
       assertThatThrownBy(() -> cluster.start(0))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("lost or exchanged");
+          .hasMessageContaining("lost or replaced");
     }
   }
 

@@ -10,7 +10,9 @@ import java.util.regex.Pattern;
 public final class ComplaintChecker implements Checker {
   /** Slowness, which a busy machine can cause in a sound member; other checkers judge durations. */
   private static final Pattern SLOW =
-      Pattern.compile("makes no progress|do(es)? not answer|nothing is applied any more");
+      Pattern.compile(
+          "makes no progress|do(es)? not answer|nothing is applied any more"
+              + "|(WAL disk|apply loop) is stalled");
 
   private final Map<String, Consequences> explained;
 

@@ -38,7 +38,7 @@ class ComplaintCheckerTest {
 
   @Test
   void thatSomethingTakesLongIsNoMistake() {
-    String slow = "2026-01-01T00:00:00.000Z ERROR LogStall: the log's disk does not answer ms=1055";
+    String slow = "2026-01-01T00:00:00.000Z ERROR LogStall: WAL disk is stalled ms=1055";
 
     assertThat(new Story().with(complaint(1, 1, 8, slow)).judgedBy(CHECKER).found()).isEmpty();
   }

@@ -79,7 +79,10 @@ class DataDirectoryRestoreTest {
     }
   }
 
-  /** A copy of the files of an idle member is what a kill leaves. */
+  /**
+   * A kill leaves an older store and the WAL of the running member. The store is copied while the
+   * member is stopped, because RocksDB replaces files at any time. The WAL is only appended to.
+   */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void aKilledMemberWithASeparateWalEqualsTheModel(long seed) throws Exception {
@@ -87,6 +90,10 @@ class DataDirectoryRestoreTest {
     Path data = folder.resolve("data");
     Path killed = folder.resolve("killed");
     Path wal = folder.resolve("wal");
+    try (var member = new ModelMember(data)) {
+      member.start("--wal-dir=" + wal);
+    }
+    copy(data, killed);
     try (var restored = new ModelMember(folder.resolve("new"))) {
       try (var member = new ModelMember(data).start("--wal-dir=" + wal)) {
         for (int i = 0; i < 100; i++) {
@@ -94,7 +101,6 @@ class DataDirectoryRestoreTest {
         }
         assertThat(restored.restore(data, "--source-wal-dir=" + wal).said())
             .contains("is in use by another process: stop the member first");
-        copy(data, killed);
         Files.createDirectory(folder.resolve("killed-wal"));
         try (var segments = Files.newDirectoryStream(wal, "*.wal")) {
           for (Path segment : segments) {

@@ -159,6 +159,6 @@ class EtcdutlTest {
                 1,
                 "Error: invalid database: "
                     + file
-                    + ": end: the file is cut: 1000000 of 2142208 bytes are there\n"));
+                    + ": end: the file is truncated: found 1000000 of 2142208 bytes\n"));
   }
 }

@@ -222,7 +222,8 @@ class ReleasedBackupsTest {
     assertRefused(
         "lacks the authentication settings and leases as they were at revision 8", "--revision=8");
     assertThat(ranges()).containsExactly("12-14", "9-9", "1-6");
-    var stale = served("those of revision 6 are restored", "--revision=8", "--allow-stale-state");
+    var stale =
+        served("restoring their state at revision 6", "--revision=8", "--allow-stale-state");
     assertThat(String.join("", keys(stale))).isEqualTo("abcdefg");
     var leased = served("lacks the leases as they were at revision 5", "--revision=5");
     assertThat(leased.settings().leases()).isEqualTo(Map.of(100L, 3_600L));

@@ -55,7 +55,7 @@ class RecoverProcessTest {
           .containsExactly(1, true);
       assertThat(Run.of("recover " + dataDir + " " + copyOf(Path.of(dataDir)), environment).said())
           .as("a refusal shows the table by which to choose")
-          .contains("REVISION", "LAST WRITE", "are both of member");
+          .contains("REVISION", "LAST WRITE", "both belong to member");
       String advice = run("recover " + dataDir);
       assertThat(advice).contains("Nothing was changed.", "only m2 and m3 acknowledged");
       String steps = run(lineWith(advice, "  keelson recover ").replace("keelson ", ""));
@@ -82,7 +82,7 @@ class RecoverProcessTest {
     member.kill();
     delete(member.spec().dataDir());
     member.start();
-    member.awaitLine("this member is back as a voter");
+    member.awaitLine("this member has rejoined as a voter");
     member.awaitServing();
     assertThat(run("member list").lines()).hasSize(3).noneMatch(line -> line.endsWith("true"));
   }

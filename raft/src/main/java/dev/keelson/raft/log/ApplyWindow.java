@@ -31,7 +31,10 @@ public final class ApplyWindow {
 
   public void applied(long index) {
     Invariant.check(
-        index <= handedIndex, "applied %d though only %d was handed over", index, handedIndex);
+        index <= handedIndex,
+        "applied index %d exceeds the last index passed to the state machine, %d",
+        index,
+        handedIndex);
     appliedIndex = Math.max(appliedIndex, index);
     while (!outstanding.isEmpty() && outstanding.getFirst().lastIndex() <= index) {
       outstandingBytes -= outstanding.removeFirst().bytes();
@@ -48,7 +51,7 @@ public final class ApplyWindow {
     var entries = log.read(handedIndex + 1, end + 1, limit);
     Invariant.check(
         entries.getFirst().index() == handedIndex + 1,
-        "storage gave entry %d for %d",
+        "storage returned entry %d instead of %d",
         entries.getFirst().index(),
         handedIndex + 1);
     long bytes = 0;

@@ -78,7 +78,10 @@ public final class Durability {
 
   public void persisted(long sequence) {
     Invariant.check(
-        sequence <= lastSequence, "persisted %d of only %d appends", sequence, lastSequence);
+        sequence <= lastSequence,
+        "append %d was reported as persisted, but only %d were issued",
+        sequence,
+        lastSequence);
     persistedSequence = Math.max(persistedSequence, sequence);
     while (!pending.isEmpty() && pending.getFirst().sequence <= sequence) {
       durableIndex = Math.max(durableIndex, pending.removeFirst().lastIndex);

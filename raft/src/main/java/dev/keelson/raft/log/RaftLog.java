@@ -27,7 +27,7 @@ public final class RaftLog {
     this.commit = commit;
     Invariant.check(
         commit >= stable.firstIndex() - 1 && commit <= last.index(),
-        "commit %d outside the log [%d, %d]: was the log cut or lost?",
+        "commit index %d is outside the log [%d, %d]: the log may be truncated or lost",
         commit,
         stable.firstIndex(),
         last.index());
@@ -88,7 +88,7 @@ public final class RaftLog {
     long first = entries.getFirst().index();
     Invariant.check(
         first > commit && first <= last.index() + 1,
-        "append at %d with commit %d and last %d",
+        "cannot append at index %d with commit index %d and last index %d",
         first,
         commit,
         last.index());
@@ -136,7 +136,7 @@ public final class RaftLog {
   public boolean commitTo(long index) {
     Invariant.check(
         index <= last.index(),
-        "commit %d beyond last %d: was the log cut or lost?",
+        "commit index %d exceeds the last index %d: the log may be truncated or lost",
         index,
         last.index());
     if (index <= commit) {
@@ -174,7 +174,10 @@ public final class RaftLog {
   /** A snapshot replaced all entries; storage holds it already. */
   public void resetTo(LogPosition position) {
     Invariant.check(
-        position.index() >= commit, "snapshot at %d behind commit %d", position.index(), commit);
+        position.index() >= commit,
+        "snapshot index %d is behind commit index %d",
+        position.index(),
+        commit);
     Invariant.check(
         stable.firstIndex() == position.index() + 1 && stable.lastIndex() == position.index(),
         "storage holds [%d, %d] after the snapshot at %d",

@@ -1,4 +1,7 @@
-/** The member's log: which part is durable, committed and applied, and where two logs diverge. */
+/**
+ * The Raft log: tracks which entries are durable, committed and applied, and finds where two logs
+ * diverge.
+ */
 @NullMarked
 package dev.keelson.raft.log;
 

@@ -30,7 +30,9 @@ public record Configuration(
     learners = ascending(learners);
     joining = ascending(joining);
     Invariant.check(
-        outgoing.isEmpty() || joining.isEmpty(), "joint, and %s are yet to become voters", joining);
+        outgoing.isEmpty() || joining.isEmpty(),
+        "a joint configuration cannot have pending voters: %s",
+        joining);
   }
 
   /** A first configuration. */

@@ -64,7 +64,8 @@ public final class ConfigurationCodec {
   /** As {@link #decode}, with what was written for the state machine. */
   public static Decoded decodeWithNote(Bytes payload) {
     if (payload.isEmpty() || (payload.at(0) != FIRST_FORMAT && payload.at(0) != FORMAT)) {
-      throw new IllegalArgumentException("not a configuration of a format up to " + FORMAT);
+      throw new IllegalArgumentException(
+          "unsupported configuration format; the newest supported format is " + FORMAT);
     }
     boolean first = payload.at(0) == FIRST_FORMAT;
     var in = new Reader(payload, 1);
@@ -75,7 +76,7 @@ public final class ConfigurationCodec {
     var joining = first ? List.<Long>of() : in.takeIds();
     var note = payload.slice(in.at, payload.length());
     if (first && !note.isEmpty()) {
-      throw new IllegalArgumentException("bytes after the end of a configuration");
+      throw new IllegalArgumentException("unexpected bytes after the configuration");
     }
     return new Decoded(new Configuration(version, voters, outgoing, learners, joining), note);
   }
@@ -100,7 +101,7 @@ public final class ConfigurationCodec {
       long count = take(Integer.BYTES);
       // Checked before anything is allocated by a count that may be garbage.
       if (count * Long.BYTES > in.length() - at) {
-        throw new IllegalArgumentException("a configuration that ends early");
+        throw new IllegalArgumentException("the configuration is truncated");
       }
       var ids = new ArrayList<Long>((int) count);
       for (int i = 0; i < count; i++) {
@@ -111,7 +112,7 @@ public final class ConfigurationCodec {
 
     long take(int width) {
       if (at + width > in.length()) {
-        throw new IllegalArgumentException("a configuration that ends early");
+        throw new IllegalArgumentException("the configuration is truncated");
       }
       long value = 0;
       for (int i = 0; i < width; i++) {

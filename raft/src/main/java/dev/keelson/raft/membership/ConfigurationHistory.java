@@ -52,7 +52,7 @@ public final class ConfigurationHistory {
   public void append(long index, Configuration configuration) {
     Invariant.check(
         index > currentIndex(),
-        "configuration at %d after one at %d: order broken",
+        "configuration at index %d is out of order after index %d",
         index,
         currentIndex());
     history.add(new Dated(index, configuration));
@@ -65,7 +65,8 @@ public final class ConfigurationHistory {
       return false;
     }
     history.removeIf(dated -> dated.index() >= index);
-    Invariant.check(!history.isEmpty(), "log cut at %d: below its first configuration", index);
+    Invariant.check(
+        !history.isEmpty(), "the log was truncated at %d, before its first configuration", index);
     quorum = JointConfig.of(current());
     return true;
   }

@@ -20,7 +20,7 @@ public record MembershipChange(long id, Configuration target, Bytes note) {
   public MembershipChange {
     Invariant.check(
         !target.voters().isEmpty() && !target.isJoint() && target.joining().isEmpty(),
-        "no target of a change: %s",
+        "invalid target of a membership change: %s",
         target);
   }
 

@@ -1,4 +1,4 @@
-/** The mathematics of majorities, single and joint. No state, no effects. */
+/** Quorum calculations for simple and joint majorities. Stateless and free of side effects. */
 @NullMarked
 package dev.keelson.raft.quorum;
 

@@ -1,4 +1,4 @@
-/** Linearizable reads without the log (dissertation 6.4). */
+/** Linearizable reads that bypass the log (ReadIndex, section 6.4 of the Raft dissertation). */
 @NullMarked
 package dev.keelson.raft.read;
 

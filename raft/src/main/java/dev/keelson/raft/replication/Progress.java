@@ -224,7 +224,8 @@ public final class Progress {
   }
 
   void snapshotDelivered(long deliveredIndex) {
-    Invariant.check(state == ProgressState.SNAPSHOT, "snapshot delivered to %d in %s", id, state);
+    Invariant.check(
+        state == ProgressState.SNAPSHOT, "snapshot delivered to member %d in state %s", id, state);
     probeFrom(Math.max(matchIndex, deliveredIndex) + 1);
     snapshotIndex = deliveredIndex;
     // The follower is busy installing. A heartbeat that it answers later makes the leader probe

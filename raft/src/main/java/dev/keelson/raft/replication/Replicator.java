@@ -96,7 +96,7 @@ public final class Replicator {
   public boolean accepted(Progress peer, long matchIndex) {
     Invariant.check(
         matchIndex <= log.lastIndex(),
-        "member %d claims entry %d of term %d, the log ends at %d",
+        "member %d acknowledged entry %d of term %d, but the log ends at %d",
         peer.id(),
         matchIndex,
         term,

@@ -1,4 +1,4 @@
-/** The leader's progress of each follower, and the limits of what is in flight to it. */
+/** The leader's view of each follower's progress, and flow control for in-flight entries. */
 @NullMarked
 package dev.keelson.raft.replication;
 

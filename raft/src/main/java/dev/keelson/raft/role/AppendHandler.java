@@ -85,7 +85,7 @@ final class AppendHandler {
       Entry entry = entries.get(i);
       Invariant.check(
           entry.index() == request.previous().index() + 1 + i && entry.term() <= request.term(),
-          "entry (%d, %d) as number %d after %s in term %d",
+          "invalid entry (%d, %d) at position %d after %s in term %d",
           entry.term(),
           entry.index(),
           i,

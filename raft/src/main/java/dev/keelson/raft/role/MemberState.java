@@ -40,13 +40,13 @@ final class MemberState {
     this.log = new RaftLog(reader, Math.max(hardState.commit(), state.appliedIndex()));
     Invariant.check(
         base >= log.firstIndex() - 1 && base <= state.appliedIndex(),
-        "base %d outside [%d, %d], the log's start and what is applied",
+        "snapshot index %d is outside [%d, %d], the start of the log and the applied" + " index",
         base,
         log.firstIndex() - 1,
         state.appliedIndex());
     Invariant.check(
         hardState.term() >= log.last().term(),
-        "term %d is behind the log's %d",
+        "current term %d is behind the log's last term %d",
         hardState.term(),
         log.last().term());
     this.termAndVote = new TermAndVote(hardState, log.durability());

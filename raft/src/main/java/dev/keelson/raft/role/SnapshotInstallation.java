@@ -52,7 +52,7 @@ final class SnapshotInstallation {
     var position = snapshot.position();
     Invariant.check(
         running && position.equals(target),
-        "installed a snapshot at %s, asked for %s",
+        "installed a snapshot at %s, but expected %s",
         position,
         target);
     running = false;

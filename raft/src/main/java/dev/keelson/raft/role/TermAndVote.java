@@ -28,7 +28,7 @@ final class TermAndVote {
   }
 
   void enter(long newTerm) {
-    Invariant.check(newTerm > term, "term %d after term %d", newTerm, term);
+    Invariant.check(newTerm > term, "new term %d is not greater than term %d", newTerm, term);
     term = newTerm;
     votedFor = 0;
     durability.ballotChanged();

@@ -1,4 +1,4 @@
-/** The effects that one step has collected. */
+/** Collects the effects of one step of the Raft core. */
 @NullMarked
 package dev.keelson.raft.step;
 

@@ -111,7 +111,9 @@ public final class BackupDirectory implements BackupPlace {
   private void requireRoom(long bytes) throws IOException {
     long free = disk.usableBytes(directory);
     if (free < bytes) {
-      throw new IOException("the backup needs %d bytes, %d are free".formatted(bytes, free));
+      throw new IOException(
+          "not enough disk space: the backup needs %d bytes, but %d are free"
+              .formatted(bytes, free));
     }
   }
 
@@ -183,7 +185,7 @@ public final class BackupDirectory implements BackupPlace {
     try (var file = BoltFile.open(part)) {
       List<String> faults = file.check(new Unread(reading));
       if (!faults.isEmpty()) {
-        throw new IOException(part + " is damaged: " + faults.getFirst());
+        throw new IOException(part + " is corrupt: " + faults.getFirst());
       }
     }
   }

@@ -27,7 +27,8 @@ public final class BackupPlaces {
       return new S3Bucket(bucket, S3Connection::open);
     } catch (NoClassDefFoundError e) {
       throw new IOException(
-          "backups in a bucket need the AWS SDK's S3 client on the class path, which lacks "
+          "S3 backups require the S3 client of the AWS SDK on the class path; missing"
+              + " class: "
               + e.getMessage(),
           e);
     }

@@ -241,7 +241,7 @@ public final class Backups implements Round, AutoCloseable {
       long nanos = step();
       retrySeconds = 1;
       if (backupRetryEpochSeconds == 0 && health.recovered()) {
-        log.info("backups work again place={}", place);
+        log.info("backups have recovered place={}", place);
       }
       return nanos;
     } catch (CancelledException e) {

@@ -31,12 +31,12 @@ public final class HistoryOrder {
       throw broken(change.main(), "change " + change.sub() + " is out of order");
     }
     if (change.main() > revision) {
-      throw broken(change.main(), "it comes after the last one, " + revision);
+      throw broken(change.main(), "it follows the last revision, " + revision);
     }
     if (!change.delete() && change.keyValue().getModRevision() != change.main()) {
       throw broken(
           change.main(),
-          "a key there says that it was changed at " + change.keyValue().getModRevision());
+          "a key has the modification revision " + change.keyValue().getModRevision());
     }
     main = change.main();
     sub = change.sub();

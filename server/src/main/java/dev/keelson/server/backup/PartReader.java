@@ -59,7 +59,7 @@ final class PartReader implements Closeable {
     int format = numbers.getInt();
     if (format > Parts.FORMAT) {
       throw new IOException(
-          "%s is of format %d, this version reads %d: use the version that wrote it"
+          ("%s has format %d, but this version reads format %d: use the version that" + " wrote it")
               .formatted(name, format, Parts.FORMAT));
     }
     int headBytes = numbers.getInt();

@@ -254,7 +254,7 @@ final class RestoreSearch {
     }
     return new Problem(
         "",
-        "%s: those of revision %d are restored, and every lease that has keys"
+        "%s: restoring their state at revision %d, and every lease that has keys"
             .formatted(lack, exact),
         true);
   }

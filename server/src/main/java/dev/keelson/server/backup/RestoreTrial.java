@@ -67,20 +67,21 @@ public final class RestoreTrial {
     // The member's own data must go on to have more room than the copy takes.
     boolean isHere = place.local(BackupFile.PREFIX).isPresent();
     if (!isHere && disk.usableBytes(directory) / 2 < backupBytes) {
-      log.warn("the newest backup is not tried: there is no room for a copy place={}", place);
+      log.warn(
+          "skipped the test restore of the newest backup: not enough disk space place={}", place);
       lastEpochSeconds = epochSeconds;
       return;
     }
     try {
       long revision = read(stream, bytes -> listen(reading, bytes));
       lastEpochSeconds = epochSeconds;
-      log.info("the newest backup can be restored place={} revision={}", place, revision);
+      log.info("test restore of the newest backup succeeded place={} revision={}", place, revision);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (IOException | RuntimeException e) {
       failures.increment();
       log.error(
-          "the newest backup cannot be restored place={} reason={}: another one is written now",
+          "test restore of the newest backup failed place={} reason={}: writing a new" + " backup",
           place,
           e.toString());
     } finally {

@@ -1,6 +1,6 @@
 /**
- * Backups: the store as a database file of etcd's, and the changes from one to the next, from which
- * each state in between can be restored.
+ * Backups for point-in-time restore: full backups in etcd's snapshot format, and the changes
+ * between them.
  */
 @NullMarked
 package dev.keelson.server.backup;

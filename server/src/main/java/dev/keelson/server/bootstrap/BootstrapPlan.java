@@ -65,8 +65,9 @@ record BootstrapPlan(
         }
         case Likeness.Different() ->
             throw new StartException(
-                ("--initial-cluster gives member %s the peer URLs %s, but"
-                        + " --initial-advertise-peer-urls is %s, which is another place")
+                ("--initial-cluster lists member %s with the peer URLs %s, but"
+                     + " --initial-advertise-peer-urls is %s, which resolves to a different"
+                     + " address")
                     .formatted(
                         config.identity().name(),
                         String.join(",", told),
@@ -74,8 +75,9 @@ record BootstrapPlan(
         case Likeness.Unknown(var host) -> {
           if (lookUp == LOOK_UPS) {
             throw new StartException(
-                ("no address is known for '%s': --initial-cluster gives member %s the peer URLs %s,"
-                        + " --initial-advertise-peer-urls is %s, and both must be one place")
+                ("failed to resolve host '%s': --initial-cluster lists member %s with the peer URLs"
+                     + " %s and --initial-advertise-peer-urls is %s; both must resolve to the same"
+                     + " address")
                     .formatted(
                         host,
                         config.identity().name(),
@@ -177,7 +179,7 @@ record BootstrapPlan(
     var answers = ask(config, lookup, ASK_EXISTING);
     if (answers.isEmpty()) {
       throw new StartException(
-          "cannot fetch cluster info from peer urls: no member of --initial-cluster answers");
+          "cannot fetch cluster info from peer urls: no member in --initial-cluster" + " responds");
     }
     return latest(answers);
   }
@@ -207,23 +209,26 @@ record BootstrapPlan(
   /** MB-id: an id whose member has run before is nothing for an empty disk. */
   private static void requireFirstStart(ServerConfig config, MemberTable table, long id)
       throws StartException {
-    if (table.isRemoved(id)) {
+    // A member that rejoined is still in the cluster, although its first ID was removed.
+    boolean rejoined = table.isRemoved(id) && Lineage.successor(table, id).isPresent();
+    if (table.isRemoved(id) && !rejoined) {
       throw new StartException(
           "member %x was removed from the cluster; add it again and start it with".formatted(id)
               + " --initial-cluster-state=existing");
     }
-    var known = table.find(id);
-    if (known.isPresent() && known.get().hasRun()) {
+    var known = rejoined ? Lineage.successor(table, id) : table.find(id);
+    if (known.isPresent() && (rejoined || known.get().hasRun())) {
       throw new StartException(
           "member %s has already been bootstrapped, and this data directory is empty: %s"
               .formatted(
                   config.identity().name(),
                   known.get().incarnation() == PeerDisks.RESTORED_ELSEWHERE
-                      ? "the cluster was restored from a backup; restore this member from that, too"
-                      : "its data was lost or its volume is not mounted. If a majority of the"
-                          + " others is running, remove the member, add it again and start it"
-                          + " with --initial-cluster-state=existing; if not, run keelson recover"
-                          + " on the newest remaining data"));
+                      ? "the cluster was restored from a backup; restore this member from the same"
+                            + " backup"
+                      : "its data was lost or its volume is not mounted. If a majority of the other"
+                            + " members is running, remove the member, add it again and start it"
+                            + " with --initial-cluster-state=existing. Otherwise run keelson"
+                            + " recover on the newest remaining data"));
     }
   }
 
@@ -232,13 +237,13 @@ record BootstrapPlan(
     var told = initialUrls(config);
     if (told.size() != table.members().size()) {
       throw new StartException(
-          "member count is unequal: --initial-cluster names %d, the cluster has %d"
+          "member count is unequal: --initial-cluster lists %d, the cluster has %d"
               .formatted(told.size(), table.members().size()));
     }
     for (var entry : told.entrySet()) {
       if (find(table, entry.getValue(), addresses).isEmpty()) {
         throw new StartException(
-            "unmatched member '%s' while checking PeerURLs: the cluster has none at %s"
+            "unmatched member '%s' while checking PeerURLs: the cluster has no member at %s"
                 .formatted(entry.getKey(), String.join(",", entry.getValue())));
       }
     }
@@ -246,7 +251,7 @@ record BootstrapPlan(
         .orElseThrow(
             () ->
                 new StartException(
-                    "no member of the cluster is at %s: add this member first"
+                    "the cluster has no member with the peer URLs %s: run keelson member add first"
                         .formatted(String.join(",", ownPeerUrls(config)))));
   }
 

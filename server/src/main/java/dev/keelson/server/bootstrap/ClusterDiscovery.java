@@ -45,7 +45,7 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
 
   private static InitialCluster found(
       InitialCluster initial, Map<String, List<MemberUrl>> members, String token) {
-    log.info("discovery: the members of the cluster are {}", members);
+    log.info("discovery: found the cluster members {}", members);
     return new InitialCluster(members, initial.state(), token, new Discovery.None());
   }
 
@@ -61,7 +61,8 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
         }
         if (lookUp == LOOK_UPS) {
           throw new StartException(
-              "--discovery-srv=%s: no SRV record leads to --initial-advertise-peer-urls=%s, only %s"
+              ("--discovery-srv=%s: no SRV record matches --initial-advertise-peer-urls=%s;"
+                      + " found %s")
                   .formatted(domain, texts(config.listeners().advertisePeerUrls()), texts(peers)));
         }
       } catch (DiscoveryException e) {
@@ -98,8 +99,8 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
       throws StartException {
     if (config.initialCluster().state() == InitialCluster.State.EXISTING) {
       throw new StartException(
-          "--discovery-endpoints is for a new cluster; name the members of an existing one by"
-              + " --initial-cluster");
+          "--discovery-endpoints can only bootstrap a new cluster; to join an existing"
+              + " cluster, list its members in --initial-cluster");
     }
     var urls = config.listeners().advertisePeerUrls().stream().map(MemberUrl::toString).toList();
     String name = config.identity().name();
@@ -109,7 +110,7 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
           InitialMembers.parse(registry.join(ClusterBirth.memberId(urls, setting.token()), self));
       if (members.getOrDefault(name, List.of()).size() != urls.size()) {
         throw new StartException(
-            "--name=%s: another member has registered under this name too".formatted(name));
+            "--name=%s: another member has already registered with this name".formatted(name));
       }
       return members;
     } catch (DiscoveryException e) {
@@ -119,7 +120,7 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
           e);
     } catch (ConfigException e) {
       throw new StartException(
-          "--discovery-token=%s: a member has registered with something else than its name and"
+          "--discovery-token=%s: invalid member registration, expected a name and peer"
                   .formatted(setting.token())
               + " URLs: "
               + e.line(),

@@ -69,7 +69,7 @@ public final class DivergedMarker {
       file.read(buffer, 0);
     }
     throw new CorruptDataException(
-        "%s cannot be used again: %s"
+        "cannot start from the data directory %s: %s"
             .formatted(
                 directory,
                 new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8)));

@@ -51,7 +51,7 @@ public record DivergenceReporter(Replica replica, DivergedMarker marker)
       marker.set(reason);
     } catch (IOException e) {
       // It stops all the same; its next start will be found out by the next comparison.
-      log.error("cannot note in the data directory that the state has diverged", e);
+      log.error("failed to record in the data directory that the state has diverged", e);
     }
   }
 }

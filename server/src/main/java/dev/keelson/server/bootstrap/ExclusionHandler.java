@@ -184,7 +184,7 @@ public final class ExclusionHandler implements MemberFailure {
       boolean heals = Readmission.heals(exclusion, config, storage);
       String next =
           heals
-              ? "the next start moves its data aside and rejoins under a new id"
+              ? "the next start moves its data aside and rejoins with a new ID"
               : Readmission.advice(exclusion);
       context
           .events()
@@ -200,7 +200,7 @@ public final class ExclusionHandler implements MemberFailure {
     try {
       exclusion.write(context.disk(), storage.files().home());
     } catch (IOException e) {
-      log.warn("cannot record in the data directory why this member stops: {}", e.toString());
+      log.warn("failed to record in the data directory why this member stops: {}", e.toString());
     }
     return true;
   }

@@ -44,7 +44,8 @@ public final class ListenFailure {
         taken
             .map(
                 url ->
-                    "--%s=%s: another program uses this port; stop it or choose another"
+                    ("--%s=%s: the port is already in use; stop the process that uses it, or"
+                            + " choose another port")
                         .formatted(flag, url))
             .orElseGet(() -> "--%s: %s".formatted(flag, withReason(failure, reason))),
         failure);

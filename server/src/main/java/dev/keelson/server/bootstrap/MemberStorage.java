@@ -202,7 +202,8 @@ public final class MemberStorage implements AutoCloseable {
     if (!FormerData.canMoveAside(place.dataDir(), files) || !isMissed(config, context)) {
       throw new CorruptDataException(
           missing.get(),
-          "put that back, or start this member while a majority of the others serves");
+          "restore the missing directory, or start this member while a majority of the"
+              + " other members is running");
     }
     FormerData.moveAside(disk, place.dataDir(), files);
   }
@@ -305,7 +306,8 @@ public final class MemberStorage implements AutoCloseable {
     // A member that was replaced starts, and learns from its peers who has its place now.
     if (table.isRemoved(id) && Lineage.successor(table, id).isEmpty()) {
       throw new RemovedException(
-          "member %x was removed from the cluster for good; delete %s before the member is added"
+          ("member %x was permanently removed from the cluster; delete %s before you add"
+                      + " the member")
                   .formatted(id, config.identity().dataDir())
               + " again");
     }
@@ -318,7 +320,8 @@ public final class MemberStorage implements AutoCloseable {
             || member.get().peerUrls().stream().anyMatch(advertised::contains);
     if (!known) {
       throw new StartException(
-          "%s belongs to member '%s' with peer URLs %s; this member is told to be '%s' with %s"
+          ("%s belongs to member '%s' with peer URLs %s, but this member is configured"
+                  + " as '%s' with %s")
               .formatted(
                   config.identity().dataDir(),
                   self.name(),
@@ -339,7 +342,8 @@ public final class MemberStorage implements AutoCloseable {
             .toList();
     if (!strange.isEmpty()) {
       log.info(
-          "--initial-cluster has no effect on a member with data: no member is at {}",
+          "ignoring --initial-cluster because this member already has data; the cluster"
+              + " has no member at {}",
           String.join(",", strange));
     }
   }
@@ -361,8 +365,9 @@ public final class MemberStorage implements AutoCloseable {
     boolean reaches = applied.index() >= wal.base().index() && applied.index() <= wal.lastIndex();
     if (!reaches || wal.termAt(applied.index()) != applied.term()) {
       throw new CorruptDataException(
-          ("%s: the store has applied entry %d of term %d, the log holds %d to %d: a part of the"
-                  + " data was lost or exchanged")
+          ("%s: the store and the WAL do not match: the store has applied entry %d of"
+                  + " term %d, but the WAL holds entries %d to %d; part of the data was lost or"
+                  + " replaced")
               .formatted(
                   directory, applied.index(), applied.term(), wal.firstIndex(), wal.lastIndex()));
     }
@@ -379,11 +384,12 @@ public final class MemberStorage implements AutoCloseable {
   private static String describe(Exception e, Path directory) {
     return switch (e) {
       case Disk.DirectoryLockedException locked ->
-          locked.getMessage() + "; stop it or name another --data-dir or --wal-dir";
+          locked.getMessage() + "; stop that process, or use a different --data-dir or --wal-dir";
       case AccessDeniedException denied ->
-          "no permission for %s in the data directory %s".formatted(denied.getFile(), directory);
+          "permission denied for %s in the data directory %s"
+              .formatted(denied.getFile(), directory);
       case FileSystemException failed when failed.getReason() != null ->
-          "the data directory %s cannot be used: %s: %s"
+          "cannot use the data directory %s: %s: %s"
               .formatted(directory, failed.getFile(), failed.getReason());
       default -> String.valueOf(e.getMessage());
     };

@@ -109,8 +109,8 @@ record Readmission(
   /** For an exclusion that the next start does not repair. */
   static String advice(Exclusion exclusion) {
     return exclusion.state().heals()
-        ? "move the data directory away and start the member again; with --rejoin=false, first"
-            + " remove the member and add it again"
+        ? "move the data directory aside and start the member again; with"
+            + " --rejoin=false, first remove the member and add it again"
         : exclusion.state().advice();
   }
 
@@ -128,7 +128,7 @@ record Readmission(
   Optional<BootstrapPlan> moveDataAside() throws IOException, StartException {
     var answers = askMembers();
     if (answers.isEmpty()) {
-      throw notNow("no other member answers; start the others");
+      throw notNow("no other member responds; start the other members");
     }
     var latest = BootstrapPlan.latest(List.copyOf(answers.values()));
     var loss = Loss.of(latest, config.identity().name(), BootstrapPlan.ownPeerUrls(config));
@@ -136,8 +136,8 @@ record Readmission(
       requireReplaceable(latest, loss, answers);
     } else if (loss.isEmpty() && config.initialCluster().peerUrls().size() == 1) {
       throw notNow(
-          "the cluster has no member of this name; add it, and start it with the flags that"
-              + " keelson member add prints");
+          "the cluster has no member with this name; add the member, and start it with"
+              + " the flags that keelson member add prints");
     }
     FormerData.moveAside(context.disk(), config.identity().dataDir(), files);
     return loss.map(lost -> BootstrapPlan.comingBack(latest, lost, context.random()));
@@ -149,14 +149,13 @@ record Readmission(
     long id = former.memberId();
     if (latest.isRemoved(id) && Lineage.successor(latest, id).isEmpty()) {
       String reason =
-          "member %s (%x) was removed from the cluster for good"
-              .formatted(config.identity().name(), id);
+          "member %s (%x) was removed from the cluster".formatted(config.identity().name(), id);
       new Exclusion(State.REMOVED, reason, List.of()).write(context.disk(), files.home());
       throw new RemovedException(reason + "; " + State.REMOVED.advice());
     }
     if (loss.isEmpty()) {
       throw new CorruptDataException(
-          exclusion.reason() + ", and the cluster does not know its name");
+          exclusion.reason() + ", and the cluster has no member with its name");
     }
     var lost = loss.get().ids();
     var others = latest.voters().stream().filter(one -> !lost.contains(one.id())).toList();
@@ -164,13 +163,13 @@ record Readmission(
     if (others.size() < needed) {
       throw new CorruptDataException(
           exclusion.reason(),
-          "the other voters are no majority without it; stop them, and run keelson recover on the"
-              + " newest data");
+          "the other voters cannot form a quorum without it; stop them, and run keelson"
+              + " recover on the newest data");
     }
     long running = others.stream().filter(voter -> runsWithItsData(voter, answers)).count();
     if (running < needed) {
       throw notNow(
-          ("it can rejoin once %d other voters are running, and found %d; start them, or run"
+          ("rejoining requires %d other running voters, but found %d; start them, or run"
                   + " keelson recover on the newest data if they are lost")
               .formatted(needed, running));
     }

@@ -54,7 +54,7 @@ public final class WalLocation {
           "remove --wal-dir, or move the files of that directory to " + files.wal());
     } else if (disk.exists(files.home().resolve(CREATED))) {
       throw new CorruptDataException(
-          files.wal() + " holds no WAL: a part of the data was lost or exchanged");
+          files.wal() + " holds no WAL: part of the data was lost or replaced");
     }
   }
 }

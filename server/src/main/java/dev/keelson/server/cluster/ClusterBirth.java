@@ -49,7 +49,7 @@ public final class ClusterBirth {
       long id = ByteBuffer.wrap(MessageDigest.getInstance("SHA-1").digest(input)).getLong();
       return id == 0 ? 1 : id; // 0 means no member
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-1", e);
+      throw new IllegalStateException("SHA-1 is not available", e);
     }
   }
 }

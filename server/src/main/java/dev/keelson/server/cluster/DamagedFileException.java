@@ -8,6 +8,6 @@ public final class DamagedFileException extends IOException {
   private static final long serialVersionUID = 1;
 
   public DamagedFileException(Path file) {
-    super(file + " is damaged");
+    super(file + " is corrupt");
   }
 }

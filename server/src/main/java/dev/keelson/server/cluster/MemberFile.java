@@ -89,7 +89,8 @@ public record MemberFile(ServerIdentity identity, String name) {
       boolean ours = name.equals("LOCK") || name.startsWith(FILE_NAME);
       if (!ours && !SystemEntries.contains(name)) {
         throw new ForeignDirectoryException(
-            "%s holds '%s' and is not a Keelson data directory; name an empty or a new one"
+            ("%s contains '%s' and is not a Keelson data directory; use an empty or new"
+                    + " directory")
                 .formatted(directory, name));
       }
     }
@@ -101,7 +102,8 @@ public record MemberFile(ServerIdentity identity, String name) {
     }
     if (!lines.getFirst().equals(MAGIC + " " + VERSION)) {
       throw new ForeignDirectoryException(
-          "%s is of format '%s', this version reads format %d; use the version that wrote it"
+          ("%s has data format '%s', but this version reads format %d; use the version"
+                  + " that wrote it")
               .formatted(path, lines.getFirst(), VERSION));
     }
     try {

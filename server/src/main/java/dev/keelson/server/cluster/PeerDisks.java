@@ -173,7 +173,7 @@ public final class PeerDisks {
         var sealed = LineChecksum.sealed(text);
         file.write(ByteBuffer.wrap(sealed.getBytes(StandardCharsets.UTF_8)), 0);
       } catch (IOException e) {
-        log.warn("cannot remember a new peer: {}", e.toString());
+        log.warn("failed to record the identity of a new peer: {}", e.toString());
         return false;
       }
       file.syncData();

@@ -1,4 +1,4 @@
-/** The members of a cluster: ids, names, addresses, and how a cluster is born. */
+/** Cluster membership: member IDs, names and URLs, and the initial membership at bootstrap. */
 @NullMarked
 package dev.keelson.server.cluster;
 

@@ -30,11 +30,13 @@ public record ShutdownLeaderTransfer(ReplicaInbox replica, long patienceNanos, C
     }
     var after = replica.status();
     if (!after.isLeader() && after.hasLeader()) {
-      log.info("handed over to={}", Long.toHexString(after.leaderId()));
+      log.info("transferred leadership to={}", Long.toHexString(after.leaderId()));
     } else if (after.isLeader() && after.readyToStop()) {
-      log.warn("nobody took over: there is no other voter that answers and stays");
+      log.warn(
+          "skipped leadership transfer: no other voter is reachable and staying in the"
+              + " cluster");
     } else {
-      log.warn("nobody took over in time: the others will elect a leader");
+      log.warn("leadership transfer timed out: the other members will elect a leader");
     }
   }
 

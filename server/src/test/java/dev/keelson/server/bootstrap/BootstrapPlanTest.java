@@ -7,6 +7,7 @@ import dev.keelson.machine.testing.FixedRandom;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.rejoin.Loss;
 import dev.keelson.server.cluster.ClusterBirth;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ConfigException;
@@ -73,7 +74,7 @@ class BootstrapPlanTest {
 
     assertThatThrownBy(() -> BootstrapPlan.of(config, new FixedRandom(1), new LatePeer(5)))
         .isInstanceOf(StartException.class)
-        .hasMessage("member count is unequal: --initial-cluster names 2, the cluster has 1");
+        .hasMessage("member count is unequal: --initial-cluster lists 2, the cluster has 1");
   }
 
   /** A name service that knows the member's name after some rests. */
@@ -131,10 +132,10 @@ class BootstrapPlanTest {
 
     assertThatThrownBy(() -> BootstrapPlan.of(other, new FixedRandom(1), new LateName(0)))
         .isInstanceOf(StartException.class)
-        .hasMessageContaining("is http://10.0.0.9:2380, which is another place");
+        .hasMessageContaining("is http://10.0.0.9:2380, which resolves to a different address");
     assertThatThrownBy(() -> BootstrapPlan.of(unknown, new FixedRandom(1), new LateName(30)))
         .isInstanceOf(StartException.class)
-        .hasMessageStartingWith("no address is known for 'db-0.db': ");
+        .hasMessageStartingWith("failed to resolve host 'db-0.db': ");
   }
 
   /** A peer that knows these members. */
@@ -204,6 +205,26 @@ class BootstrapPlanTest {
     assertThatThrownBy(() -> BootstrapPlan.of(config, new FixedRandom(1), new Peer(afterWeRan())))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("has already been bootstrapped");
+  }
+
+  @Test
+  @Tag("MB-id")
+  void withoutRejoinAMemberThatRejoinedEarlierIsNotReportedAsRemoved() throws ConfigException {
+    var config = asAtTheBirth("--rejoin=false");
+    var first =
+        afterWeRan().members().stream()
+            .filter(one -> one.name().equals("own"))
+            .findFirst()
+            .orElseThrow();
+    var successor =
+        new Member(
+            Lineage.next(first.id(), true, 1L << 40), "own", List.of(OWN), List.of(), false, 7);
+    var rejoined = afterWeRan().with(successor).without(first.id());
+
+    assertThatThrownBy(() -> BootstrapPlan.of(config, new FixedRandom(1), new Peer(rejoined)))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("member own has already been bootstrapped")
+        .hasMessageContaining("remove the member, add it again");
   }
 
   /** The flags name another's address by mistake; there, too, a member has this name. */

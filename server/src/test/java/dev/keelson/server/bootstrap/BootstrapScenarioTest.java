@@ -238,7 +238,7 @@ class BootstrapScenarioTest {
       try (var survivor = StoppedMember.open(tools, cluster.dataDir(0), Optional.empty());
           var empty = StoppedMember.open(tools, cluster.dataDir(1), Optional.empty())) {
         assertThatThrownBy(() -> Survivors.of(List.of(survivor, empty)))
-            .hasMessageContaining("went on apart from each other");
+            .hasMessageContaining("have diverged");
       }
     }
   }

@@ -116,8 +116,8 @@ class ClusterDiscoveryTest {
 
       assertThatThrownBy(() -> enter(config, names.client()))
           .isInstanceOf(StartException.class)
-          .hasMessageStartingWith("--discovery-srv=example: no SRV record leads to")
-          .hasMessageContaining("db-9.example:2380, only http://db-0.example:2380,");
+          .hasMessageStartingWith("--discovery-srv=example: no SRV record matches")
+          .hasMessageContaining("db-9.example:2380; found http://db-0.example:2380,");
     }
   }
 
@@ -154,7 +154,7 @@ class ClusterDiscoveryTest {
       assertThat(births.getFirst().members()).hasSize(3);
       var fourth = registering(registry, 4);
       assertThatThrownBy(() -> join(fourth))
-          .hasMessageContaining("the cluster has its 3 members already");
+          .hasMessageContaining("the cluster is full: 3 other members");
       assertThat(join(registering(registry, 2)).birth())
           .as("one that died before it had data")
           .isEqualTo(births.getFirst());
@@ -174,9 +174,11 @@ class ClusterDiscoveryTest {
     try (var registry = TestPort.start()) {
       var config = registering(registry, 0);
       assertThatThrownBy(() -> join(config))
-          .hasMessageContaining("put the number of its members at /_etcd/registry/blue/_config/s");
+          .hasMessageContaining(
+              "put the number of members in the key /_etcd/registry/blue/_config/s");
       announce(registry, "many");
-      assertThatThrownBy(() -> join(config)).hasMessageContaining("is 'many', which is no number");
+      assertThatThrownBy(() -> join(config))
+          .hasMessageContaining("is 'many', which is not a valid cluster size");
     }
   }
 }

@@ -73,16 +73,7 @@ class RecoveryScenarioTest {
 
   /** A copy of a stopped member's directory, in which a test may do as it likes. */
   private Path copy(int member) throws IOException {
-    return copy(stopped.resolve("m" + member), directory.resolve("m" + member));
-  }
-
-  private static Path copy(Path from, Path to) throws IOException {
-    try (var files = Files.walk(from)) {
-      for (var file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
-    return to;
+    return TestCluster.copy(stopped.resolve("m" + member), directory.resolve("m" + member));
   }
 
   private static Machine own(Path dataDir) {
@@ -209,7 +200,7 @@ class RecoveryScenarioTest {
       cluster.stop(0);
       assertThatThrownBy(() -> cluster.start(0))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("--force-new-cluster was carried out at an earlier start");
+          .hasMessageContaining("--force-new-cluster was already applied at an earlier start");
     }
     try (var cluster = new TestCluster(directory, 1).startAll()) {
       assertThat(cluster.client(0).members()).hasSize(2);
@@ -241,7 +232,7 @@ class RecoveryScenarioTest {
   @CsvSource({
     "member/MEMBER, the file MEMBER is missing",
     "member/state/CURRENT, CURRENT is missing",
-    "member/wal, has no log in",
+    "member/wal, has no WAL in",
     "member/wal/*.wal, is missing from",
     "member/state/store-1/*.sst, .sst"
   })
@@ -279,7 +270,7 @@ class RecoveryScenarioTest {
       store.flush();
     }
 
-    refused(() -> open(dataDir), "is of a cluster that speaks version 3.8, this build speaks 3.7");
+    refused(() -> open(dataDir), "has cluster version 3.8, but this build supports up to 3.7");
     try (var cluster = new TestCluster(directory, 1)) {
       assertThatThrownBy(() -> cluster.start(0))
           .isInstanceOf(StartException.class)
@@ -294,15 +285,15 @@ class RecoveryScenarioTest {
     }
     Path mine = copy(0);
 
-    refused(() -> compare(mine, directory.resolve("other/m0")), "are of two clusters");
+    refused(() -> compare(mine, directory.resolve("other/m0")), "belong to different clusters");
   }
 
   @Test
   void anOldCopyOfAMemberIsNoSecondMember() throws IOException {
     Path first = copy(0);
-    Path second = copy(first, directory.resolve("copy"));
+    Path second = TestCluster.copy(first, directory.resolve("copy"));
 
-    refused(() -> compare(first, second), "are both of member m0");
+    refused(() -> compare(first, second), "both belong to member m0");
   }
 
   @Test
@@ -310,9 +301,7 @@ class RecoveryScenarioTest {
     recover(0, 0);
     recover(1, 0);
 
-    refused(
-        () -> compare(directory.resolve("m0"), directory.resolve("m1")),
-        "went on apart from each other");
+    refused(() -> compare(directory.resolve("m0"), directory.resolve("m1")), "have diverged");
   }
 
   @Test
@@ -325,7 +314,7 @@ class RecoveryScenarioTest {
 
   @Test
   void anEmptyDirectoryStaysEmpty() throws IOException {
-    refused(() -> open(directory), "holds no member");
+    refused(() -> open(directory), "is not a complete data directory");
     assertThat(directory).isEmptyDirectory();
   }
 }

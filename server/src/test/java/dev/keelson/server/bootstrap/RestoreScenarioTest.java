@@ -90,7 +90,7 @@ class RestoreScenarioTest {
 
       assertThatThrownBy(() -> cluster.start(1))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("restore this member from that, too");
+          .hasMessageContaining("restore this member from the same backup");
 
       cluster.wipe(1);
       restore(Samples.snapshot("tiny", directory), cluster.config(1));

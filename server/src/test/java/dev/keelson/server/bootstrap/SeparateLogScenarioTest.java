@@ -35,7 +35,7 @@ class SeparateLogScenarioTest {
     Files.move(half, away);
     assertThatThrownBy(() -> cluster.start(0))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("put that back");
+        .hasMessageContaining("restore the missing directory");
 
     Files.move(away, half);
     cluster.start(0);

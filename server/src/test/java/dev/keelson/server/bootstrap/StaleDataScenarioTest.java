@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
@@ -76,14 +75,6 @@ class StaleDataScenarioTest {
     soon().until(() -> idOf(cluster, asked, member) != before);
     awaitVoters(cluster, asked, 3);
     soon().until(() -> cluster.client(member).get("k").equals("1"));
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> files = Files.walk(from)) {
-      for (Path file : files.toList()) {
-        Files.copy(file, to.resolve(from.relativize(file)));
-      }
-    }
   }
 
   private static long replacements(TestCluster cluster, int member)
@@ -148,7 +139,7 @@ class StaleDataScenarioTest {
       int follower = (leader + 1) % 3;
       int third = (leader + 2) % 3;
       cluster.stop(follower);
-      copy(cluster.dataDir(follower), directory.resolve("copy"));
+      TestCluster.copy(cluster.dataDir(follower), directory.resolve("copy"));
       cluster.start(follower);
       cluster.client(leader).put("later", "1");
       soon().until(() -> cluster.client(follower).get("later").equals("1"));
@@ -161,7 +152,7 @@ class StaleDataScenarioTest {
 
       cluster.stop(third);
       assertThatThrownBy(() -> cluster.start(follower))
-          .hasMessageContaining("once 2 other voters are running");
+          .hasMessageContaining("requires 2 other running voters");
       assertThat(cluster.home(follower).resolve("EXCLUDED")).content().contains("OLD_COPY");
       cluster.start(third);
 
@@ -177,7 +168,7 @@ class StaleDataScenarioTest {
       cluster.client(0).put("k", "1");
       awaitVoters(cluster, 0, 3);
       cluster.stop(1);
-      copy(cluster.dataDir(1), directory.resolve("copy"));
+      TestCluster.copy(cluster.dataDir(1), directory.resolve("copy"));
       cluster.start(1);
       cluster.stop(2);
       soon().until(() -> cluster.client(0).put("acknowledged", "1") > 0);
@@ -191,10 +182,10 @@ class StaleDataScenarioTest {
         soon().until(() -> cluster.client(2).put("other", "1") > 0);
       }
 
-      assertThat(stopsWith(72, cluster, 0)).contains("this member's data is the one to keep");
+      assertThat(stopsWith(72, cluster, 0)).contains("keep this member's data");
       assertThatThrownBy(() -> cluster.start(0))
           .isInstanceOf(CorruptDataException.class)
-          .hasMessageContaining("the one to keep");
+          .hasMessageContaining("keep this member's data");
 
       cluster.stop(1);
       cluster.stop(2);

@@ -84,7 +84,7 @@ class MemberFileTest {
 
     assertThatThrownBy(() -> MemberFile.read(disk, directory))
         .isInstanceOf(ForeignDirectoryException.class)
-        .hasMessageContaining("holds '" + name + "'");
+        .hasMessageContaining("contains '" + name + "'");
   }
 
   @Test
@@ -102,7 +102,7 @@ class MemberFileTest {
 
     assertThatThrownBy(() -> MemberFile.read(disk, directory))
         .isInstanceOf(DamagedFileException.class)
-        .hasMessageContaining("damaged");
+        .hasMessageContaining("corrupt");
   }
 
   /** An id with another digit would be somebody else's. */

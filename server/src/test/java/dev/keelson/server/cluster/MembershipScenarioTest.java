@@ -92,7 +92,8 @@ class MembershipScenarioTest {
       assertThat(log.list)
           .extracting(ILoggingEvent::getFormattedMessage)
           .containsExactly(
-              "--initial-cluster has no effect on a member with data: no member is at "
+              "ignoring --initial-cluster because this member already has data; the cluster has no"
+                  + " member at "
                   + cluster.peerUrl(nobody));
     } finally {
       logger.detachAppender(log);

@@ -137,7 +137,7 @@ class PeerDisksTest {
       file.truncate(file.size() - 2);
     }
 
-    assertThatThrownBy(this::open).hasMessageContaining("PEERS is damaged");
+    assertThatThrownBy(this::open).hasMessageContaining("PEERS is corrupt");
   }
 
   /** A peer with another disk than it had would be told to go. */
@@ -148,7 +148,7 @@ class PeerDisksTest {
     for (long bit = 0; bit < disk.contents(file).length * 8L; bit++) {
       disk.flipBit(file, bit);
 
-      assertThatThrownBy(this::open).as("bit %d", bit).hasMessageContaining("PEERS is damaged");
+      assertThatThrownBy(this::open).as("bit %d", bit).hasMessageContaining("PEERS is corrupt");
 
       disk.flipBit(file, bit);
     }

@@ -23,7 +23,7 @@ final class ByteCursor {
 
   byte next() {
     if (at >= end) { // not Invariant.check, which would box its arguments for each byte
-      throw new InvariantViolation("a stored record ends at byte " + at);
+      throw new InvariantViolation("a stored record is truncated at byte " + at);
     }
     return source[at++];
   }
@@ -37,7 +37,7 @@ final class ByteCursor {
         return value;
       }
     }
-    throw new InvariantViolation("a stored number does not end at byte " + at);
+    throw new InvariantViolation("a stored number is not terminated at byte " + at);
   }
 
   long fixed64() {
@@ -59,7 +59,7 @@ final class ByteCursor {
   /** The next bytes, as a view without a copy. */
   Bytes bytes(long length) {
     if (length < 0 || length > end - at) {
-      throw new InvariantViolation("a stored field of " + length + " bytes at " + at);
+      throw new InvariantViolation("invalid stored field of " + length + " bytes at " + at);
     }
     var view = Bytes.wrap(source, at, (int) length);
     at += (int) length;

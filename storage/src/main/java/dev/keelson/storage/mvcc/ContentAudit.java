@@ -76,7 +76,7 @@ public final class ContentAudit implements AutoCloseable {
     return kept.filter(state -> !totals.equals(state.totals()))
         .map(
             state ->
-                "the store at %s says %s, and reading it says %s"
+                "the store at %s records %s, but a scan found %s"
                     .formatted(state.applied(), state.totals(), totals));
   }
 

@@ -87,7 +87,8 @@ final class KeyCodec {
       key[length++] = entry[i];
       if (entry[i] == 0) {
         i++;
-        Invariant.check(i < end && entry[i] == ESCAPED_ZERO, "a history key has no valid escape");
+        Invariant.check(
+            i < end && entry[i] == ESCAPED_ZERO, "a history key has an invalid escape sequence");
       }
     }
     return Bytes.wrap(key, 0, length);

@@ -60,7 +60,7 @@ final class KeyValueCodec {
         case VERSION -> version = cursor.varint();
         case VALUE -> value = cursor.bytes(cursor.varint());
         case LEASE -> lease = cursor.varint();
-        default -> Invariant.check(false, "a stored KeyValue has a field with tag %d", tag);
+        default -> Invariant.check(false, "a stored KeyValue has an unknown field tag %d", tag);
       }
     }
     return new KeyValue(key, createRevision, modRevision, version, value, lease);

@@ -218,7 +218,7 @@ public final class MvccStore implements AutoCloseable {
   public List<AppliedChange> commitBatch(LogPosition position) {
     Invariant.check(
         position.index() >= applied.index() && position.term() >= applied.term(),
-        "applied moves from %s to %s",
+        "the applied position cannot move from %s to %s",
         applied,
         position);
     long compactedBefore = compactRevision();

@@ -93,7 +93,7 @@ final class PendingBatch {
 
   /** Begins a command; each has its own main revision (M2). */
   void beginCommand() {
-    Invariant.check(!inCommand, "a command begins inside another");
+    Invariant.check(!inCommand, "a command started inside another command");
     inCommand = true;
   }
 
@@ -345,7 +345,7 @@ final class PendingBatch {
    * which the engine inserts faster.
    */
   EngineBatch seal(LogPosition applied) {
-    Invariant.check(!inCommand, "a batch ends inside a command");
+    Invariant.check(!inCommand, "a batch ended inside a command");
     changed.forEach(this::writeHistory);
     changed.forEach(this::writeLatest);
     leases.writeTo(records);

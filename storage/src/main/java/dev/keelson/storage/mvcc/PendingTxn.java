@@ -126,7 +126,7 @@ final class PendingTxn implements WriteTxn {
       var head = batch.head(key);
       Invariant.check(
           head.isPresent() && head.get().lease() == lease,
-          "a key of %d bytes is attached to lease %d and does not carry it",
+          "a key of %d bytes is indexed under lease %d but does not have that lease",
           key.length(),
           lease);
       batch.delete(key, head.get(), nextSub++);
@@ -136,7 +136,7 @@ final class PendingTxn implements WriteTxn {
   }
 
   private void checkOpen() {
-    Invariant.check(!ended, "a change after the end of its command");
+    Invariant.check(!ended, "a change was made after its command ended");
   }
 
   @Override

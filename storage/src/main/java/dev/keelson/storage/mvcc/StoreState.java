@@ -123,7 +123,7 @@ record StoreState(
     byte format = cursor.next();
     Invariant.check(
         format == FORMAT || format == FORMAT_WITHOUT_WINDOW,
-        "the store has format %d, this program knows %d",
+        "the store has format %d, but this version reads format %d",
         format,
         FORMAT);
     return new StoreState(

@@ -43,7 +43,7 @@ public final class StoreView implements ReadView {
   }
 
   EngineReader reader() {
-    Invariant.check(!closed, "a read from a closed view");
+    Invariant.check(!closed, "cannot read from a closed view");
     return published.snapshot();
   }
 
@@ -182,7 +182,10 @@ public final class StoreView implements ReadView {
    */
   public ChangeLog changes(long from, long to) {
     Invariant.check(
-        from >= compactRevision(), "changes from %d, compacted to %d", from, compactRevision());
+        from >= compactRevision(),
+        "cannot read changes from revision %d: compacted to %d",
+        from,
+        compactRevision());
     return new ChangeLog(reader(), from, Math.min(to, revision()));
   }
 

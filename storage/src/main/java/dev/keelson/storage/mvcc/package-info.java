@@ -1,7 +1,8 @@
 /**
- * Every version of every key, in an ordered engine that is flushed behind the log.
+ * The MVCC store: every version of every key, in an ordered engine that is flushed later than the
+ * WAL.
  *
- * <p>Four families of the engine hold it:
+ * <p>The store uses four column families:
  *
  * <pre>
  * CHANGES  main, sub                    type, KeyValue as on the wire
@@ -10,10 +11,10 @@
  * META     name                         applied position, R, C, sums; what the server keeps
  * </pre>
  *
- * A value is stored once, in revision order: what is written together lies together, is never
- * rewritten while it lives, and is read as it comes by watch catch-up, HashKV and compaction. The
- * two indexes are small whatever the values are, so that counting, filtering and paging read no
- * value, and LATEST answers with one filtered search whether a key exists.
+ * Each value is stored once, in revision order, and is not rewritten while it is live. Watch
+ * catch-up, HashKV and compaction therefore read sequentially. The two indexes stay small
+ * regardless of value size, so counting, filtering and paging read no values, and one filtered
+ * lookup in LATEST shows whether a key exists.
  */
 @NullMarked
 package dev.keelson.storage.mvcc;

@@ -101,7 +101,7 @@ public final class Checkpoint implements SnapshotSource {
     int length = into.remaining();
     if (open(position.fileIndex()).read(into, position.offset()) != length) {
       String name = manifest.files().get(position.fileIndex()).name();
-      throw new SnapshotException(name + " of the checkpoint is cut short");
+      throw new SnapshotException(name + " of the checkpoint is truncated");
     }
   }
 
@@ -133,7 +133,7 @@ public final class Checkpoint implements SnapshotSource {
       }
     } catch (IOException e) {
       // It takes room until the next start clears it away, and does no other harm.
-      log.warn("cannot delete a checkpoint reason={}", e.getMessage());
+      log.warn("failed to delete a checkpoint reason={}", e.getMessage());
     }
   }
 }

@@ -138,7 +138,7 @@ public record SnapshotManifest(SnapshotDescriptor descriptor, long revision, Lis
     byte[] bytes = encoded.toArray();
     int length = bytes.length - Integer.BYTES;
     if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != checksum(bytes, length)) {
-      throw new SnapshotException("the snapshot's manifest is damaged");
+      throw new SnapshotException("the snapshot's manifest is corrupt");
     }
     var buffer = ByteBuffer.wrap(bytes, 0, length);
     try {
@@ -153,7 +153,7 @@ public record SnapshotManifest(SnapshotDescriptor descriptor, long revision, Lis
       var files = getFiles(buffer);
       return new SnapshotManifest(new SnapshotDescriptor(position, configuration), revision, files);
     } catch (BufferUnderflowException e) {
-      throw new SnapshotException("the snapshot's manifest ends too early");
+      throw new SnapshotException("the snapshot's manifest is truncated");
     }
   }
 
@@ -176,7 +176,7 @@ public record SnapshotManifest(SnapshotDescriptor descriptor, long revision, Lis
       var file =
           new Entry(new String(name, StandardCharsets.US_ASCII), buffer.getLong(), buffer.getInt());
       if (!NAME.matcher(file.name()).matches() || !names.add(file.name()) || file.size() < 0) {
-        throw new SnapshotException("a snapshot cannot have a file \"" + file.name() + "\"");
+        throw new SnapshotException("invalid file name in the snapshot: \"" + file.name() + "\"");
       }
       files.add(file);
     }

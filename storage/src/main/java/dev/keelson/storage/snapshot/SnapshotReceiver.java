@@ -150,7 +150,7 @@ public final class SnapshotReceiver implements AutoCloseable {
    */
   public ReceivedSnapshot finish() throws IOException {
     if (!isComplete()) {
-      throw new SnapshotException("the snapshot ends before its last chunk");
+      throw new SnapshotException("the snapshot ended before its last chunk");
     }
     for (var entry : manifest.files()) {
       Path file = files.resolve(entry.name());
@@ -159,7 +159,7 @@ public final class SnapshotReceiver implements AutoCloseable {
       }
       if (!isWhole(disk, files, entry)) {
         disk.deleteTree(files);
-        throw new SnapshotException(entry.name() + " of the snapshot is not what was announced");
+        throw new SnapshotException(entry.name() + " of the snapshot does not match the manifest");
       }
     }
     syncNames();

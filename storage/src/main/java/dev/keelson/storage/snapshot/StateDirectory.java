@@ -182,7 +182,7 @@ public final class StateDirectory {
     if (words.size() != 2
         || !words.get(0).matches(STORE + "[0-9]{1,18}")
         || !words.get(1).equals(checksum(words.get(0)))) {
-      throw new SnapshotException(current + " is damaged");
+      throw new SnapshotException(current + " is corrupt");
     }
     return Long.parseLong(words.get(0).substring(STORE.length()));
   }

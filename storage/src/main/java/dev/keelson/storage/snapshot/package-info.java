@@ -1,4 +1,7 @@
-/** Checkpoints of the store: listed, shipped file by file, and installed by one switch. */
+/**
+ * Checkpoints of the store, which are listed in a manifest, transferred file by file and installed
+ * atomically.
+ */
 @NullMarked
 package dev.keelson.storage.snapshot;
 

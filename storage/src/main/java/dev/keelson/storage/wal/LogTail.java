@@ -37,7 +37,7 @@ final class LogTail {
   Entry get(long index) {
     Invariant.check(
         index >= firstIndex && index < endIndex(),
-        "entry %d is not in the tail %d to %d",
+        "entry %d is outside the cached entries %d to %d",
         index,
         firstIndex,
         endIndex());
@@ -47,7 +47,10 @@ final class LogTail {
   /** Adds an entry, whose index must be the next one. */
   void add(Entry entry) {
     Invariant.check(
-        entry.index() == endIndex(), "entry %d after tail %d", entry.index(), endIndex());
+        entry.index() == endIndex(),
+        "entry %d does not follow the cached entries; expected %d",
+        entry.index(),
+        endIndex());
     if (size == ring.length) {
       grow();
     }
@@ -92,7 +95,8 @@ final class LogTail {
 
   private Entry at(long index) {
     Entry entry = ring[slot(index)];
-    Invariant.check(entry != null && entry.index() == index, "hole in the tail at %d", index);
+    Invariant.check(
+        entry != null && entry.index() == index, "the entry cache has a gap at %d", index);
     return Objects.requireNonNull(entry);
   }
 

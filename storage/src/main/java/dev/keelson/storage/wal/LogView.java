@@ -61,7 +61,7 @@ final class LogView implements LogReader {
       long first = entries.getFirst().index();
       Invariant.check(
           first > base.index() && first <= lastIndex() + 1,
-          "append at %d to a log from %d to %d",
+          "cannot append at %d to a log with entries %d to %d",
           first,
           firstIndex(),
           lastIndex());
@@ -96,7 +96,10 @@ final class LogView implements LogReader {
       return;
     }
     Invariant.check(
-        upToIndex <= lastIndex(), "release up to %d of a log to %d", upToIndex, lastIndex());
+        upToIndex <= lastIndex(),
+        "cannot release up to %d: the log ends at %d",
+        upToIndex,
+        lastIndex());
     base = new LogPosition(termAt(upToIndex), upToIndex);
     terms.releaseBelow(upToIndex);
     while (tail.firstIndex() <= upToIndex) {
@@ -142,7 +145,14 @@ final class LogView implements LogReader {
   public List<Entry> read(long from, long to, long maxBytes) {
     if (from >= to || from < firstIndex() || to > lastIndex() + 1) {
       throw new IllegalArgumentException(
-          "no entries [" + from + ", " + to + ") in " + firstIndex() + " to " + lastIndex());
+          "entries ["
+              + from
+              + ", "
+              + to
+              + ") are outside the log from "
+              + firstIndex()
+              + " to "
+              + lastIndex());
     }
     var entries = new ArrayList<Entry>((int) Math.min(to - from, 64));
     var budget = new ByteBudget(maxBytes);

@@ -204,15 +204,18 @@ final class LogWriter implements AutoCloseable {
           first <= lastIndex + 1, "append at %d after %d: gap in the log", first, lastIndex);
       // I9: committed entries are never replaced.
       Invariant.check(
-          first > hardState.commit(), "append at %d, committed %d", first, hardState.commit());
+          first > hardState.commit(),
+          "cannot append at %d: entries up to %d are committed",
+          first,
+          hardState.commit());
       lastIndex = first - 1;
       for (Entry entry : entries) {
         lastIndex++;
         Invariant.check(
-            entry.index() == lastIndex, "entry %d in the place of %d", entry.index(), lastIndex);
+            entry.index() == lastIndex, "got entry %d, expected %d", entry.index(), lastIndex);
         Invariant.check(
             entry.payload().length() <= RecordHeader.MAX_PAYLOAD_BYTES,
-            "entry %d has %d bytes, which no reader would believe",
+            "entry %d has %d bytes, which exceeds the record size limit",
             entry.index(),
             entry.payload().length());
       }
@@ -222,18 +225,24 @@ final class LogWriter implements AutoCloseable {
 
   private void checkHardState(HardState next, long lastIndex) {
     Invariant.check(
-        next.term() >= hardState.term(), "term %d after %d", next.term(), hardState.term());
+        next.term() >= hardState.term(),
+        "term %d is lower than the previous term %d",
+        next.term(),
+        hardState.term());
     // I2: a member gives one vote in a term.
     Invariant.check(
         next.term() > hardState.term()
             || hardState.votedFor() == 0
             || next.votedFor() == hardState.votedFor(),
-        "vote for %d after one for %d in term %d",
+        "vote for %d conflicts with the vote for %d in term %d",
         next.votedFor(),
         hardState.votedFor(),
         next.term());
     Invariant.check(
-        next.commit() <= lastIndex, "commit %d past the last entry %d", next.commit(), lastIndex);
+        next.commit() <= lastIndex,
+        "commit index %d exceeds the last index %d",
+        next.commit(),
+        lastIndex);
   }
 
   /**
@@ -246,7 +255,8 @@ final class LogWriter implements AutoCloseable {
     for (Entry entry : entries) {
       bytes += RecordHeader.recordBytes(entry.payload().length());
     }
-    Invariant.check(bytes <= MAX_APPEND_BYTES, "an append of %d bytes", bytes);
+    Invariant.check(
+        bytes <= MAX_APPEND_BYTES, "an append of %d bytes exceeds the size limit", bytes);
     if (output.end() > SegmentHeader.BYTES && output.end() + bytes > config.segmentBytes()) {
       roll();
     }
@@ -305,7 +315,8 @@ final class LogWriter implements AutoCloseable {
   /** Marks the log as failed until the work is done, so that any failure leaves it so. */
   private void begin() throws IOException {
     if (broken) {
-      throw new IOException("the log in " + directory + " failed and is not written to any more");
+      throw new IOException(
+          "the WAL in " + directory + " accepts no writes after an earlier failure");
     }
     broken = true;
   }

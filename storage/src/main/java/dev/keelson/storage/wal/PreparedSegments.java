@@ -87,7 +87,7 @@ final class PreparedSegments implements SegmentSource, Round {
       ready.set(fill(path));
     } catch (IOException e) {
       // No failure of the log: the writer creates its own segment, and fails there if it must.
-      LOG.warn("next log segment not prepared: file={} error={}", path, e.toString());
+      LOG.warn("failed to preallocate the next WAL segment: file={} error={}", path, e.toString());
     }
   }
 

@@ -60,9 +60,10 @@ final class SegmentAudit implements AutoCloseable {
           header;
       case SegmentHeader.Reading.Valid(var header) ->
           throw new WalException.Corrupt(
-              path, 0, "the header is that of " + header.name().fileName());
+              path, 0, "the header belongs to " + header.name().fileName());
       case SegmentHeader.Reading.OtherVersion(int version) ->
-          throw new WalException.Corrupt(path, 0, "the header tells version " + version);
+          throw new WalException.Corrupt(
+              path, 0, "the header has the unsupported version " + version);
       case SegmentHeader.Reading.Invalid(String reason) ->
           throw new WalException.Corrupt(path, 0, reason);
     };
@@ -108,9 +109,7 @@ final class SegmentAudit implements AutoCloseable {
     }
     if (moreIsProven) {
       throw new WalException.Corrupt(
-          path,
-          end,
-          "what was durable there cannot be read; the log is intact up to entry " + lastIndex);
+          path, end, "synced data is unreadable; the WAL is intact up to entry " + lastIndex);
     }
     return true;
   }

@@ -25,7 +25,7 @@ final class SegmentFactory {
 
   SegmentOutput create(SegmentSource source, SegmentHeader header) throws IOException {
     Path path = directory.resolve(header.name().fileName());
-    Invariant.check(!disk.exists(path), "segment %s exists already", path);
+    Invariant.check(!disk.exists(path), "segment %s already exists", path);
     SegmentSource.Blank blank = source.take();
     var output = new SegmentOutput(blank.file(), 0, buffers, config);
     output.put(header.encode(), 0, SegmentHeader.BYTES);

@@ -74,7 +74,7 @@ record SegmentHeader(
       return new Reading.Invalid("the file is too short for a header");
     }
     if (bytes.getLong(0) != MAGIC) {
-      return new Reading.Invalid("this is no segment of a log");
+      return new Reading.Invalid("the file is not a WAL segment");
     }
     if (bytes.getInt(CHECKSUM_AT) != checksum(bytes)) {
       return new Reading.Invalid("the header's checksum does not match");

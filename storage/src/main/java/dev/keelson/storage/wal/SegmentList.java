@@ -46,7 +46,7 @@ record SegmentList(List<SegmentHeader> live, List<SegmentName> overtaken) {
         .orElseThrow(
             () ->
                 new WalException.SegmentMisplaced(
-                    directory.resolve(fileName), "no segment has such a name"));
+                    directory.resolve(fileName), "the name is not a valid segment name"));
   }
 
   private static SegmentHeader readHeader(
@@ -80,11 +80,12 @@ record SegmentList(List<SegmentHeader> live, List<SegmentName> overtaken) {
       SegmentName name = live.get(i).name();
       if (name.sequence() == before.sequence()) {
         throw new WalException.SegmentMisplaced(
-            directory.resolve(name.fileName()), before.fileName() + " has the same number");
+            directory.resolve(name.fileName()),
+            before.fileName() + " has the same sequence number");
       }
       if (name.sequence() != before.sequence() + 1) {
         throw new WalException.SegmentMissing(
-            directory, before.sequence() + 1, name.fileName() + " is there");
+            directory, before.sequence() + 1, name.fileName() + " exists");
       }
     }
   }

@@ -70,7 +70,7 @@ final class SegmentReader implements AutoCloseable {
       RecordHeader header = reader.peek().orElse(null);
       if (header == null || (header.type() == RecordType.ENTRY && header.index() != expected)) {
         throw new WalException.Corrupt(
-            segment.path(), reader.offset(), "entry " + expected + " was here");
+            segment.path(), reader.offset(), "expected entry " + expected + " at this offset");
       }
       if (header.type() == RecordType.ENTRY) {
         if (expected >= from) {

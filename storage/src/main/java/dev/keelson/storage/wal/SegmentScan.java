@@ -46,7 +46,7 @@ final class SegmentScan {
     long offset = reader.offset();
     long next = offset + record.recordBytes();
     if (record.durableEnd() > offset) {
-      throw corrupt("a record there calls durable what comes after it");
+      throw corrupt("a record marks data after its own position as synced");
     }
     Optional<String> problem =
         switch (record.type()) {
@@ -55,12 +55,12 @@ final class SegmentScan {
             dataEnd = next;
             yield record.payloadLength() == Long.BYTES
                 ? replay.hardState(reader.hardState(record), header.sequence())
-                : Optional.of("a hard state of " + record.payloadLength() + " bytes");
+                : Optional.of("invalid hard state record of " + record.payloadLength() + " bytes");
           }
-          case DURABLE_MARK -> insideAppend("a durable mark");
+          case DURABLE_MARK -> insideAppend("a sync marker");
           case SEAL -> {
             sealedFor = record.index();
-            yield insideAppend("a seal");
+            yield insideAppend("a seal record");
           }
         };
     if (problem.isPresent()) {
@@ -84,7 +84,9 @@ final class SegmentScan {
     try {
       entry = reader.entry(record);
     } catch (IllegalArgumentException e) {
-      return Optional.of("an intact entry of a kind unknown to this version, " + e.getMessage());
+      return Optional.of(
+          "an entry has a valid checksum but a type that this version does not support, "
+              + e.getMessage());
     }
     return replay.entry(entry, reader.offset());
   }
@@ -142,7 +144,7 @@ final class SegmentScan {
         throw corrupt(
             "the record at offset "
                 + at
-                + " proves that it was durable up to offset "
+                + " shows that the segment was synced up to offset "
                 + record.get().durableEnd());
       }
     }
@@ -150,6 +152,6 @@ final class SegmentScan {
 
   WalException corrupt(String found) {
     return new WalException.Corrupt(
-        path, end(), found + "; the log is intact up to entry " + replay.last().index());
+        path, end(), found + "; the WAL is intact up to entry " + replay.last().index());
   }
 }

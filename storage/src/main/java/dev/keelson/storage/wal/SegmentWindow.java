@@ -56,7 +56,8 @@ final class SegmentWindow implements AutoCloseable {
     int read = file.read(buffer, offset);
     buffer.flip();
     if (read < bytes) {
-      throw new EOFException("the file ends within " + bytes + " bytes of offset " + offset);
+      throw new EOFException(
+          "unexpected end of file while reading " + bytes + " bytes at offset " + offset);
     }
   }
 

@@ -74,7 +74,7 @@ public final class WalAudit implements AutoCloseable {
     List<SegmentName> live = index.segments();
     if (live.indexOf(name) > 0) {
       throw new WalException.SegmentMissing(
-          directory, name.sequence(), live.getFirst().fileName() + " is there");
+          directory, name.sequence(), live.getFirst().fileName() + " exists");
     }
   }
 

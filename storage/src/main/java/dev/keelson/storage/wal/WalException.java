@@ -11,8 +11,9 @@ public abstract sealed class WalException extends IOException {
   private static final long serialVersionUID = 1;
 
   private static final String WAYS_OUT =
-      " The member must not vote with this log. Restore the file from where it is intact, or remove"
-          + " the member from the cluster and add it again with an empty data directory.";
+      " The member cannot safely vote with this WAL. Restore the file from an"
+          + " intact copy, or remove the member from the cluster and add it again with an"
+          + " empty data directory.";
 
   private final transient Path file;
   private final long offset;
@@ -38,7 +39,7 @@ public abstract sealed class WalException extends IOException {
     private static final long serialVersionUID = 1;
 
     Corrupt(Path file, long offset, String found) {
-      super(file, offset, file + " is damaged at offset " + offset + ": " + found + "." + WAYS_OUT);
+      super(file, offset, file + " is corrupt at offset " + offset + ": " + found + "." + WAYS_OUT);
     }
   }
 
@@ -51,7 +52,7 @@ public abstract sealed class WalException extends IOException {
           directory,
           0,
           String.format(
-              "segment %016x of the log is missing from %s: %s.%s",
+              "WAL segment %016x is missing from %s: %s.%s",
               sequence, directory, witness, WAYS_OUT));
     }
   }
@@ -61,7 +62,7 @@ public abstract sealed class WalException extends IOException {
     private static final long serialVersionUID = 1;
 
     SegmentMisplaced(Path file, String found) {
-      super(file, 0, file + " is not where it was written: " + found + "." + WAYS_OUT);
+      super(file, 0, file + " is misplaced or was renamed: " + found + "." + WAYS_OUT);
     }
   }
 
@@ -99,9 +100,9 @@ public abstract sealed class WalException extends IOException {
           file,
           0,
           file
-              + " is a WAL of another version: format "
+              + " has WAL format "
               + Integer.toUnsignedString(version)
-              + ", this program reads format "
+              + ", but this version reads format "
               + known
               + ". Start the version that wrote it.");
     }

@@ -68,7 +68,7 @@ final class WalRecovery {
   Found read() throws IOException {
     SegmentList segments = SegmentList.read(disk, directory, setup.identity());
     if (segments.live().isEmpty()) {
-      throw new WalException.SegmentMissing(directory, 1, "it holds none");
+      throw new WalException.SegmentMissing(directory, 1, "the directory has no segments");
     }
     return recover(segments, (_, _, view, _, _, hardState) -> new Found(view, hardState));
   }
@@ -103,12 +103,14 @@ final class WalRecovery {
         }
         if (i == last) {
           throw new WalException.SegmentMissing(
-              directory, scan.sealedFor(), header.name().fileName() + " ends where it begins");
+              directory,
+              scan.sealedFor(),
+              header.name().fileName() + " is sealed and refers to it as the next segment");
         }
         checkFollows(scan, replay, live.get(i + 1));
       }
     }
-    throw new IllegalStateException("the last segment was not judged");
+    throw new IllegalStateException("the last segment was not validated");
   }
 
   /** Whether a segment without a seal was about to be sealed: its successor exists already. */
@@ -222,11 +224,11 @@ final class WalRecovery {
     long end = scan.dataEnd();
     Path original = pathOf(header);
     LOG.warn(
-        "log tail written anew: file={} bytes={} lastIndex={} reason={}",
+        "rewrote the end of the WAL: file={} bytes={} lastIndex={} reason={}",
         original,
         end,
         view.lastIndex(),
-        torn ? "torn write cut away" : "not known to be durable");
+        torn ? "discarded a torn write" : "not known to be synced");
     SegmentSource.Blank blank = new SegmentsOnDemand(disk, directory).take();
     var output = new SegmentOutput(blank.file(), 0, setup.buffers(), setup.config());
     copy(header, end, output);
@@ -280,7 +282,7 @@ final class WalRecovery {
       // After the end there is a mark or a seal.
       if (reader.offset() != end || last != chain || reader.peek().isEmpty()) {
         throw new IOException(
-            "%s was read, and could not be read again at offset %d"
+            "failed to read %s a second time at offset %d"
                 .formatted(pathOf(header), reader.offset()));
       }
     }

@@ -124,12 +124,12 @@ public final class WalWriter implements AutoCloseable {
       accepted = worker.awaitRound() || done.isDone();
     }
     if (!accepted) {
-      throw new IOException("the log has failed or is closed");
+      throw new IOException("the WAL has failed or is closed");
     }
     try {
       done.join();
     } catch (CompletionException e) {
-      throw new IOException("the log failed", e.getCause());
+      throw new IOException("the WAL failed", e.getCause());
     }
     wal.acceptReset(base, hardState);
   }

@@ -1,4 +1,7 @@
-/** The replicated log on disk: segments of checked records, recovered after any crash. */
+/**
+ * The write-ahead log (WAL) that stores the Raft log: segments of checksummed records, with crash
+ * recovery.
+ */
 @NullMarked
 package dev.keelson.storage.wal;
 

@@ -104,7 +104,7 @@ class SnapshotInstallerTest {
 
       assertThatThrownBy(() -> checkpoint.chunk(first, CHUNK_BYTES))
           .isInstanceOf(SnapshotException.class)
-          .hasMessageContaining("cut short");
+          .hasMessageContaining("truncated");
 
       checkpoint.close();
       assertThat(disk.exists(directory)).isFalse();
@@ -318,7 +318,7 @@ class SnapshotInstallerTest {
 
     disk.plant(ROOT.resolve("CURRENT"), pointer);
     disk.flipBit(ROOT.resolve("CURRENT"), 50);
-    assertThatThrownBy(() -> StateDirectory.open(disk, ROOT)).hasMessageContaining("damaged");
+    assertThatThrownBy(() -> StateDirectory.open(disk, ROOT)).hasMessageContaining("corrupt");
 
     disk.plant(ROOT.resolve("CURRENT"), pointer);
     disk.deleteTree(ROOT.resolve("store-1"));

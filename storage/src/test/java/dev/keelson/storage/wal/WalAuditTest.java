@@ -100,7 +100,7 @@ class WalAuditTest {
       disk.flipBit(first, (SegmentHeader.BYTES + RecordHeader.BYTES) * 8L);
 
       assertThatThrownBy(() -> readAll(wal))
-          .hasMessageContaining(first + " is damaged at offset " + SegmentHeader.BYTES)
+          .hasMessageContaining(first + " is corrupt at offset " + SegmentHeader.BYTES)
           .hasMessageContaining("intact up to entry 0")
           .hasMessageContaining("add it again with an empty data directory");
     }

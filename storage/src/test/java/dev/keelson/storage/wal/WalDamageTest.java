@@ -209,7 +209,7 @@ class WalDamageTest {
     assertThat(refused.file()).isEqualTo(onlySegment());
     assertThat(refused.offset()).isEqualTo(offset);
     assertThat(refused)
-        .hasMessageContaining("damaged at offset " + offset)
+        .hasMessageContaining("corrupt at offset " + offset)
         .hasMessageContaining("intact up to entry 3")
         .hasMessageContaining("remove the member from the cluster and add it again");
   }
@@ -363,7 +363,7 @@ class WalDamageTest {
 
     assertThatThrownBy(this::open)
         .isInstanceOf(WalException.UnknownVersion.class)
-        .hasMessageContaining("a WAL of another version: format 2");
+        .hasMessageContaining("has WAL format 2");
   }
 
   @Test
@@ -389,7 +389,7 @@ class WalDamageTest {
 
     assertThatThrownBy(this::open)
         .isInstanceOf(WalException.Corrupt.class)
-        .hasMessageContaining("this is no segment of a log");
+        .hasMessageContaining("the file is not a WAL segment");
   }
 
   @Tag("wal-golden")

@@ -155,7 +155,7 @@ class WalTest {
 
     assertThatThrownBy(() -> wal.read(1, 6, 1000))
         .hasCauseInstanceOf(WalException.Corrupt.class)
-        .hasMessageContaining("was here");
+        .hasMessageContaining("at this offset");
   }
 
   @Test
@@ -223,10 +223,12 @@ class WalTest {
     assertThatThrownBy(wal::sync).isInstanceOf(IOException.class);
     long operations = disk.operations();
 
-    assertThatThrownBy(wal::sync).hasMessageContaining("is not written to any more");
+    assertThatThrownBy(wal::sync)
+        .hasMessageContaining("accepts no writes after an earlier failure");
     assertThatThrownBy(() -> wal.append(List.of(), new HardState(2, 0, 0)))
-        .hasMessageContaining("is not written to any more");
-    assertThatThrownBy(() -> wal.release(1)).hasMessageContaining("is not written to any more");
+        .hasMessageContaining("accepts no writes after an earlier failure");
+    assertThatThrownBy(() -> wal.release(1))
+        .hasMessageContaining("accepts no writes after an earlier failure");
     wal.close();
 
     assertThat(disk.operations()).isEqualTo(operations);
@@ -280,7 +282,9 @@ class WalTest {
     Wal wal = open();
     wal.append(entries(2, 1, 5, 10), new HardState(2, 1, 3));
 
-    assertFails(() -> wal.append(entries(3, 3, 3, 1), new HardState(3, 0, 3)), "committed 3");
+    assertFails(
+        () -> wal.append(entries(3, 3, 3, 1), new HardState(3, 0, 3)),
+        "entries up to 3 are committed");
   }
 
   @Tag("I2")
@@ -289,7 +293,9 @@ class WalTest {
     Wal wal = open();
     wal.append(List.of(), new HardState(2, 1, 0));
 
-    assertFails(() -> wal.append(List.of(), new HardState(2, 3, 0)), "vote for 3 after one for 1");
+    assertFails(
+        () -> wal.append(List.of(), new HardState(2, 3, 0)),
+        "vote for 3 conflicts with the vote for 1");
   }
 
   @Tag("I8")
@@ -298,7 +304,9 @@ class WalTest {
     Wal wal = open();
     wal.append(List.of(), new HardState(2, 1, 0));
 
-    assertFails(() -> wal.append(List.of(), new HardState(1, 0, 0)), "term 1 after 2");
+    assertFails(
+        () -> wal.append(List.of(), new HardState(1, 0, 0)),
+        "term 1 is lower than the previous term 2");
   }
 
   private static void assertFails(ThrowingCallable call, String message) {

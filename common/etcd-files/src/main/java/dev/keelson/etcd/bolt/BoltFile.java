@@ -57,7 +57,7 @@ public final class BoltFile implements Closeable {
           (page, element, key) -> {
             Bucket bucket = bucket(source, page, element, key);
             if (buckets.size() == MAX_BUCKETS || buckets.put(bucket.name(), bucket) != null) {
-              throw page.broken("more buckets than a database of etcd has");
+              throw page.broken("too many buckets for an etcd database");
             }
           });
       return new BoltFile(source, buckets, tree.reached());
@@ -72,7 +72,7 @@ public final class BoltFile implements Closeable {
     if (!element.isBucket()
         || element.valueBytes() < Layout.BUCKET
         || element.valueBytes() > source.meta().pageSize()) {
-      throw page.broken("an entry of the directory is not a bucket");
+      throw page.broken("an entry of the root bucket is not a bucket");
     }
     String name = new String(key, StandardCharsets.UTF_8);
     byte[] value = page.value(element);
@@ -111,7 +111,7 @@ public final class BoltFile implements Closeable {
     TreeReader.ElementConsumer consumer =
         (page, element, key) -> {
           if (element.isBucket()) {
-            throw page.broken("a bucket inside of bucket \"" + name + "\"");
+            throw page.broken("unexpected nested bucket in bucket \"" + name + "\"");
           }
           items.item(key, page.value(element));
         };
@@ -161,7 +161,7 @@ public final class BoltFile implements Closeable {
     var free = new BitSet();
     for (long page : freelist.freePages()) {
       if (page < 2 || page >= source.meta().end()) {
-        throw freelist.broken("it has page " + Long.toUnsignedString(page));
+        throw freelist.broken("invalid free page " + Long.toUnsignedString(page));
       }
       free.set((int) page);
     }

@@ -77,10 +77,10 @@ final class Page {
    */
   List<Element> elements() throws BoltException {
     if (!isLeaf() && !isBranch()) {
-      throw broken("type 0x%02x instead of a leaf or branch".formatted(type()));
+      throw broken("page type 0x%02x, expected a leaf or branch".formatted(type()));
     }
     if (tableEnd() > length) {
-      throw broken(count() + " items do not fit into it");
+      throw broken(count() + " items do not fit in the page");
     }
     var elements = new ArrayList<Element>(count());
     long end = tableEnd();
@@ -92,7 +92,7 @@ final class Page {
       }
       end = element.at() + element.keyBytes() + element.valueBytes();
       if (element.valueBytes() < 0 || end > length) {
-        throw broken("item " + item + " does not fit into it");
+        throw broken("item " + item + " does not fit in the page");
       }
       elements.add(element);
     }
@@ -102,7 +102,7 @@ final class Page {
   private Element ofLeaf(int at) throws BoltException {
     long value = Integer.toUnsignedLong(loaded.getInt(at + 12));
     if (value > MAX_VALUE) {
-      throw broken("a value of %d bytes, at most %d are read".formatted(value, MAX_VALUE));
+      throw broken("a value of %d bytes exceeds the limit of %d".formatted(value, MAX_VALUE));
     }
     boolean isBucket = (loaded.getInt(at) & Layout.BUCKET_ITEM) != 0;
     long key = at + Integer.toUnsignedLong(loaded.getInt(at + 4));
@@ -131,14 +131,14 @@ final class Page {
   /** The numbers of free pages that a freelist page holds. */
   long[] freePages() throws IOException {
     if (type() != Layout.FREELIST_PAGE) {
-      throw broken("type 0x%02x instead of a freelist".formatted(type()));
+      throw broken("page type 0x%02x, expected a freelist".formatted(type()));
     }
     // A count that does not fit into the header stands before the numbers.
     boolean isLong = count() == 0xFFFF;
     long count = isLong ? longs(Layout.HEADER, 1)[0] : count();
     long from = isLong ? Layout.HEADER + Long.BYTES : Layout.HEADER;
     if (count < 0 || count > Math.min(length - from, MAX_VALUE) / Long.BYTES) {
-      throw broken(Long.toUnsignedString(count) + " free pages do not fit into it");
+      throw broken(Long.toUnsignedString(count) + " free pages do not fit in the freelist");
     }
     return longs(from, (int) count);
   }

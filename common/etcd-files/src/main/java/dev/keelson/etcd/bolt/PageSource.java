@@ -34,8 +34,7 @@ final class PageSource implements Closeable {
           newest(channel)
               .orElseThrow(
                   () ->
-                      new BoltException(
-                          file, "start", "no valid meta page, so not a database of etcd"));
+                      new BoltException(file, "start", "no valid meta page: not an etcd database"));
       check(meta, file, channel.size());
       return new PageSource(file, channel, meta);
     } catch (IOException | RuntimeException e) {
@@ -67,16 +66,16 @@ final class PageSource implements Closeable {
     int size = meta.pageSize();
     if (size < SMALLEST_PAGE || size > LARGEST_PAGE || Integer.bitCount(size) != 1) {
       throw new BoltException(
-          file, "meta page", "a page size of " + Integer.toUnsignedString(size) + " bytes");
+          file, "meta page", "invalid page size of " + Integer.toUnsignedString(size) + " bytes");
     }
     if (meta.end() < 0 || meta.end() > Integer.MAX_VALUE) {
       throw new BoltException(
-          file, "meta page", Long.toUnsignedString(meta.end()) + " pages are too many");
+          file, "meta page", Long.toUnsignedString(meta.end()) + " pages exceed the limit");
     }
     long expected = meta.end() * size;
     if (expected > length) {
       throw new BoltException(
-          file, "end", "the file is cut: %d of %d bytes are there".formatted(length, expected));
+          file, "end", "the file is truncated: found %d of %d bytes".formatted(length, expected));
     }
   }
 
@@ -98,7 +97,7 @@ final class PageSource implements Closeable {
   byte[] read(long from, int bytes) throws IOException {
     byte[] read = read(channel, from, bytes);
     if (read.length < bytes) {
-      throw new BoltException(file, "end", "the file became shorter while it was read");
+      throw new BoltException(file, "end", "the file was truncated while it was read");
     }
     return read;
   }
@@ -107,19 +106,19 @@ final class PageSource implements Closeable {
   Page page(long id) throws IOException {
     String place = "page " + Long.toUnsignedString(id);
     if (id < 2 || id >= meta.end()) {
-      throw broken(place, "the file has the pages 2 to " + (meta.end() - 1));
+      throw broken(place, "out of range: the file has pages 2 to " + (meta.end() - 1));
     }
     int size = meta.pageSize();
     var page = new Page(this, place, read(id * size, size), id * size, size);
     if (page.id() != id) {
-      throw broken(place, "its header says page " + Long.toUnsignedString(page.id()));
+      throw broken(place, "the header belongs to page " + Long.toUnsignedString(page.id()));
     }
     long overflow = page.overflow();
     if (overflow == 0) {
       return page;
     }
     if (overflow >= meta.end() - id) {
-      throw broken(place, "it runs on over " + overflow + " pages, past the end");
+      throw broken(place, "an overflow of " + overflow + " pages extends past the end of the file");
     }
     long length = (overflow + 1) * size;
     int ahead = (int) Math.min(length, Math.max(READ_AHEAD, page.tableEnd()));
@@ -129,7 +128,7 @@ final class PageSource implements Closeable {
   /** The page that the directory holds in the value of a small bucket's entry. */
   Page inline(String place, byte[] image) throws BoltException {
     if (image.length < Layout.HEADER) {
-      throw broken(place, "its inline page has " + image.length + " bytes");
+      throw broken(place, "invalid inline page of " + image.length + " bytes");
     }
     return new Page(this, place, image, 0, image.length);
   }

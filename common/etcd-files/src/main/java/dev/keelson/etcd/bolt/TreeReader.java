@@ -40,7 +40,7 @@ final class TreeReader {
     for (int depth = 1; page.isBranch(); depth++) {
       List<Element> children = page.elements();
       if (depth == MAX_DEPTH || children.isEmpty()) {
-        throw page.broken("a branch that leads to no leaf");
+        throw page.broken("a branch does not lead to a leaf");
       }
       page = source.page(children.getLast().child());
     }
@@ -61,7 +61,7 @@ final class TreeReader {
   void readInline(Page leaf, ElementConsumer items) throws IOException {
     begin();
     if (!leaf.isLeaf()) {
-      throw leaf.broken("an inline page that is no leaf");
+      throw leaf.broken("an inline page is not a leaf");
     }
     readLeaf(leaf, items);
   }
@@ -79,12 +79,12 @@ final class TreeReader {
       return;
     }
     if (depth == MAX_DEPTH) {
-      throw page.broken("a tree of more than " + MAX_DEPTH + " levels");
+      throw page.broken("the tree is deeper than " + MAX_DEPTH + " levels");
     }
     for (Element child : page.elements()) {
       byte[] key = page.key(child);
       if (Arrays.compareUnsigned(previous, key) >= 0 || Arrays.compareUnsigned(key, least) < 0) {
-        throw page.broken("its keys do not part those of its children");
+        throw page.broken("the branch keys do not match the keys of its children");
       }
       least = key;
       read(child.child(), depth + 1, items);
@@ -96,7 +96,7 @@ final class TreeReader {
     int end = first + (int) page.overflow() + 1;
     int again = reached.nextSetBit(first);
     if (again >= 0 && again < end) {
-      throw page.broken("page " + again + " belongs to two others");
+      throw page.broken("page " + again + " is referenced twice");
     }
     reached.set(first, end);
   }
@@ -105,7 +105,7 @@ final class TreeReader {
     for (Element element : page.elements()) {
       byte[] key = page.key(element);
       if (Arrays.compareUnsigned(previous, key) >= 0 || Arrays.compareUnsigned(key, least) < 0) {
-        throw page.broken("its keys do not ascend");
+        throw page.broken("the keys are not in ascending order");
       }
       previous = key;
       items.element(page, element, key);

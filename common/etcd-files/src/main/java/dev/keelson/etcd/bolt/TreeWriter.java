@@ -30,11 +30,12 @@ final class TreeWriter implements ItemConsumer {
   public void item(byte[] key, byte[] value) throws IOException {
     // The empty key, which the format has not, is in no ascending order either.
     if (Arrays.compareUnsigned(previous, key) >= 0) {
-      throw new IllegalArgumentException("the keys of bucket " + bucket + " do not ascend");
+      throw new IllegalArgumentException(
+          "the keys of bucket " + bucket + " are not in ascending order");
     }
     if (key.length > Layout.MAX_KEY) {
       throw new IllegalArgumentException(
-          "a key of bucket %s has %d bytes, %d are possible"
+          "a key in bucket %s has %d bytes; the limit is %d"
               .formatted(bucket, key.length, Layout.MAX_KEY));
     }
     previous = key;

@@ -1,6 +1,6 @@
 /**
- * The file format of bbolt, the database under etcd: a B+tree in pages, without a log. Files are
- * written front to back in one go, and read without trust in any number that they hold.
+ * Reads and writes the file format of bbolt, etcd's B+tree database. The writer produces a file in
+ * one sequential pass. The reader validates every size and offset in the file.
  */
 @NullMarked
 package dev.keelson.etcd.bolt;

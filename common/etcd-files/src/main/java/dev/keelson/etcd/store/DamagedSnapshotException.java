@@ -12,7 +12,7 @@ public final class DamagedSnapshotException extends IOException {
   private final String faults;
 
   DamagedSnapshotException(Path file, List<String> faults) {
-    super(file + ": damaged: " + String.join(", ", faults));
+    super(file + ": corrupt: " + String.join(", ", faults));
     this.faults = String.join("\n", faults);
   }
 

@@ -51,7 +51,7 @@ public final class EtcdBuckets {
   /** The same with a bucket {@link #KEY} of a store that has its changes encoded as etcd has. */
   public static List<BucketContent> of(BucketContent changes, StoreState state) {
     if (!changes.name().equals(KEY)) {
-      throw new IllegalArgumentException("changes are in bucket " + KEY);
+      throw new IllegalArgumentException("changes must be written to bucket " + KEY);
     }
     return List.of(
         alarms(state),

@@ -43,7 +43,8 @@ public final class EtcdStore implements ChangeSource, Closeable {
     try {
       for (String bucket : List.of(EtcdBuckets.KEY, EtcdBuckets.META)) {
         if (!file.has(bucket)) {
-          throw new BoltException(path, "directory", "no bucket \"" + bucket + "\": not of etcd");
+          throw new BoltException(
+              path, "directory", "no bucket \"" + bucket + "\": not an etcd database");
         }
       }
       var store = new EtcdStore(path, file);
@@ -80,7 +81,8 @@ public final class EtcdStore implements ChangeSource, Closeable {
   private ChangeKey changeKey(byte[] encoded) throws BoltException {
     return ChangeKey.decode(encoded)
         .orElseThrow(
-            () -> broken(EtcdBuckets.KEY, "no revision: " + HexFormat.of().formatHex(encoded)));
+            () ->
+                broken(EtcdBuckets.KEY, "invalid revision: " + HexFormat.of().formatHex(encoded)));
   }
 
   /**
@@ -213,7 +215,7 @@ public final class EtcdStore implements ChangeSource, Closeable {
   private long number(String bucket, String name) throws IOException {
     byte[] number = settings.getOrDefault(name, new byte[Long.BYTES]);
     if (number.length != Long.BYTES) {
-      throw broken(bucket, name + " is no number");
+      throw broken(bucket, name + " is not a number");
     }
     return ByteBuffer.wrap(number).getLong();
   }

@@ -41,7 +41,7 @@ public final class SnapshotDigest {
     for (long left = data; left > 0; ) {
       int read = in.readNBytes(buffer, 0, (int) Math.min(left, BUFFER));
       if (read == 0) {
-        throw new BoltException(file, "end", "the file became shorter while it was read");
+        throw new BoltException(file, "end", "the file was truncated while it was read");
       }
       digest.update(buffer, 0, read);
       left -= read;
@@ -52,7 +52,7 @@ public final class SnapshotDigest {
       throw new BoltException(
           file,
           "digest",
-          "expected sha256 " + hex(expected) + ", got " + hex(found) + ": the file is damaged");
+          "expected sha256 " + hex(expected) + ", got " + hex(found) + ": the file is corrupt");
     }
   }
 

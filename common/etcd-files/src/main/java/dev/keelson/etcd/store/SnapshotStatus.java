@@ -83,7 +83,7 @@ public record SnapshotStatus(
     private void change(byte[] encoded, byte[] value) throws BoltException {
       ChangeKey change =
           ChangeKey.decode(encoded)
-              .orElseThrow(() -> new BoltException(path, "bucket \"key\"", "no revision"));
+              .orElseThrow(() -> new BoltException(path, "bucket \"key\"", "invalid revision"));
       revision = change.main();
       try {
         ByteString key = KeyValue.parseFrom(value).getKey();

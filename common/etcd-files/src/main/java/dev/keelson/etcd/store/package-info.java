@@ -1,6 +1,6 @@
 /**
- * What the buckets of etcd's database mean: the history of all keys, leases, users, roles, alarms
- * and the marks of compactions.
+ * The contents of the buckets in etcd's database: key history, leases, users, roles, alarms and
+ * compaction markers.
  */
 @NullMarked
 package dev.keelson.etcd.store;

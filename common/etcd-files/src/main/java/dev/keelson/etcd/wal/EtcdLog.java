@@ -132,7 +132,7 @@ public final class EtcdLog {
     if (first > after + 1) {
       throw new LogException(
           segments.getFirst().file(),
-          "entry %d follows %d: those between are missing".formatted(first, after));
+          "entry %d follows entry %d: the entries in between are missing".formatted(first, after));
     }
   }
 
@@ -205,7 +205,7 @@ public final class EtcdLog {
     try {
       return LogEntry.decode(record.data());
     } catch (InvalidProtocolBufferException e) {
-      throw new LogException(segment.file(), "an entry that is none: " + e.getMessage());
+      throw new LogException(segment.file(), "invalid entry: " + e.getMessage());
     }
   }
 
@@ -213,7 +213,7 @@ public final class EtcdLog {
     try {
       return Fields.parse(record.data());
     } catch (InvalidProtocolBufferException e) {
-      throw new LogException(segment.file(), "a record that is none: " + e.getMessage());
+      throw new LogException(segment.file(), "invalid record: " + e.getMessage());
     }
   }
 }

@@ -66,16 +66,16 @@ final class RecordReader implements Closeable {
     long length = frame & LENGTH;
     int padding = frame < 0 ? (int) (frame >>> PADDING_SHIFT) & PADDING : 0;
     if (length + padding > size - start) {
-      return endOr(isLast, start, length + " bytes, more than the file has");
+      return endOr(isLast, start, length + " bytes, which exceeds the file size");
     }
     if (length > MAX_RECORD) {
-      throw broken(start, length + " bytes, at most " + MAX_RECORD + " are read");
+      throw broken(start, length + " bytes, which exceeds the limit of " + MAX_RECORD);
     }
     byte[] bytes = read((int) length + padding);
     Optional<LogRecord> record = parse(Arrays.copyOf(bytes, (int) length));
     return record.isPresent() && isIntact(record.get())
         ? record
-        : endOr(isLast && hasEmptySector(bytes, start), start, "its checksum is wrong");
+        : endOr(isLast && hasEmptySector(bytes, start), start, "checksum mismatch");
   }
 
   private byte[] read(int bytes) throws IOException {

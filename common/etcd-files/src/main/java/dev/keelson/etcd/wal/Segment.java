@@ -54,7 +54,7 @@ record Segment(Path file, long sequence, long firstIndex) {
 
   private static void check(Path directory, List<Segment> segments) throws IOException {
     if (segments.isEmpty()) {
-      throw new LogException(directory, "no file *.wal");
+      throw new LogException(directory, "no *.wal files found");
     }
     for (int at = 1; at < segments.size(); at++) {
       if (segments.get(at).sequence != segments.get(at - 1).sequence + 1) {

@@ -1,6 +1,4 @@
-/**
- * The log of an etcd member, which holds the writes of which its database is not sure to have all.
- */
+/** Reads the WAL of an etcd member, which may hold writes that its database does not have yet. */
 @NullMarked
 package dev.keelson.etcd.wal;
 

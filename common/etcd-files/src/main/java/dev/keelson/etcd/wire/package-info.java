@@ -1,4 +1,4 @@
-/** Reads protobuf messages that etcd has in its files alone, by the numbers of their fields. */
+/** Decodes, by field number, the protobuf messages that etcd uses only in its files. */
 @NullMarked
 package dev.keelson.etcd.wire;
 

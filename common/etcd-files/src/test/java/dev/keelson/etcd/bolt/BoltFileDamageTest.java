@@ -44,7 +44,7 @@ class BoltFileDamageTest {
 
   @Test
   void whatIsNoDatabaseIsRefused() throws IOException {
-    String why = "start: no valid meta page, so not a database of etcd";
+    String why = "start: no valid meta page: not an etcd database";
     refuses(new byte[0], why);
     refuses("hello".getBytes(StandardCharsets.UTF_8), why);
     refuses(new byte[1 << 20], why);
@@ -60,7 +60,7 @@ class BoltFileDamageTest {
     for (int bytes = 2 * PAGE; bytes < database; bytes += 37 * PAGE + 11) {
       refuses(
           Arrays.copyOf(whole, bytes),
-          "end: the file is cut: " + bytes + " of " + database + " bytes are there");
+          "end: the file is truncated: found " + bytes + " of " + database + " bytes");
     }
     Files.write(file, Arrays.copyOf(whole, database));
     assertThat(read()).isEmpty();
@@ -82,16 +82,17 @@ class BoltFileDamageTest {
   /** In pages of the sample {@code tiny}: 3 is the directory, 4 bucket key, 5 bucket meta. */
   @Test
   void eachDamageIsNamed() throws IOException {
-    refuses(tiny(4 * PAGE, 9), "page 4: its header says page 9");
-    refuses(tiny(4 * PAGE + 8, 4), "page 4: type 0x04 instead of a leaf or branch");
+    refuses(tiny(4 * PAGE, 9), "page 4: the header belongs to page 9");
+    refuses(tiny(4 * PAGE + 8, 4), "page 4: page type 0x04, expected a leaf or branch");
     refuses(tiny(4 * PAGE + 10, 255), "page 4: item 0 has no valid key");
-    refuses(tiny(4 * PAGE + 12, 2), "page 4: it runs on over 2 pages, past the end");
+    refuses(
+        tiny(4 * PAGE + 12, 2), "page 4: an overflow of 2 pages extends past the end of the file");
     refuses(tiny(4 * PAGE + 20, 0), "page 4: item 0 has no valid key");
-    refuses(tiny(4 * PAGE + 30, 1), "page 4: item 0 does not fit into it");
-    refuses(tiny(4 * PAGE + 55, 4), "page 4: its keys do not ascend");
-    refuses(tiny(3 * PAGE + 51, 3), "page 3: page 3 belongs to two others");
-    refuses(tiny(3 * PAGE + 51, 77), "page 77: the file has the pages 2 to 5");
-    refuses(tiny(3 * PAGE + 16, 0), "page 3: an entry of the directory is not a bucket");
+    refuses(tiny(4 * PAGE + 30, 1), "page 4: item 0 does not fit in the page");
+    refuses(tiny(4 * PAGE + 55, 4), "page 4: the keys are not in ascending order");
+    refuses(tiny(3 * PAGE + 51, 3), "page 3: page 3 is referenced twice");
+    refuses(tiny(3 * PAGE + 51, 77), "page 77: out of range: the file has pages 2 to 5");
+    refuses(tiny(3 * PAGE + 16, 0), "page 3: an entry of the root bucket is not a bucket");
   }
 
   private static byte[] tiny(int at, int value) throws IOException {

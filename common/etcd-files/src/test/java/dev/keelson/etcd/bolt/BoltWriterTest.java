@@ -142,7 +142,7 @@ class BoltWriterTest {
     assertThatThrownBy(
             () -> BoltWriter.measured(List.of(bucket)).write(OutputStream.nullOutputStream()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the keys of bucket key do not ascend");
+        .hasMessage("the keys of bucket key are not in ascending order");
   }
 
   @Test

@@ -110,6 +110,6 @@ class EtcdStoreTest {
 
     assertThatThrownBy(() -> EtcdStore.open(file))
         .isInstanceOf(BoltException.class)
-        .hasMessage(file + ": directory: no bucket \"key\": not of etcd");
+        .hasMessage(file + ": directory: no bucket \"key\": not an etcd database");
   }
 }

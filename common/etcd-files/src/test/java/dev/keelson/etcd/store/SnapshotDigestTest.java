@@ -34,6 +34,6 @@ class SnapshotDigestTest {
     assertThatThrownBy(() -> SnapshotDigest.check(file))
         .isInstanceOf(BoltException.class)
         .hasMessageContaining("digest: expected sha256 ")
-        .hasMessageEndingWith(": the file is damaged");
+        .hasMessageEndingWith(": the file is corrupt");
   }
 }

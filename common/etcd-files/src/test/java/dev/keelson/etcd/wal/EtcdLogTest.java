@@ -157,7 +157,7 @@ class EtcdLogTest {
     assertThatThrownBy(() -> entries(0))
         .isInstanceOf(LogException.class)
         .hasMessageStartingWith(file + ": the record at byte ")
-        .hasMessageEndingWith(": its checksum is wrong");
+        .hasMessageEndingWith(": checksum mismatch");
   }
 
   @Test
@@ -186,7 +186,7 @@ class EtcdLogTest {
 
     assertThatThrownBy(() -> entries(0))
         .isInstanceOf(LogException.class)
-        .hasMessageEndingWith("entry 5 follows 0: those between are missing");
+        .hasMessageEndingWith("entry 5 follows entry 0: the entries in between are missing");
     assertThat(entries(4)).containsExactly("5:e", "6:f");
 
     Files.delete(folder.resolve("0000000000000001-0000000000000006.wal"));
@@ -199,6 +199,6 @@ class EtcdLogTest {
   void aFolderWithoutLogIsRefused() {
     assertThatThrownBy(() -> EtcdLog.open(folder, 0))
         .isInstanceOf(LogException.class)
-        .hasMessage(folder + ": no file *.wal");
+        .hasMessage(folder + ": no *.wal files found");
   }
 }

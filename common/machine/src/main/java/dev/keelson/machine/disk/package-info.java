@@ -1,4 +1,7 @@
-/** The only door to files, so that a simulated disk can lose, tear, damage and refuse. */
+/**
+ * The file system interface. A simulated disk implements it to inject lost, torn, corrupt and
+ * failed writes.
+ */
 @NullMarked
 package dev.keelson.machine.disk;
 

@@ -1,4 +1,4 @@
-/** What the machine, or a container on it, lets a process use. */
+/** The resource limits that the host or container sets for the process. */
 @NullMarked
 package dev.keelson.machine.limits;
 

@@ -48,7 +48,7 @@ public final class ReservedPort implements AutoCloseable {
       return new ReservedPort(port, Optional.empty());
     } catch (IOException e) {
       close(socket);
-      throw new UncheckedIOException("port " + wanted + " of loopback cannot be had", e);
+      throw new UncheckedIOException("failed to reserve loopback port " + wanted, e);
     }
   }
 

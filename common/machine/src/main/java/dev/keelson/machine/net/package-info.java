@@ -1,4 +1,4 @@
-/** Ports of loopback that are kept while nothing listens on them. */
+/** Reserves loopback ports, including while no process listens on them. */
 @NullMarked
 package dev.keelson.machine.net;
 

@@ -1,4 +1,4 @@
-/** The only place that asks the machine what time it is. */
+/** The clock interface, and the only code that reads the system time. */
 @NullMarked
 package dev.keelson.machine.time;
 

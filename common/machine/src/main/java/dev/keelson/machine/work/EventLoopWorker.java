@@ -94,7 +94,7 @@ final class EventLoopWorker implements Worker {
 
   @SuppressWarnings("IllegalCatch") // whatever it is ends the member
   private void runRound() {
-    var round = requireNonNull(started, "set before the first round is queued");
+    var round = requireNonNull(started, "the worker has not started");
     running.lock();
     try {
       if (open && !ended) {

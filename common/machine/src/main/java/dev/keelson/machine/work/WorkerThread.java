@@ -100,7 +100,7 @@ final class WorkerThread implements Worker {
   }
 
   private Round round() {
-    return requireNonNull(started, "set before the thread starts");
+    return requireNonNull(started, "the worker has not started");
   }
 
   private boolean mustStayAwake() {

@@ -1,4 +1,4 @@
-/** Work done in rounds by one owner each: by a thread, or by a simulation of one. */
+/** Workers that run a task in rounds, each on its own thread or under a simulated scheduler. */
 @NullMarked
 package dev.keelson.machine.work;
 

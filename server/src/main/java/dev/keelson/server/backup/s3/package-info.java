@@ -1,6 +1,6 @@
 /**
- * Backups in a bucket of S3. The only package that knows the AWS SDK, whose classes are not loaded
- * unless a bucket is named.
+ * Stores backups in an S3 bucket. Only this package uses the AWS SDK, whose classes are loaded only
+ * if a bucket is configured.
  */
 @NullMarked
 package dev.keelson.server.backup.s3;

@@ -85,11 +85,11 @@ public final class ClusterRegistry implements AutoCloseable {
         ask(kv -> kv.range(RangeRequest.newBuilder().setKey(utf8(key)).build())).getKvsList();
     if (found.isEmpty()) {
       throw new DiscoveryException(
-          "no cluster is announced there: put the number of its members at " + key);
+          "the cluster size is not set: put the number of members in the key " + key);
     }
     String text = found.getFirst().getValue().toStringUtf8().strip();
     if (!text.matches("[1-9]\\d{0,3}")) {
-      throw new DiscoveryException(key + " is '" + text + "', which is no number of members");
+      throw new DiscoveryException(key + " is '" + text + "', which is not a valid cluster size");
     }
     return Integer.parseInt(text);
   }
@@ -111,7 +111,7 @@ public final class ClusterRegistry implements AutoCloseable {
     if (isComplete
         && members.stream().limit(size).noneMatch(one -> one.getKey().equals(utf8(own)))) {
       throw new DiscoveryException(
-          "the cluster has its %d members already, and this one is none of them".formatted(size));
+          "the cluster is full: %d other members have already registered".formatted(size));
     }
   }
 
@@ -126,7 +126,7 @@ public final class ClusterRegistry implements AutoCloseable {
           throw new DiscoveryException(reason, e);
         }
         if (isFirst) {
-          log.warn("discovery: {}; trying again until there is an answer", reason);
+          log.warn("discovery failed, retrying: {}", reason);
         }
         connection.next();
         rest();

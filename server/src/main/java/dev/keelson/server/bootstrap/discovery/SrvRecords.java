@@ -60,7 +60,7 @@ public record SrvRecords(String server) {
       return List.of();
     } catch (NamingException e) {
       throw new DiscoveryException(
-          "the SRV records of " + name + " cannot be read: " + e.getMessage(), e);
+          "failed to look up the SRV records of " + name + ": " + e.getMessage(), e);
     }
   }
 

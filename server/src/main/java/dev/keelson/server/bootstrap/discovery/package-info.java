@@ -1,6 +1,6 @@
 /**
- * Where a member without data finds the others of its cluster, if its flags do not name them: in
- * SRV records, or in a cluster that runs already.
+ * Finds the initial members when the flags do not list them, from DNS SRV records or from a running
+ * discovery cluster.
  */
 @NullMarked
 package dev.keelson.server.bootstrap.discovery;

@@ -108,9 +108,10 @@ public final class DirectoryRestore {
     return commands == 0
         ? List.of()
         : List.of(
-            ("the last %d entries in the WAL of %s are not restored, because the member did not"
-                    + " know them as committed. The cluster may have acknowledged them: restore"
-                    + " from a member that stopped later, or pass --include-uncommitted")
+            ("the last %d entries in the WAL of %s are not restored, because the member"
+                    + " did not know whether they were committed. The cluster may have acknowledged"
+                    + " them: restore from a member that stopped later, or pass"
+                    + " --include-uncommitted")
                 .formatted(commands, dataDir));
   }
 

@@ -57,8 +57,8 @@ public final class ForcedCluster {
         requireFirst(member);
         var survivors = Survivors.of(List.of(member));
         log.warn(
-            "--force-new-cluster: this member goes on alone term={} index={}: what only others have"
-                + " is lost; removed for good: {}",
+            "--force-new-cluster: continuing as a single-member cluster term={} index={}:"
+                + " writes that only other members hold are lost; permanently removed: {}",
             member.last().term(),
             member.last().index(),
             names(survivors.others()));
@@ -66,14 +66,15 @@ public final class ForcedCluster {
       }
       remember();
     }
-    log.warn("--force-new-cluster was carried out: take the flag away before members are added");
+    log.warn("--force-new-cluster has been applied: remove the flag before you add members");
   }
 
   private void requireFirst(StoppedMember member) throws IOException {
     if (tools.disk().exists(home.resolve(DONE))) {
       throw new RecoveryException(
-          ("--force-new-cluster was carried out at an earlier start, and %s were added since: take"
-                  + " the flag away. If a majority is lost again: keelson recover %s")
+          ("--force-new-cluster was already applied at an earlier start, and %s were"
+                  + " added since then: remove the flag. If quorum is lost again, run keelson"
+                  + " recover %s")
               .formatted(names(Survivors.of(List.of(member)).others()), place.dataDir()));
     }
   }

@@ -95,11 +95,12 @@ public final class StoppedMember implements AutoCloseable {
     // Before any lock file is made: a directory that is not ours stays as it is.
     if (!MemberFile.exists(disk, files.home())) {
       throw new RecoveryException(
-          "%s holds no member, or not all of one: the file MEMBER is missing".formatted(dataDir));
+          "%s is not a complete data directory: the file MEMBER is missing".formatted(dataDir));
     }
     if (!disk.exists(files.wal())) {
       throw new RecoveryException(
-          "%s has no log in %s: name its place by --wal-dir".formatted(dataDir, files.wal()));
+          "%s has no WAL in %s: pass its WAL directory as --wal-dir"
+              .formatted(dataDir, files.wal()));
     }
     var locks = new Locks(files);
     try {
@@ -107,7 +108,7 @@ public final class StoppedMember implements AutoCloseable {
       return open(tools, dataDir, locks);
     } catch (EngineException e) {
       locks.close();
-      throw new RecoveryException("%s cannot be used: %s".formatted(dataDir, e.getMessage()));
+      throw new RecoveryException("cannot use %s: %s".formatted(dataDir, e.getMessage()));
     } catch (IOException | RuntimeException e) {
       locks.close();
       throw e;
@@ -119,7 +120,7 @@ public final class StoppedMember implements AutoCloseable {
     var home = locks.files.home();
     if (disk.exists(home.resolve(MemberDirectory.DIVERGED))) {
       throw new RecoveryException(
-          dataDir + " cannot be used: its state is damaged, or differed from that of the others");
+          dataDir + " cannot be used: its state is corrupt or has diverged from the other members");
     }
     var self = MemberFile.read(disk, home).orElseThrow();
     var identity = self.identity();
@@ -135,7 +136,10 @@ public final class StoppedMember implements AutoCloseable {
         }
         var members =
             MemberRegister.load(store)
-                .orElseThrow(() -> new RecoveryException(dataDir + " was never started"));
+                .orElseThrow(
+                    () ->
+                        new RecoveryException(
+                            dataDir + " belongs to a member that has never started"));
         requireOneState(dataDir, new InstallMarker(disk, home), log, store.applied());
         return new StoppedMember(disk, dataDir, self, log, contentOf(store, members, log), locks);
       }
@@ -150,12 +154,14 @@ public final class StoppedMember implements AutoCloseable {
       Path dataDir, InstallMarker marker, StoppedLog log, LogPosition applied) throws IOException {
     if (marker.get().filter(applied::equals).isPresent()) {
       throw new RecoveryException(
-          dataDir + " was about to take in a snapshot: start the member once, and stop it");
+          dataDir
+              + " has an unfinished snapshot installation: start the member once, then stop it");
     }
     boolean reaches = applied.index() >= log.firstIndex() - 1 && applied.index() <= log.lastIndex();
     if (!reaches || log.termAt(applied.index()) != applied.term()) {
       throw new RecoveryException(
-          "%s is not whole: the store has applied entry %d of term %d, the log holds %d to %d"
+          ("%s is incomplete: the store has applied entry %d of term %d, but the WAL"
+                  + " holds entries %d to %d")
               .formatted(
                   dataDir, applied.index(), applied.term(), log.firstIndex(), log.lastIndex()));
     }

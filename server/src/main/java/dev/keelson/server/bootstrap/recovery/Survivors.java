@@ -45,7 +45,7 @@ public final class Survivors {
     }
     if (!newest.counts(newest.id())) {
       throw new RecoveryException(
-          "%s is no member of the cluster: it was removed, or had not joined yet; leave %s out"
+          "%s is not a member of the cluster: it was removed or had not joined yet; omit %s"
               .formatted(newest.name(), newest.dataDir()));
     }
     return new Survivors(members, newest);
@@ -55,12 +55,13 @@ public final class Survivors {
       throws RecoveryException {
     if (newest.clusterId() != other.clusterId()) {
       throw new RecoveryException(
-          "%s and %s are of two clusters, %x and %x"
+          "%s and %s belong to different clusters, %x and %x"
               .formatted(newest.dataDir(), other.dataDir(), newest.clusterId(), other.clusterId()));
     }
     if (newest.id() == other.id()) {
       throw new RecoveryException(
-          "%s and %s are both of member %s: one is a copy, which may be old; name the one that ran"
+          ("%s and %s both belong to member %s: one is a copy and may be outdated; pass"
+                      + " only the directory that was used")
                   .formatted(newest.dataDir(), other.dataDir(), newest.name())
               + " last");
     }
@@ -74,14 +75,14 @@ public final class Survivors {
         || newest.differsAt(common, other)
         || newest.knowsOtherDisksThan(other)) {
       throw new RecoveryException(
-          ("%s and %s went on apart from each other, and each has changes that the other lacks:"
-                  + " compare their revisions and last writes, then run 'keelson recover' with"
-                  + " only the directory that you want to keep")
+          ("%s and %s have diverged, and each has changes that the other lacks: compare"
+                  + " their revisions and last writes, then run 'keelson recover' with only the"
+                  + " directory that you want to keep")
               .formatted(newest.dataDir(), other.dataDir()));
     }
     if (newest.hasRemoved(other.id())) {
       throw new RecoveryException(
-          "%s was removed from the cluster, by what %s holds: leave %s out"
+          "%s was removed from the cluster according to %s: omit %s"
               .formatted(other.name(), newest.name(), other.dataDir()));
     }
   }

@@ -1,6 +1,6 @@
 /**
- * A cluster whose majority is lost for good goes on with one of its members: their directories are
- * read and compared, and the best becomes the only member.
+ * Disaster recovery after permanent quorum loss: compares the surviving data directories, and turns
+ * the newest into a single-member cluster.
  */
 @NullMarked
 package dev.keelson.server.bootstrap.recovery;

@@ -84,8 +84,8 @@ public final class AbandonedReplacement implements Round, AutoCloseable {
             inProgress = false;
             if (outcome instanceof Outcome.Success<?>) {
               log.info(
-                  "removed the unfinished replacement of this member, whose data is back"
-                      + " learner={}",
+                  "removed the unfinished replacement of this member because its original data"
+                      + " is available again learner={}",
                   Long.toHexString(id));
             }
           });

@@ -32,30 +32,30 @@ public record Exclusion(State state, String reason, List<String> peerUrls) {
   /** What happened to the member. */
   public enum State {
     /** An operator removed it. */
-    REMOVED("delete the data directory before the member is added again"),
+    REMOVED("delete the data directory before you add the member again"),
     /** It started empty under an id that had data, and holds no client writes. */
-    FALSE_START("start the member while another member is running: it rejoins under a new id"),
+    FALSE_START("start the member while another member is running: it rejoins with a new ID"),
     /** It was replaced automatically while this directory was away. */
     REPLACED(REJOINS),
     /** The directory is older than what the member has acknowledged. */
     OLD_COPY(REJOINS),
     /** It was replaced, and its successor is at another address. */
     SUPERSEDED(
-        "stop starting this member; to move it back here, stop its successor, run keelson member"
-            + " update, and start it with an empty data directory"),
+        "do not restart this member; to move it back here, stop its replacement, run"
+            + " keelson member update, and start it with an empty data directory"),
     /** It holds client writes from another history than that of its peers. */
     CONFLICT(
-        "compare the data directories with keelson recover; if this one is not needed, move it"
-            + " away and start the member with --initial-cluster naming all members and"
-            + " --initial-cluster-state=existing"),
+        "compare the data directories with keelson recover; if you do not need this"
+            + " one, move it aside and start the member with --initial-cluster listing all"
+            + " members and --initial-cluster-state=existing"),
     /** Both it and the leader hold committed writes that the other lacks. */
     FORKED(
         "stop all members, compare their data directories with keelson recover, and recover from"
             + " the one to keep"),
     /** It holds committed writes that the other members have lost. */
     ONLY_COPY(
-        "this member's data is the one to keep: stop all members, save a snapshot of the others if"
-            + " their newer writes matter, and run keelson recover on this directory");
+        "keep this member's data: stop all members, save a snapshot of the others if"
+            + " you need their newer writes, and run keelson recover on this directory");
 
     private final String advice;
 

@@ -39,7 +39,8 @@ public final class FormerData {
       }
       disk.rename(files.home(), aside);
       disk.syncDirectory(dataDir);
-      log.warn("moved this member's former data to {}: delete it once the member is back", aside);
+      log.warn(
+          "moved this member's former data to {}: delete it after the member has rejoined", aside);
     }
   }
 }

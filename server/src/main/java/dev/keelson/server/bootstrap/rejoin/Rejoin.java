@@ -144,8 +144,8 @@ public final class Rejoin implements Round, AutoCloseable {
     }
     parts.note.clear();
     log.info(
-        "this member is {} a {} member={} name={}",
-        isReturned ? "back as" : "now",
+        "this member {} a {} member={} name={}",
+        isReturned ? "has rejoined as" : "is now",
         known.get().learner() ? "learner" : "voter",
         Long.toHexString(self.self().id()),
         self.self().name());
@@ -262,7 +262,7 @@ public final class Rejoin implements Round, AutoCloseable {
   private void tell(String reason) {
     if (!waitsFor.equals(Optional.of(reason))) {
       waitsFor = Optional.of(reason);
-      log.warn("this member does not serve yet: it waits for {}", reason);
+      log.warn("this member is not ready to serve: waiting for {}", reason);
     }
   }
 

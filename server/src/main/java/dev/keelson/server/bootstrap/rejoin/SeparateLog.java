@@ -40,11 +40,13 @@ public final class SeparateLog {
       // Another member's, perhaps.
       DataDirectoryLock.requireFree(disk, files.wal().resolve(DataDirectoryLock.FILE_NAME));
       return Optional.of(
-          "%s has the log of a member, and %s no data of it".formatted(files.wal(), dataDir));
+          "%s contains a member's WAL, but %s does not contain its store"
+              .formatted(files.wal(), dataDir));
     }
     return !hasLog && wasMade()
         ? Optional.of(
-            "%s has the data of a member, and %s no log of it".formatted(dataDir, files.wal()))
+            "%s contains a member's store, but %s does not contain its WAL"
+                .formatted(dataDir, files.wal()))
         : Optional.empty();
   }
 

@@ -1,4 +1,7 @@
-/** Members that rejoin after losing their data, and data that can no longer take part. */
+/**
+ * Lets a member rejoin after it loses its data, and records why the cluster excluded a data
+ * directory.
+ */
 @NullMarked
 package dev.keelson.server.bootstrap.rejoin;
 

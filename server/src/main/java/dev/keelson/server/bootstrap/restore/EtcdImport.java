@@ -66,7 +66,8 @@ final class EtcdImport {
     long revision = from.revision();
     if (revision > MAX_REVISION) {
       throw new RestoreException(
-          "%s: revision %d: no revisions are left above it".formatted(name, revision));
+          "%s: revision %d is too large: no higher revisions are available"
+              .formatted(name, revision));
     }
     var history = into.importHistory();
     var order = new HistoryOrder(name, revision);

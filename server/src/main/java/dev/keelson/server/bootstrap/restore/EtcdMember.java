@@ -85,17 +85,17 @@ final class EtcdMember {
     Path wal = home.resolve(LOG);
     if (segments(disk, wal).isEmpty()) {
       throw new RestoreException(
-          ("%s holds a database of etcd without its log: if that is in another directory, move it"
-                  + " to %s; if it is lost, restore the database: keelson snapshot restore %s"
-                  + " --skip-hash-check")
+          ("%s contains an etcd database but no WAL. If the WAL is in another directory,"
+                  + " move it to %s. If it is lost, restore the database with: keelson snapshot"
+                  + " restore %s --skip-hash-check")
               .formatted(home, wal, database(home)));
     }
     requireStopped(disk, home);
     var log = EtcdLog.open(wal, database.consistentIndex());
     if (log.snapshotIndex() > database.consistentIndex()) {
       throw new RestoreException(
-          ("%s is older than etcd's log, which starts from a snapshot at index %d: replace this"
-                  + " member in etcd, or restore the cluster from a snapshot")
+          ("%s is older than etcd's WAL, which starts from a snapshot at index %d:"
+                  + " replace this member in etcd, or restore the cluster from a snapshot")
               .formatted(database(home), log.snapshotIndex()));
     }
     log.requireComplete();
@@ -159,8 +159,8 @@ final class EtcdMember {
           // Refused by etcd as well, but for a size that it does not bound.
           if (command.flatMap(copy::run).filter(EtcdError.TOO_MANY_CHANGES::equals).isPresent()) {
             throw new RestoreException(
-                ("entry %d of etcd's log changes too many keys at once: start etcd once more, and"
-                        + " stop it")
+                ("failed to import entry %d of etcd's WAL: it changes too many keys at once;"
+                        + " start etcd again so that it applies the entry, then stop it")
                     .formatted(entry.index()));
           }
         };

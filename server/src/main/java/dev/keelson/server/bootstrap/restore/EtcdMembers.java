@@ -89,7 +89,8 @@ final class EtcdMembers {
         | IllegalStateException
         | UnsupportedOperationException
         | NumberFormatException e) {
-      throw new RestoreException("cannot read the members of etcd's cluster: " + e.getMessage());
+      throw new RestoreException(
+          "failed to read the members of the etcd cluster: " + e.getMessage());
     }
   }
 

@@ -73,10 +73,11 @@ public final class EtcdTakeover {
       disk.syncDirectory(config.identity().dataDir());
     } else if (begun) {
       throw new RestoreException(
-          part + " is left of a restore that was broken off: restore again, or delete it");
+          part + " was left by an interrupted restore: run the restore again, or delete it");
     } else if (takenOver) {
       throw new RestoreException(
-          "%s holds the data of an etcd member, and %s is missing: rename the first, or delete it"
+          ("%s contains the data of an etcd member, but %s is missing: rename the first"
+                  + " directory to the second, or delete it")
               .formatted(original, home));
     }
   }
@@ -84,7 +85,8 @@ public final class EtcdTakeover {
   private void run() throws IOException {
     if (disk.exists(original)) {
       throw new RestoreException(
-          "%s holds the data of an etcd member, and so does %s from an earlier start: delete one"
+          ("%s contains the data of an etcd member, and so does %s from an earlier"
+                  + " start: delete one of them")
               .formatted(home, original));
     }
     Path database = EtcdMember.database(home);
@@ -92,12 +94,13 @@ public final class EtcdTakeover {
       var etcd = EtcdMember.open(disk, home, from);
       var members = etcd.members().table();
       if (members.isRemoved(etcd.id())) {
-        throw new RestoreException(home + " belongs to a member that etcd's cluster has removed");
+        throw new RestoreException(
+            home + " belongs to a member that was removed from the etcd cluster");
       }
       if (config.membership().forceNewCluster()) {
         log.warn(
-            "--force-new-cluster: this member continues as the only one, and like etcd discards"
-                + " the entries not known to be committed: entries={}",
+            "--force-new-cluster: continuing as a single-member cluster and, like etcd,"
+                + " discarding the entries not known to be committed: entries={}",
             Math.max(0, etcd.lastIndex() - etcd.committed()));
         begin(from, etcd, alone(etcd), etcd.committed());
       } else if (members.members().size() == 1 && etcd.isVoter()) {
@@ -122,14 +125,14 @@ public final class EtcdTakeover {
    */
   private void begin(EtcdStore from, EtcdMember etcd, MemberTable members, long last)
       throws IOException {
-    log.info("taking over the data of etcd directory={}", home);
+    log.info("importing etcd data directory={}", home);
     try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
       long revision = write(directory.path(), from, etcd, members, last);
       etcd.requireStopped();
       directory.replace(original);
       log.info(
-          "took over the data of etcd member={} revision={}: the original is in {}; delete it"
-              + " when you no longer want to go back",
+          "imported etcd data member={} revision={}: the original is kept in {}; delete"
+              + " it when you no longer need to roll back to etcd",
           Long.toHexString(etcd.id()),
           revision,
           original);
@@ -138,7 +141,7 @@ public final class EtcdTakeover {
 
   private void withOthers(EtcdStore from, EtcdMember etcd) throws IOException {
     if (companions.isEmpty()) {
-      throw new RestoreException(home + " belongs to an etcd cluster of several members");
+      throw new RestoreException(home + " belongs to an etcd cluster with several members");
     }
     var others = companions.get();
     var self = others.self(etcd.id(), !etcd.isVoter());
@@ -150,13 +153,14 @@ public final class EtcdTakeover {
       switch (awaitTurn(founding, others, announcement)) {
         case Founding.Step.Found(var all, var cluster) -> {
           log.info(
-              "this member founds the new cluster, since it has etcd's newest data: {}",
+              "this member bootstraps the new cluster because it has the newest etcd data: {}",
               all.stream().map(EtcdTakeover::describe).collect(Collectors.joining(", ")));
           // All of the log: as after an election, what the newest voter has is committed.
           begin(from, etcd, cluster, etcd.lastIndex());
         }
         case Founding.Step.Join(var cluster) -> join(cluster, etcd);
-        case Founding.Step.Wait _ -> throw new IllegalStateException("it has waited");
+        case Founding.Step.Wait _ ->
+            throw new IllegalStateException("the import is still waiting for other members");
       }
     }
   }
@@ -176,7 +180,7 @@ public final class EtcdTakeover {
       }
       if (!reason.equals(told)) {
         announcement.waitsFor(reason);
-        log.warn("this member does not serve yet: it waits for {}", reason);
+        log.warn("this member is not ready to serve: waiting for {}", reason);
         told = reason;
       }
       others.rest();
@@ -202,8 +206,9 @@ public final class EtcdTakeover {
       directory.replace(original);
     }
     log.info(
-        "this member gets its data from {}, which has founded the new cluster: etcd's own is in {};"
-            + " delete it when you no longer want to go back",
+        "this member receives its data from {}, which bootstrapped the new cluster:"
+            + " the original etcd data is kept in {}; delete it when you no longer need to"
+            + " roll back to etcd",
         founderOf(cluster, etcd.members().table().members()),
         original);
   }

@@ -70,7 +70,7 @@ final class RequestTranslation {
       return Optional.of(translated(request))
           .filter(command -> command.getLeaseGrant().getTtlSeconds() <= MAX_TTL_SECONDS);
     } catch (InvalidProtocolBufferException e) {
-      throw new RestoreException("a request in etcd's log cannot be read: " + e.getMessage());
+      throw new RestoreException("failed to parse a request in etcd's WAL: " + e.getMessage());
     }
   }
 
@@ -150,7 +150,7 @@ final class RequestTranslation {
           command.setRoleRevokePermission(AuthRoleRevokePermissionRequest.parseFrom(body));
       default ->
           throw new RestoreException(
-              "etcd's log holds a request of kind %d, which this version does not know"
+              "etcd's WAL contains a request of type %d, which this version does not support"
                   .formatted(kind));
     }
     return command.build();

@@ -174,9 +174,7 @@ public final class SnapshotRestore {
     Path home = path.resolve(ServerConfig.Identity.HOME);
     if (!EtcdMember.isAt(disk, home)) {
       throw new RestoreException(
-          path
-              + " is neither a snapshot nor a data directory of etcd or Keelson, and holds no"
-              + " backups");
+          path + " is not a snapshot, an etcd or Keelson data directory, or a backup location");
     }
     Path database = EtcdMember.database(home);
     try (var from = EtcdStore.open(database)) {
@@ -239,12 +237,13 @@ public final class SnapshotRestore {
 
   private void requireEmpty(Path directory, String flag) throws IOException {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
-      throw new RestoreException("%s \"%s\" is no directory".formatted(flag, directory));
+      throw new RestoreException("%s \"%s\" is not a directory".formatted(flag, directory));
     }
     List<String> found = entries(directory);
     if (!found.isEmpty()) {
       throw new RestoreException(
-          "%s \"%s\" not empty or could not be read: it holds '%s'; name an empty or a new one"
+          ("%s \"%s\" not empty or could not be read: it contains '%s'; use an empty or"
+                  + " new directory")
               .formatted(flag, directory, found.getFirst()));
     }
   }

@@ -1,6 +1,6 @@
 /**
- * Makes a member's data directory out of etcd's data: a snapshot file, or what a stopped etcd has
- * left. It then holds what a member has that once installed a snapshot.
+ * Creates a member's data directory from a snapshot, a backup or the data directory of a stopped
+ * etcd member. The result is equivalent to a member that has installed a snapshot.
  */
 @NullMarked
 package dev.keelson.server.bootstrap.restore;

@@ -51,7 +51,7 @@ public record ClusterVersion(int minor, int target, long downgrade) {
     return minor <= NEWEST
         ? Optional.empty()
         : Optional.of(
-            "%s is of a cluster that speaks version %s, this build speaks %s: start the version"
+            "%s has cluster version %s, but this build supports up to %s: start the version"
                     .formatted(dataDir, text(minor), text(NEWEST))
                 + " that wrote it, or enable a downgrade there first");
   }

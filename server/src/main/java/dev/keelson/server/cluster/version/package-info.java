@@ -1,4 +1,4 @@
-/** Which version of Keelson this is, and which one its cluster speaks. */
+/** The version of this build, and the cluster version. */
 @NullMarked
 package dev.keelson.server.cluster.version;
 

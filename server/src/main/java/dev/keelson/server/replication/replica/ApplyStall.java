@@ -33,7 +33,7 @@ final class ApplyStall {
   boolean isStalled(long handedOver, long applied) {
     if (applied >= handedOver || applied != appliedIndex) {
       if (said) {
-        log.warn("entries are applied again index={}", applied);
+        log.warn("apply loop resumed index={}", applied);
       }
       appliedIndex = applied;
       ticks = 0;
@@ -45,7 +45,7 @@ final class ApplyStall {
     if (stalled && !said) {
       said = true;
       log.error(
-          "nothing is applied any more applied={} committed={}: this member cannot lead",
+          "apply loop is stalled applied={} committed={}: this member cannot be the leader",
           applied,
           handedOver);
     }

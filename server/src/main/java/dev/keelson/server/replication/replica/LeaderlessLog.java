@@ -53,8 +53,8 @@ final class LeaderlessLog {
       return true;
     }
     log.warn(
-        "no leader member={} term={} ms={}: a majority of {} is down, out of reach, or does not"
-            + " know this member",
+        "no leader member={} term={} ms={}: a majority of {} is down, unreachable, or"
+            + " does not know this member",
         Long.toHexString(status.id()),
         status.term(),
         (nowNanos - sinceNanos) / MILLI,

@@ -28,9 +28,9 @@ final class LogStall {
   boolean isStalled(long busyNanos) {
     boolean stalled = busyNanos > patienceNanos;
     if (stalled && !said) {
-      log.error("the log's disk does not answer ms={}: this member cannot lead", busyNanos / MILLI);
+      log.error("WAL disk is stalled ms={}: this member cannot be the leader", busyNanos / MILLI);
     } else if (!stalled && said) {
-      log.warn("the log's disk answers again");
+      log.warn("WAL disk has recovered");
     }
     said = stalled;
     return stalled;

@@ -240,7 +240,10 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
 
   private void report(Input outcome) {
     // At most one transfer a peer, one arrival and one installation are under way.
-    Invariant.check(controls.offer(outcome), "no room for the outcome %s", outcome);
+    Invariant.check(
+        controls.offer(outcome),
+        "the control queue is full and cannot take the outcome %s",
+        outcome);
   }
 
   /**
@@ -283,7 +286,8 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
 
   /** The command with its request id in front: one array, no further copy on the way to the log. */
   private static Bytes payload(long requestId, Command command) {
-    Invariant.check(command.getRequestId() == 0, "the request id is the replica's to choose");
+    Invariant.check(
+        command.getRequestId() == 0, "the request ID must be 0, because the replica assigns it");
     int idSize = CodedOutputStream.computeFixed64Size(Command.REQUEST_ID_FIELD_NUMBER, requestId);
     var array = new byte[idSize + command.getSerializedSize()];
     try {
@@ -292,7 +296,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
       command.writeTo(output);
       output.checkNoSpaceLeft();
     } catch (IOException e) {
-      throw new UncheckedIOException("an array of the computed size cannot be too small", e);
+      throw new UncheckedIOException("failed to serialize a command", e);
     }
     return Bytes.wrap(array);
   }

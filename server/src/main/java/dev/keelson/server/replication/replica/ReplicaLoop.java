@@ -231,8 +231,8 @@ public final class ReplicaLoop implements AutoCloseable {
       return; // nobody else can lead
     }
     LOG.warn(
-        "this member stood still for longer than an election takes role={} term={}: a leader"
-            + " leaves office, and reads begin anew",
+        "process paused longer than the election timeout role={} term={}: a leader"
+            + " steps down, and pending reads restart",
         status.role(),
         status.term());
     pending.expire(nowNanos);

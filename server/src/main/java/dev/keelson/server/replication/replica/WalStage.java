@@ -60,7 +60,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
       writer.reset(position, new HardState(old.term(), old.votedFor(), position.index()));
       resetListener.logWasReset();
     } catch (IOException e) {
-      throw new UncheckedIOException("the log cannot go on after the snapshot", e);
+      throw new UncheckedIOException("failed to reset the WAL after a snapshot", e);
     }
   }
 
@@ -71,7 +71,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
         var _ = writer.release(upToIndex);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("the log cannot be released", e);
+      throw new UncheckedIOException("failed to release old WAL segments", e);
     }
   }
 

@@ -1,4 +1,4 @@
-/** The one thread around the Raft node, and what waits for it. */
+/** The single thread that drives the Raft core, and the proposals and reads that wait for it. */
 @NullMarked
 package dev.keelson.server.replication.replica;
 

@@ -110,7 +110,7 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
     try {
       closeReceiver();
     } catch (IOException e) {
-      log.warn("cannot close a snapshot that was given up reason={}", e.getMessage());
+      log.warn("failed to close an abandoned snapshot reason={}", e.getMessage());
     }
   }
 
@@ -152,21 +152,23 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
     }
     try {
       if (state.deleteIncomingUpTo(index)) {
-        log.info("deleted a snapshot that brings nothing new index={}", index);
+        log.info("deleted an obsolete snapshot index={}", index);
         closeReceiver();
       }
     } catch (IOException e) {
-      log.warn("cannot delete a snapshot that brings nothing new reason={}", e.getMessage());
+      log.warn("failed to delete an obsolete snapshot reason={}", e.getMessage());
     }
   }
 
   /** Apply thread. The log is reset after this, and the marker is cleared after that. */
   @Override
   public synchronized void install(SnapshotDescriptor snapshot) {
-    var arrived = Objects.requireNonNull(received, "the core installs what has not arrived");
+    var arrived =
+        Objects.requireNonNull(
+            received, "Raft requested the installation of a snapshot that was not received");
     Invariant.check(
         arrived.manifest().descriptor().equals(snapshot),
-        "the core installs %s, but %s has arrived",
+        "Raft requested the installation of %s, but %s was received",
         snapshot,
         arrived.manifest().descriptor());
     received = null;
@@ -177,7 +179,7 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
       var installed = MvccStore.open(engines.open(directory), storeConfig);
       Invariant.check(
           installed.applied().equals(snapshot.position()),
-          "the installed store stands at %s instead of %s",
+          "the installed store is at %s instead of %s",
           installed.applied(),
           snapshot.position());
       store.replace(installed, this::cleanUp);
@@ -187,7 +189,7 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
           snapshot.position().term(),
           installed.revision());
     } catch (IOException e) {
-      throw new UncheckedIOException("the snapshot cannot be installed", e);
+      throw new UncheckedIOException("failed to install the snapshot", e);
     }
   }
 
@@ -196,7 +198,7 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
     try {
       installer.cleanUp();
     } catch (IOException e) {
-      log.warn("cannot clear away an old store reason={}", e.getMessage());
+      log.warn("failed to delete an old store reason={}", e.getMessage());
     }
     installing = false;
   }

@@ -56,7 +56,7 @@ public final class InstallMarker {
     try {
       return Optional.of(new LogPosition(Long.parseLong(words[0]), Long.parseLong(words[1])));
     } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
-      throw new IOException(path + " is damaged: remove this member and add it again", e);
+      throw new IOException(path + " is corrupt: remove this member and add it again", e);
     }
   }
 

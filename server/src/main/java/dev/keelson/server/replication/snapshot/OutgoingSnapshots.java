@@ -129,14 +129,14 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
         return;
       }
       log.info(
-          "shipping snapshot peer={} index={} bytes={}",
+          "sending snapshot peer={} index={} bytes={}",
           Long.toHexString(peer),
           index,
           checkpoint.manifest().totalBytes());
       travelling.add(peer);
       transport.shipSnapshot(peer, order.term, checkpoint, new Shipped(peer, index));
     } catch (IOException | EngineException e) {
-      log.error("cannot take a snapshot for peer={}", Long.toHexString(peer), e);
+      log.error("failed to create a snapshot for peer={}", Long.toHexString(peer), e);
       // If the store itself has failed, so does this, and the member stops. Otherwise a leader
       // whose commit waits for this peer would keep leading and try for ever.
       store.flush();
@@ -166,7 +166,7 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
 
     @Override
     public void failed(String reason) {
-      log.warn("snapshot not shipped peer={} reason=\"{}\"", Long.toHexString(peer), reason);
+      log.warn("failed to send snapshot peer={} reason=\"{}\"", Long.toHexString(peer), reason);
       ended(false);
     }
 

@@ -1,4 +1,7 @@
-/** Snapshots on their way: out to members that are too far behind, in to take the store's place. */
+/**
+ * Creates snapshots for followers that are too far behind, and installs received snapshots in place
+ * of the store.
+ */
 @NullMarked
 package dev.keelson.server.replication.snapshot;
 

@@ -58,7 +58,7 @@ final class Acceptor {
 
   /** This member stands aside. */
   void dismissAll() {
-    closeAll(_ -> true, Cause.SHUT_DOWN, "this member stands aside");
+    closeAll(_ -> true, Cause.SHUT_DOWN, "this member has suspended peer traffic");
   }
 
   void close() {
@@ -74,7 +74,8 @@ final class Acceptor {
 
   /** A peer that dials anew has given the old connection up, whether or not we have noticed. */
   void supersede(long peer, Hello.Purpose purpose) {
-    closeAll(one -> one.isFrom(peer, purpose), Cause.SUPERSEDED, "the peer dialled anew");
+    closeAll(
+        one -> one.isFrom(peer, purpose), Cause.SUPERSEDED, "the peer opened a new connection");
   }
 
   void welcomed(Hello hello) {
@@ -111,8 +112,8 @@ final class Acceptor {
             suppressed ->
                 LOG.atLevel(isPartOfRejoin ? Level.INFO : Level.WARN)
                     .log(
-                        "peer refused member={} peer={} name={} remote={} reason={} detail=\"{}\""
-                            + " suppressed={}",
+                        "rejected peer connection member={} peer={} name={} remote={} reason={}"
+                            + " detail=\"{}\" suppressed={}",
                         Handshake.hex(self),
                         Handshake.hex(from),
                         Handshake.nameOf(from, members, hello.getPeerUrlsList()),

@@ -75,7 +75,7 @@ final class Dialler {
       var address = addresses.get(Math.floorMod(round, addresses.size()));
       next = () -> connect(address, url, handler, failed);
     } catch (UnknownHostException e) {
-      next = () -> failed.accept(unreachable("no address for " + url.host()));
+      next = () -> failed.accept(unreachable("failed to resolve host " + url.host()));
     }
     try {
       sockets.loop().execute(next);
@@ -112,7 +112,7 @@ final class Dialler {
     try {
       return InetAddress.getByAddress(literal);
     } catch (UnknownHostException e) {
-      throw new AssertionError("an address of " + literal.length + " bytes", e);
+      throw new AssertionError("invalid IP address of " + literal.length + " bytes", e);
     }
   }
 }

@@ -60,7 +60,7 @@ public final class FirstCaller implements FrameHandler {
         peerUrls.complete(List.copyOf(hello.getPeerUrlsList()));
       }
     }
-    connection.close(Cause.STRANGER, "no member yet");
+    connection.close(Cause.STRANGER, "this member has not started yet");
   }
 
   @Override

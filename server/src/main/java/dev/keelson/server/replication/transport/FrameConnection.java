@@ -165,13 +165,13 @@ final class FrameConnection extends ByteToMessageDecoder {
     int content = in.readerIndex() + Frames.HEADER_BYTES;
     int expected = in.getInt(in.readerIndex() + Integer.BYTES);
     if (Frames.checksum(in, content, length) != expected) {
-      throw new FrameException("checksum of a frame of " + length + " bytes is wrong");
+      throw new FrameException("checksum mismatch in a frame of " + length + " bytes");
     }
     in.readerIndex(content);
     int number = in.readUnsignedByte();
     var kind = FrameKind.forNumber(number);
     if (kind == null) {
-      throw new FrameException("unknown kind of frame " + number);
+      throw new FrameException("unknown frame type " + number);
     }
     heard = true;
     handler.onFrame(this, kind, in.readSlice(length - Frames.KIND_BYTES));

@@ -64,12 +64,15 @@ final class Frames {
   static String describeBadLength(ByteBuf in, int length, int maxBytes) {
     var start = in.toString(in.readerIndex(), Integer.BYTES, StandardCharsets.ISO_8859_1);
     if (HTTP_STARTS.contains(start)) {
-      return "this is HTTP, not the peer protocol";
+      return "received HTTP instead of the peer protocol";
     }
     if (length >>> 16 == TLS_HANDSHAKE) {
-      return "this is TLS, and the peer port is plain";
+      return "received TLS on a plaintext peer port";
     }
-    return "frame of " + Integer.toUnsignedString(length) + " bytes, allowed are 1 to " + maxBytes;
+    return "frame of "
+        + Integer.toUnsignedString(length)
+        + " bytes; the size must be from 1 to "
+        + maxBytes;
   }
 
   /** Reads a body by a generated parser. */
@@ -79,7 +82,7 @@ final class Frames {
     try {
       return parser.parse(array);
     } catch (IOException e) {
-      throw new FrameException("body is not the message its kind names: " + e.getMessage());
+      throw new FrameException("failed to parse the frame body: " + e.getMessage());
     }
   }
 

@@ -69,7 +69,8 @@ final class Handshake {
   /** What we answer to a caller; empty if it is welcome. */
   Optional<Refusal> judge(Hello hello, MemberTable members) throws FrameException {
     if (hello.getMagic() != MAGIC) {
-      throw new FrameException("the hello's magic is " + Integer.toHexString(hello.getMagic()));
+      throw new FrameException(
+          "invalid magic number in the handshake: " + Integer.toHexString(hello.getMagic()));
     }
     if (hello.getProtocolVersion() != PROTOCOL_VERSION) {
       return refuse(

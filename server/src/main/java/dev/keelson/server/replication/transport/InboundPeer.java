@@ -73,7 +73,7 @@ final class InboundPeer implements FrameHandler {
     switch (state) {
       case State.Unknown _, State.FirstContact _ -> {
         if (ticks > timing.handshakeTicks()) {
-          connection.close(Cause.SILENT, "no hello");
+          connection.close(Cause.SILENT, "handshake timed out");
         }
       }
       case State.Peer _ -> closeIfSilent(connection);
@@ -86,7 +86,7 @@ final class InboundPeer implements FrameHandler {
 
   private void closeIfSilent(FrameConnection connection) {
     if (connection.isSilent(context.config().timing().silentTicks())) {
-      connection.close(Cause.SILENT, "no pings");
+      connection.close(Cause.SILENT, "timed out waiting for a ping");
     }
   }
 
@@ -105,7 +105,7 @@ final class InboundPeer implements FrameHandler {
       }
       case State.FirstContact _ -> {
         if (kind != FrameKind.PING) {
-          throw new FrameException("frame " + kind + " before the welcome");
+          throw new FrameException("frame " + kind + " before the handshake completed");
         }
       }
       case State.Peer(var peer, var counters) -> {
@@ -137,7 +137,7 @@ final class InboundPeer implements FrameHandler {
   private void onMembersRequest(FrameConnection connection, MembersRequest request)
       throws FrameException {
     if (request.getMagic() != Handshake.MAGIC) {
-      throw new FrameException("the magic is " + Integer.toHexString(request.getMagic()));
+      throw new FrameException("invalid magic number: " + Integer.toHexString(request.getMagic()));
     }
     String waitsFor = request.hasReturning() ? onReturning(connection, request) : "";
     var members = firstContacts.disks().membersAsMet();
@@ -157,7 +157,7 @@ final class InboundPeer implements FrameHandler {
     var process =
         new Returning(MemberTableCodec.decode(request.getReturning()), request.getLostList());
     if (!process.isWhole()) {
-      throw new FrameException("a member without an id, a disk, a name or an address");
+      throw new FrameException("the rejoin request lacks a member ID, disk ID, name or peer URL");
     }
     return new CallerCheck(context, connection.certificate())
         .faultAsFormer(process, context.members().get())
@@ -172,7 +172,8 @@ final class InboundPeer implements FrameHandler {
       return;
     }
     if (context.presence().isAside()) {
-      connection.close(Cause.SHUT_DOWN, "this member stands aside"); // no refusal: try again soon
+      connection.close(
+          Cause.SHUT_DOWN, "this member has suspended peer traffic"); // no refusal: try again soon
       return;
     }
     if (context.handshake().isFirst(hello)) {
@@ -190,7 +191,7 @@ final class InboundPeer implements FrameHandler {
     }
     try {
       if (context.handshake().isFirst(hello)) {
-        connection.close(Cause.STRANGER, "it cannot be remembered");
+        connection.close(Cause.STRANGER, "failed to record the peer's identity");
       } else if (!isRefused(connection, hello)) {
         welcome(connection, hello);
       }
@@ -220,7 +221,7 @@ final class InboundPeer implements FrameHandler {
           case RAFT -> new State.Peer(peer, acceptor.countersOf(peer));
           case SNAPSHOT -> new State.Sender(peer, snapshots.new Reception(connection, peer));
           case PURPOSE_UNSPECIFIED, UNRECOGNIZED ->
-              throw new FrameException("a connection without a known purpose");
+              throw new FrameException("unknown connection purpose");
         };
     connection.allowFrames(context.config().maxFrameBytes());
     connection.send(FrameKind.WELCOME, context.handshake().welcome());

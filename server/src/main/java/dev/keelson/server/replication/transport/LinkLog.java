@@ -34,7 +34,7 @@ final class LinkLog {
     if (everConnected) {
       long downMillis = TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - lostAtNanos);
       LOG.info(
-          "peer back member={} peer={} remote={} version={} down-ms={}",
+          "peer reconnected member={} peer={} remote={} version={} down-ms={}",
           self,
           peer,
           remote,
@@ -52,7 +52,7 @@ final class LinkLog {
     lostAtNanos = clock.nanoTime();
     trouble = "lost";
     LOG.warn(
-        "peer lost member={} peer={} reason={} detail=\"{}\" name={}",
+        "peer disconnected member={} peer={} reason={} detail=\"{}\" name={}",
         self,
         peer,
         reason.cause(),
@@ -64,7 +64,7 @@ final class LinkLog {
   void notReached(String detail) {
     if (trouble.isEmpty()) {
       trouble = "not reached";
-      LOG.info("peer not reached yet member={} peer={} detail=\"{}\"", self, peer, detail);
+      LOG.info("peer not reachable yet member={} peer={} detail=\"{}\"", self, peer, detail);
     }
   }
 
@@ -72,7 +72,7 @@ final class LinkLog {
     String reason = Handshake.nameOf(refusal.getReason());
     if (changes(reason)) {
       LOG.warn(
-          "peer refuses us member={} peer={} name={} reason={} detail=\"{}\"",
+          "connection rejected by peer member={} peer={} name={} reason={} detail=\"{}\"",
           self,
           peer,
           name.get(),
@@ -86,7 +86,7 @@ final class LinkLog {
     String reason = Handshake.nameOf(refusal.getReason());
     if (changes("rejected " + reason)) {
       LOG.warn(
-          "this member refuses its peer member={} peer={} name={} reason={} detail=\"{}\"",
+          "rejected the peer's handshake member={} peer={} name={} reason={} detail=\"{}\"",
           self,
           peer,
           name.get(),
@@ -98,7 +98,7 @@ final class LinkLog {
   /** The peer did not come as far as a refusal. */
   void notUnderstood(String detail) {
     if (changes("not understood")) {
-      LOG.warn("peer is not understood member={} peer={} detail=\"{}\"", self, peer, detail);
+      LOG.warn("peer protocol error member={} peer={} detail=\"{}\"", self, peer, detail);
     }
   }
 
@@ -106,7 +106,7 @@ final class LinkLog {
   void notSecured(String detail) {
     if (changes("not secured: " + detail)) {
       LOG.warn(
-          "peer connection is not secured member={} peer={} detail=\"{}\"", self, peer, detail);
+          "failed to establish TLS with peer member={} peer={} detail=\"{}\"", self, peer, detail);
     }
   }
 

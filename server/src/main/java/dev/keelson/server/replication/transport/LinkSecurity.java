@@ -67,7 +67,8 @@ final class LinkSecurity implements AutoCloseable {
 
   /** Secures a connection that another process dialled, before our handlers are added. */
   void accepted(Channel channel) {
-    var context = tls.orElseThrow(() -> new IllegalStateException("checked before")).listening();
+    var context =
+        tls.orElseThrow(() -> new IllegalStateException("peer TLS is not configured")).listening();
     var remote = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
     strangers.add(channel);
     channel.closeFuture().addListener(_ -> strangers.remove(channel));
@@ -103,7 +104,8 @@ final class LinkSecurity implements AutoCloseable {
   /** Why this URL cannot be dialled at all. */
   Optional<String> obstacle(PeerUrl url) {
     return url.isSecure() && tls.isEmpty()
-        ? Optional.of("its URL is https, but no certificates or authorities for peers are set")
+        ? Optional.of(
+            "the peer URL uses https, but no peer certificate or CA certificate is configured")
         : Optional.empty();
   }
 
@@ -115,7 +117,8 @@ final class LinkSecurity implements AutoCloseable {
    */
   void dialled(Channel channel, PeerUrl url, Consumer<DisconnectReason> failed) {
     if (url.isSecure()) {
-      var context = tls.orElseThrow(() -> new IllegalStateException("an obstacle")).dialling();
+      var context =
+          tls.orElseThrow(() -> new IllegalStateException("peer TLS is not configured")).dialling();
       channel
           .pipeline()
           .addLast(handler(context, channel, url.host(), url.port()))

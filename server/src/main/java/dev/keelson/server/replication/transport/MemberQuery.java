@@ -108,13 +108,13 @@ public final class MemberQuery {
     int length = in.readInt();
     int checksum = in.readInt();
     if (length < Frames.KIND_BYTES || length > MAX_ANSWER_BYTES) {
-      throw new FrameException("an answer of " + length + " bytes");
+      throw new FrameException("invalid response size of " + length + " bytes");
     }
     var content = Unpooled.wrappedBuffer(in.readNBytes(length));
     boolean whole =
         content.readableBytes() == length && Frames.checksum(content, 0, length) == checksum;
     if (!whole || content.readByte() != FrameKind.MEMBERS_ANSWER.getNumber()) {
-      throw new FrameException("no answer of a member");
+      throw new FrameException("the response is not a member list");
     }
     return Frames.parse(content, MembersAnswer::parseFrom);
   }

@@ -227,7 +227,7 @@ final class MessageCodec {
       }
     }
     if (term == 0 || index == 0) {
-      throw new FrameException("an entry without term or index");
+      throw new FrameException("an entry has no term or index");
     }
     return new Entry(term, index, entryType(type), payload);
   }
@@ -300,7 +300,7 @@ final class MessageCodec {
       var change = new MembershipChange(id, decoded.configuration(), decoded.note());
       return new Message.ForwardChange(from, to, term, change);
     } catch (IllegalArgumentException | InvariantViolation e) {
-      throw new FrameException("no change of the members: " + e.getMessage());
+      throw new FrameException("invalid membership change: " + e.getMessage());
     }
   }
 
@@ -377,6 +377,6 @@ final class MessageCodec {
   }
 
   private static InvariantViolation notAMessageOfTheWire(Message.SnapshotArrived arrived) {
-    return new InvariantViolation("a snapshot is shipped, not sent: " + arrived);
+    return new InvariantViolation("a snapshot cannot be sent as a Raft message: " + arrived);
   }
 }

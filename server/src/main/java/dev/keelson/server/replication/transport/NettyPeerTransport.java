@@ -334,7 +334,7 @@ public final class NettyPeerTransport implements MemberTransport {
 
   private static void refuse(SnapshotTransfer.Order order) {
     order.source().close();
-    order.listener().failed("this member stops");
+    order.listener().failed("this member is stopping");
   }
 
   private void followMembers() {

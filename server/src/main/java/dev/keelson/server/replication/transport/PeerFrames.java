@@ -28,16 +28,16 @@ public final class PeerFrames {
     int checksum = buffer.readInt();
     if (length != buffer.readableBytes()
         || checksum != Frames.checksum(buffer, buffer.readerIndex(), length)) {
-      throw new IllegalArgumentException("a damaged frame");
+      throw new IllegalArgumentException("corrupt frame");
     }
     try {
       var kind = FrameKind.forNumber(buffer.readUnsignedByte());
       if (kind == null) {
-        throw new IllegalArgumentException("a frame of no known kind");
+        throw new IllegalArgumentException("unknown frame type");
       }
       return MessageCodec.read(kind, buffer, from, to);
     } catch (FrameException e) {
-      throw new IllegalArgumentException("a damaged message", e);
+      throw new IllegalArgumentException("corrupt message", e);
     }
   }
 }

@@ -173,8 +173,10 @@ final class PeerLink implements FrameHandler {
     if (!urls.equals(newUrls)) {
       urls = newUrls;
       switch (state) {
-        case State.Greeting(var connection) -> connection.close(Cause.MEMBER_CHANGED, "new URL");
-        case State.Ready(var connection) -> connection.close(Cause.MEMBER_CHANGED, "new URL");
+        case State.Greeting(var connection) ->
+            connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
+        case State.Ready(var connection) ->
+            connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
         case State.Dialling _ -> movedWhileDialling = true;
         case State.Resting _, State.Closed _ -> {}
       }
@@ -233,13 +235,13 @@ final class PeerLink implements FrameHandler {
     switch (state) {
       case State.Greeting(var connection) -> {
         if (ticksInState > timing.handshakeTicks()) {
-          connection.close(Cause.SILENT, "no answer to our hello");
+          connection.close(Cause.SILENT, "handshake timed out");
         }
       }
       case State.Ready(var connection) -> {
         backoff.succeeded(); // the connection has lived for a tick: no loop of quick failures
         if (connection.isSilent(timing.silentTicks())) {
-          connection.close(Cause.SILENT, "no answer to our pings");
+          connection.close(Cause.SILENT, "ping timed out");
         } else {
           ping(connection);
         }
@@ -277,11 +279,11 @@ final class PeerLink implements FrameHandler {
     }
     become(new State.Greeting(connection));
     if (movedWhileDialling) {
-      connection.close(Cause.MEMBER_CHANGED, "new URL");
+      connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
       return;
     }
     if (connection.meetsItself()) {
-      connection.close(Cause.IO_ERROR, "nobody listens there");
+      connection.close(Cause.IO_ERROR, "no process is listening at the peer URL");
       return;
     }
     connection.send(FrameKind.HELLO, context.hello(peer, Hello.Purpose.RAFT));

@@ -78,7 +78,7 @@ public final class QueryPort implements AutoCloseable {
   private final class Caller implements FrameHandler {
     @Override
     public void onOpen(FrameConnection connection) {
-      Runnable giveUp = () -> connection.close(Cause.SILENT, "no request");
+      Runnable giveUp = () -> connection.close(Cause.SILENT, "timed out waiting for a request");
       var _ = sockets.loop().schedule(giveUp, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -89,7 +89,7 @@ public final class QueryPort implements AutoCloseable {
           && Frames.parse(body, MembersRequest::parseFrom).getMagic() == Handshake.MAGIC) {
         connection.send(FrameKind.MEMBERS_ANSWER, answer);
       }
-      connection.close(Cause.STRANGER, "no member yet");
+      connection.close(Cause.STRANGER, "this member has not started yet");
     }
 
     @Override

@@ -45,7 +45,7 @@ final class SnapshotFrames {
       }
     }
     if (file < 0 || file > Integer.MAX_VALUE || offset < 0) {
-      throw new FrameException("a chunk of file " + file + " at " + offset);
+      throw new FrameException("invalid snapshot chunk: file " + file + " at offset " + offset);
     }
     return new Chunk(new ChunkPosition((int) file, offset), data);
   }

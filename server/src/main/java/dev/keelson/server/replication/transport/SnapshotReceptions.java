@@ -79,7 +79,7 @@ final class SnapshotReceptions {
 
     private void onBegin(SnapshotBegin begin) throws FrameException {
       if (begin.getTerm() <= 0) {
-        throw new FrameException("a snapshot of term " + begin.getTerm());
+        throw new FrameException("invalid snapshot term " + begin.getTerm());
       }
       begun = true;
       term = begin.getTerm();
@@ -154,7 +154,7 @@ final class SnapshotReceptions {
 
     private void arrived(SnapshotDescriptor descriptor) {
       LOG.info(
-          "snapshot arrived member={} peer={} term={} index={}",
+          "received snapshot member={} peer={} term={} index={}",
           Handshake.hex(context.self().memberId()),
           Handshake.hex(from),
           descriptor.position().term(),
@@ -168,7 +168,7 @@ final class SnapshotReceptions {
 
     private void failed(String reason) {
       LOG.warn(
-          "snapshot not taken member={} peer={} reason=\"{}\"",
+          "rejected snapshot member={} peer={} reason=\"{}\"",
           Handshake.hex(context.self().memberId()),
           Handshake.hex(from),
           reason);

@@ -96,7 +96,7 @@ final class SnapshotTransfer implements FrameHandler {
 
   void start() {
     LOG.info(
-        "snapshot shipment begins member={} peer={} files={} bytes={}",
+        "snapshot transfer started member={} peer={} files={} bytes={}",
         Handshake.hex(context.self().memberId()),
         Handshake.hex(peer()),
         manifest.files().size(),
@@ -113,9 +113,9 @@ final class SnapshotTransfer implements FrameHandler {
     if (state instanceof State.Linked(var connection, var phase)) {
       var timing = context.config().timing();
       if (phase == Phase.GREETING && ticksInState > timing.handshakeTicks()) {
-        connection.close(Cause.SILENT, "no answer to our hello");
+        connection.close(Cause.SILENT, "handshake timed out");
       } else if (connection.isSilent(timing.silentTicks())) {
-        connection.close(Cause.SILENT, "no progress reports");
+        connection.close(Cause.SILENT, "timed out waiting for a progress report");
       } else {
         connection.send(FrameKind.PING, Ping.getDefaultInstance());
       }
@@ -144,7 +144,7 @@ final class SnapshotTransfer implements FrameHandler {
     }
     become(new State.Linked(connection, Phase.GREETING));
     if (connection.meetsItself()) {
-      connection.close(Cause.IO_ERROR, "nobody listens there");
+      connection.close(Cause.IO_ERROR, "no process is listening at the peer URL");
       return;
     }
     connection.send(FrameKind.HELLO, context.hello(peer(), Hello.Purpose.SNAPSHOT));
@@ -209,7 +209,10 @@ final class SnapshotTransfer implements FrameHandler {
     var position = new ChunkPosition(resume.getFile(), resume.getOffset());
     if (!manifest.contains(position)) {
       throw new FrameException(
-          "the snapshot has no byte " + resume.getOffset() + " of file " + resume.getFile());
+          "cannot resume the snapshot at offset "
+              + resume.getOffset()
+              + " of file "
+              + resume.getFile());
     }
     next = manifest.normalized(position);
     long there = manifest.bytesBefore(position);
@@ -272,7 +275,7 @@ final class SnapshotTransfer implements FrameHandler {
       SnapshotFrames.writeChunk(frame, order.source(), position, length);
     } catch (IOException e) {
       frame.release();
-      context.onLoop(() -> fail("cannot read the snapshot: " + e.getMessage()));
+      context.onLoop(() -> fail("failed to read the snapshot: " + e.getMessage()));
       return;
     }
     if (!context.onLoop(() -> send(connection, position, length, frame))) {
@@ -320,7 +323,7 @@ final class SnapshotTransfer implements FrameHandler {
       case State.Queued _, State.Dialling _, State.Over _ -> {}
     }
     LOG.info(
-        "snapshot shipment ended member={} peer={} delivered={} reason=\"{}\"",
+        "snapshot transfer finished member={} peer={} delivered={} reason=\"{}\"",
         Handshake.hex(context.self().memberId()),
         Handshake.hex(peer()),
         delivered,

@@ -22,7 +22,7 @@ final class SnapshotTransfers {
   void ship(SnapshotTransfer.Order order) {
     if (all().stream().anyMatch(other -> other.peer() == order.peer())) {
       readThread.execute(order.source()::close);
-      order.listener().failed("another snapshot is on its way to this peer");
+      order.listener().failed("another snapshot transfer to this peer is in progress");
       return;
     }
     waiting.add(new SnapshotTransfer(order, context, readThread, this::startNext));
@@ -39,8 +39,8 @@ final class SnapshotTransfers {
 
   void close() {
     // The waiting ones first: they must not begin because an active one ends.
-    List.copyOf(waiting).forEach(one -> end(one, "this member stops"));
-    List.copyOf(active).forEach(one -> end(one, "this member stops"));
+    List.copyOf(waiting).forEach(one -> end(one, "this member is stopping"));
+    List.copyOf(active).forEach(one -> end(one, "this member is stopping"));
   }
 
   private void end(SnapshotTransfer transfer, String reason) {

@@ -143,11 +143,11 @@ final class Sockets implements AutoCloseable {
         PeerUrl.parse(text)
             .orElseThrow(() -> new IOException("listen URL " + text + " is not http://host:port"));
     if (url.isSecure() && !config.tls().map(TlsContexts::canListen).orElse(false)) {
-      throw new IOException("cannot listen on " + text + ": no certificate for peers is set");
+      throw new IOException("cannot listen on " + text + ": no peer certificate is configured");
     }
     var address = new InetSocketAddress(url.host(), url.port());
     if (address.isUnresolved()) {
-      throw new IOException("cannot listen on " + text + ": no address for " + url.host());
+      throw new IOException("cannot listen on " + text + ": failed to resolve host " + url.host());
     }
     var bound =
         acceptor(url.isSecure(), config.reusePort(), handlers).bind(address).awaitUninterruptibly();

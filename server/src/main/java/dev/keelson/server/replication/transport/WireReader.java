@@ -25,7 +25,7 @@ final class WireReader {
     }
     long read = varint();
     if (read >>> 3 == 0 || read > 0xffff_ffffL) {
-      throw new FrameException("field tag " + read + " is not one of protobuf");
+      throw new FrameException("field tag " + read + " is not a valid protobuf tag");
     }
     tag = (int) read;
     return tag >>> 3;
@@ -101,7 +101,7 @@ final class WireReader {
       case WireWriter.FIXED64 -> skipBytes(Long.BYTES);
       case WireWriter.LENGTH_DELIMITED -> skipBytes(length());
       case WireWriter.FIXED32 -> skipBytes(Integer.BYTES);
-      default -> throw new FrameException("wire type " + (tag & 7) + " is not in use");
+      default -> throw new FrameException("wire type " + (tag & 7) + " is not supported");
     }
   }
 
@@ -127,7 +127,7 @@ final class WireReader {
 
   private void require(int count) throws FrameException {
     if (count > remaining()) {
-      throw new FrameException("message ends inside a field");
+      throw new FrameException("the message is truncated inside a field");
     }
   }
 
@@ -141,6 +141,6 @@ final class WireReader {
         return value;
       }
     }
-    throw new FrameException("number longer than ten bytes");
+    throw new FrameException("a varint is longer than ten bytes");
   }
 }

@@ -1,4 +1,4 @@
-/** Peers over Netty: frames, handshake, reconnect, and the shipping of snapshots. */
+/** The peer transport on Netty: framing, handshake, reconnection and snapshot transfer. */
 @NullMarked
 package dev.keelson.server.replication.transport;
 

@@ -298,7 +298,7 @@ class EtcdRestartTest {
   void databaseOlderThanTheSnapshotIsRefused() throws IOException {
     var m1 = member(1, 1).snapshot(20, 1).put("after").applied(1).stop();
 
-    assertThatThrownBy(() -> start(m1)).hasMessageContaining("is older than etcd's log");
+    assertThatThrownBy(() -> start(m1)).hasMessageContaining("is older than etcd's WAL");
   }
 
   @Test

@@ -120,7 +120,7 @@ class EtcdTakeoverTest {
     Files.createDirectories(folder.resolve("m1").resolve(PartialDirectory.NAME));
 
     assertThatThrownBy(() -> takeOver(folder.resolve("m1")))
-        .hasMessageContaining("left of a restore that was broken off");
+        .hasMessageContaining("left by an interrupted restore");
   }
 
   @Test
@@ -139,7 +139,7 @@ class EtcdTakeoverTest {
     Path dataDir = Samples.directory(SAMPLE, folder);
     Files.move(dataDir.resolve("member/wal"), folder.resolve("wal"));
 
-    assertThatThrownBy(() -> takeOver(dataDir)).hasMessageContaining("without its log");
+    assertThatThrownBy(() -> takeOver(dataDir)).hasMessageContaining("but no WAL");
     assertThat(dataDir.toFile().list()).containsExactly("member");
   }
 }

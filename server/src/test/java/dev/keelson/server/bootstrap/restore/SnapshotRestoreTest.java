@@ -153,7 +153,8 @@ class SnapshotRestoreTest {
     byte[] bytes = Files.readAllBytes(file);
 
     refused(
-        new Source(Files.write(file, Arrays.copyOf(bytes, 60 << 10)), true, 0), "the file is cut");
+        new Source(Files.write(file, Arrays.copyOf(bytes, 60 << 10)), true, 0),
+        "the file is truncated");
   }
 
   @Test

@@ -39,11 +39,11 @@ class BadNetworkTest {
 
       link.freeze(true);
       await().until(() -> atOne.events.contains("disconnected 2"));
-      assertThat(log.containing("peer lost member=1 peer=2 reason=silent")).isNotEmpty();
+      assertThat(log.containing("peer disconnected member=1 peer=2 reason=silent")).isNotEmpty();
 
       link.freeze(false);
       await().until(() -> atOne.events.contains("connected 2"));
-      assertThat(log.containing("peer back member=1 peer=2")).isNotEmpty();
+      assertThat(log.containing("peer reconnected member=1 peer=2")).isNotEmpty();
     }
   }
 
@@ -62,7 +62,7 @@ class BadNetworkTest {
       assertThat(lines.subList(linesBefore, lines.size()))
           .singleElement()
           .asString()
-          .startsWith("WARN peer lost");
+          .startsWith("WARN peer disconnected");
     }
   }
 

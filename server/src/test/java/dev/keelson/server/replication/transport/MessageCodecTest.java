@@ -138,7 +138,7 @@ class MessageCodecTest {
     WireWriter.number(body, 1, 3);
     assertThatThrownBy(() -> MessageCodec.read(FrameKind.APPEND_REQUEST, body, FROM, TO))
         .isInstanceOf(FrameException.class)
-        .hasMessage("an entry without term or index");
+        .hasMessage("an entry has no term or index");
   }
 
   @Test

@@ -133,8 +133,9 @@ class SecurePeersTest {
 
     await().until(() -> !log.containing("peer handshake failed member=1").isEmpty());
     await()
-        .until(() -> !log.containing("peer connection is not secured member=1 peer=2").isEmpty());
-    assertThat(log.containing("peer connection is not secured member=1 peer=2"))
+        .until(
+            () -> !log.containing("failed to establish TLS with peer member=1 peer=2").isEmpty());
+    assertThat(log.containing("failed to establish TLS with peer member=1 peer=2"))
         .singleElement()
         .asString()
         .contains("not signed by a trusted authority; its issuer is 'CN=other'");

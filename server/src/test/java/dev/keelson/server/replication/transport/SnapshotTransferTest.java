@@ -144,7 +144,7 @@ class SnapshotTransferTest {
         .untilAsserted(
             () ->
                 assertThat(outcomes)
-                    .containsExactly("failed: cannot read the snapshot: input/output error"));
+                    .containsExactly("failed: failed to read the snapshot: input/output error"));
     await().until(() -> snapshot.closes.get() == 1);
     assertThat(atTwo.messages).isEmpty();
   }
@@ -170,7 +170,8 @@ class SnapshotTransferTest {
         .untilAsserted(
             () ->
                 assertThat(outcomes)
-                    .containsExactly("second failed: another snapshot is on its way to this peer"));
+                    .containsExactly(
+                        "second failed: another snapshot transfer to this peer is in progress"));
     await().until(() -> second.closes.get() == 1);
     gate.countDown();
     await().until(() -> outcomes.contains("first delivered"));
@@ -186,7 +187,7 @@ class SnapshotTransferTest {
       one.shipSnapshot(2 + i, TERM, new MemorySnapshot(i, 10), listener(2 + i + " "));
     }
     await().until(() -> sinks.get(0).calls.size() == 1 && sinks.get(1).calls.size() == 1);
-    assertThat(log.containing("snapshot shipment begins member=1")).hasSize(2);
+    assertThat(log.containing("snapshot transfer started member=1")).hasSize(2);
     assertThat(sinks.get(2).calls).isEmpty();
     gate.countDown();
     await()
@@ -214,7 +215,7 @@ class SnapshotTransferTest {
     var one = startBoth(new MemorySink());
     one.close();
     one.shipSnapshot(2, TERM, snapshot, listener(""));
-    assertThat(outcomes).containsExactly("failed: this member stops");
+    assertThat(outcomes).containsExactly("failed: this member is stopping");
     assertThat(snapshot.closes.get()).isEqualTo(1);
   }
 

@@ -93,8 +93,8 @@ class StrangersTest {
           .isEqualTo(Refusal.newBuilder().setReason(reason).setDetail(detail).build());
       assertThat(stranger.isClosedByPeer()).isTrue();
     }
-    await().until(() -> !log.containing("peer refused ").isEmpty());
-    assertThat(log.containing("peer refused "))
+    await().until(() -> !log.containing("rejected peer connection ").isEmpty());
+    assertThat(log.containing("rejected peer connection "))
         .singleElement()
         .asString()
         .startsWith("WARN ")
@@ -126,7 +126,7 @@ class StrangersTest {
       cluster.create(identity, TestCluster.config(0), new RecordingListener());
       await().until(() -> link.accepted.get() >= 6);
     }
-    assertThat(log.containing("peer refuses us member=3 peer=1"))
+    assertThat(log.containing("connection rejected by peer member=3 peer=1"))
         .singleElement()
         .asString()
         .contains("reason=cluster-id", "detail=\"cluster id is c1, not c2\"");
@@ -147,7 +147,7 @@ class StrangersTest {
                         .setClusterId(TestCluster.CLUSTER)
                         .setMember(4)
                         .build()));
-        await().until(() -> !log.containing("this member refuses its peer").isEmpty());
+        await().until(() -> !log.containing("rejected the peer's handshake").isEmpty());
       }
     }
     assertThat(log.containing("name=member-3 reason=wrong-addressee detail=\"the peer is 4\""))
@@ -163,18 +163,20 @@ class StrangersTest {
     var flipped = RawPeer.frame(FrameKind.HELLO, RawPeer.hello(2, 1).build());
     flipped[flipped.length - 1] ^= 1;
     return Stream.of(
-        Arguments.of("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII), "this is HTTP"),
-        Arguments.of(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3}, "this is TLS"),
+        Arguments.of("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII), "received HTTP"),
+        Arguments.of(new byte[] {0x16, 3, 1, 2, 0, 1, 0, 1, (byte) 0xfc, 3, 3}, "received TLS"),
         Arguments.of(ByteBuffer.allocate(64).putInt(Integer.MAX_VALUE).array(), "2147483647 bytes"),
         Arguments.of(ByteBuffer.allocate(64).putInt(-1).array(), "4294967295 bytes"),
         Arguments.of(new byte[64], "frame of 0 bytes"),
-        Arguments.of(ByteBuffer.allocate(64).putInt(5000).array(), "allowed are 1 to 4096"),
-        Arguments.of(flipped, "checksum of a frame of 44 bytes is wrong"),
-        Arguments.of(unknownKind, "unknown kind of frame 99"),
+        Arguments.of(
+            ByteBuffer.allocate(64).putInt(5000).array(), "the size must be from 1 to 4096"),
+        Arguments.of(flipped, "checksum mismatch in a frame of 44 bytes"),
+        Arguments.of(unknownKind, "unknown frame type 99"),
         Arguments.of(
             RawPeer.frame(FrameKind.PING, Ping.getDefaultInstance()), "first frame is PING"),
         Arguments.of(
-            RawPeer.frame(FrameKind.HELLO, RawPeer.hello(2, 1).setMagic(1).build()), "magic is 1"));
+            RawPeer.frame(FrameKind.HELLO, RawPeer.hello(2, 1).setMagic(1).build()),
+            "magic number in the handshake: 1"));
   }
 
   @ParameterizedTest(name = "{1}")
@@ -235,7 +237,7 @@ class StrangersTest {
       peer.send(ByteBuffer.allocate(64).putInt((1 << 20) + 1).array());
       assertThat(peer.isClosedByPeer()).isTrue();
     }
-    assertLoggedOnce("frame of 1048577 bytes, allowed are 1 to 1048576");
+    assertLoggedOnce("frame of 1048577 bytes; the size must be from 1 to 1048576");
     assertOthersAreUndisturbed();
   }
 

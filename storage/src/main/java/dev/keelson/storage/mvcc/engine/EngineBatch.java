@@ -182,7 +182,7 @@ public final class EngineBatch {
       return;
     }
     long total = (long) sizeBytes() + added;
-    Invariant.check(total <= MAX_BYTES, "a batch of %d bytes", total);
+    Invariant.check(total <= MAX_BYTES, "a batch of %d bytes exceeds the size limit", total);
     if (size + added > PIECE_BYTES && size > HEADER_BYTES) {
       pieces.add(Arrays.copyOfRange(buffer, HEADER_BYTES, size));
       piecesBytes += size - HEADER_BYTES;

@@ -140,7 +140,7 @@ public final class MemoryEngine implements KvEngine {
     try {
       lock.close();
     } catch (Exception e) {
-      throw new EngineException("cannot let go of " + lock, e);
+      throw new EngineException("failed to release " + lock, e);
     }
   }
 
@@ -189,7 +189,7 @@ public final class MemoryEngine implements KvEngine {
 
   @Override
   public void checkpoint(Path target) {
-    withFiles("no checkpoint in " + target, () -> store.linkInto(target));
+    withFiles("failed to create a checkpoint in " + target, () -> store.linkInto(target));
   }
 
   private interface FileWork {
@@ -300,10 +300,11 @@ public final class MemoryEngine implements KvEngine {
   private void checkWritable() {
     checkOpen();
     if (readOnly) {
-      throw new EngineException("the store in " + directory + " was opened for reading only");
+      throw new EngineException("the store in " + directory + " is read-only");
     }
     if (broken) {
-      throw new EngineException("the store in " + directory + " failed before");
+      throw new EngineException(
+          "the store in " + directory + " is unusable after an earlier failure");
     }
   }
 
@@ -329,14 +330,14 @@ public final class MemoryEngine implements KvEngine {
     }
 
     private void checkUsable() {
-      Invariant.check(!over, "a snapshot of %s is used after its end", directory);
+      Invariant.check(!over, "a snapshot of %s was used after it was closed", directory);
     }
 
     @Override
     public void close() {
       checkUsable();
       Invariant.check(
-          ownIterators.get() == 0, "a snapshot of %s ends before its iterators", directory);
+          ownIterators.get() == 0, "a snapshot of %s was closed before its iterators", directory);
       over = true;
       release();
     }
@@ -371,7 +372,7 @@ public final class MemoryEngine implements KvEngine {
 
     @Override
     public boolean seek(byte[] key) {
-      Invariant.check(!over, "an iterator of %s is used after its end", directory);
+      Invariant.check(!over, "an iterator of %s was used after it was closed", directory);
       started = true;
       return reached(walk.seek(key));
     }
@@ -402,7 +403,7 @@ public final class MemoryEngine implements KvEngine {
     }
 
     private void checkValid() {
-      Invariant.check(valid && !over, "an iterator of %s is used at no entry", directory);
+      Invariant.check(valid && !over, "an iterator of %s is not positioned at an entry", directory);
     }
 
     @Override

@@ -70,7 +70,7 @@ final class MemoryFiles {
       for (String name : disk.list(directory)) {
         if (isData(name)) {
           throw EngineException.damaged(
-              "%s is missing, but %s is there".formatted(directory.resolve(MANIFEST), name));
+              "%s is missing, but %s exists".formatted(directory.resolve(MANIFEST), name));
         }
       }
     }
@@ -94,10 +94,10 @@ final class MemoryFiles {
     }
     List<String> lines = new String(content, StandardCharsets.US_ASCII).lines().toList();
     if (lines.size() < 3 || !encode(lines.subList(0, lines.size() - 1)).equals(text(content))) {
-      throw EngineException.damaged(manifest + " is damaged");
+      throw EngineException.damaged(manifest + " is corrupt");
     }
     if (!lines.getFirst().equals(FORMAT)) {
-      throw new EngineException(manifest + " is of another version: " + lines.getFirst());
+      throw new EngineException(manifest + " has an unsupported format: " + lines.getFirst());
     }
     var files = new ArrayList<DataFile>();
     for (String line : lines.subList(2, lines.size() - 1)) {
@@ -188,9 +188,7 @@ final class MemoryFiles {
 
   private EngineException damaged(DataFile file) {
     return EngineException.damaged(
-        "the store's file "
-            + directory.resolve(file.name())
-            + " is damaged: its checksum does not match");
+        "the store's file " + directory.resolve(file.name()) + " is corrupt: checksum mismatch");
   }
 
   /**
@@ -266,7 +264,8 @@ final class MemoryFiles {
   /** Links the files into a new directory, which after a crash is complete or does not exist. */
   void linkInto(Path target) throws IOException {
     if (disk.exists(target)) {
-      throw new EngineException("no checkpoint in " + target + ": it exists");
+      throw new EngineException(
+          "failed to create a checkpoint in " + target + ": the directory already exists");
     }
     Path fresh = target.resolveSibling(target.getFileName() + ".tmp");
     disk.deleteTree(fresh);
@@ -287,7 +286,8 @@ final class MemoryFiles {
     var bytes = new byte[count];
     int read = file.read(ByteBuffer.wrap(bytes), at);
     if (read != count) {
-      throw new IOException("a file of the store ends within " + count + " bytes of " + at);
+      throw new IOException(
+          "unexpected end of a store file while reading " + count + " bytes at offset " + at);
     }
     return bytes;
   }

@@ -339,11 +339,13 @@ public final class RocksEngine implements KvEngine {
               return true;
             }
           } catch (RocksDBException e) {
-            throw new EngineException("no statistics of " + directory, e);
+            throw new EngineException("failed to read the statistics of " + directory, e);
           }
           flush(); // if there is anything to flush, this fails with the reason
           throw new EngineException(
-              "a flush or compaction failed in %s; its file LOG tells why".formatted(directory));
+              ("a flush or compaction failed in %s; see the file LOG in that directory for"
+                      + " the cause")
+                  .formatted(directory));
         });
   }
 
@@ -356,7 +358,8 @@ public final class RocksEngine implements KvEngine {
             checkpoint.createCheckpoint(target.toString());
             return true;
           } catch (RocksDBException e) {
-            throw new EngineException("no checkpoint in " + target + ": " + e.getMessage(), e);
+            throw new EngineException(
+                "failed to create a checkpoint in " + target + ": " + e.getMessage(), e);
           }
         });
   }
@@ -377,7 +380,7 @@ public final class RocksEngine implements KvEngine {
                 db.getAggregatedLongProperty("rocksdb.estimate-live-data-size") + memtables,
                 memory);
           } catch (RocksDBException e) {
-            throw new EngineException("no statistics of " + directory, e);
+            throw new EngineException("failed to read the statistics of " + directory, e);
           }
         });
   }
@@ -394,7 +397,7 @@ public final class RocksEngine implements KvEngine {
                 db.getLongProperty("rocksdb.num-running-flushes"),
                 db.getLongProperty("rocksdb.actual-delayed-write-rate"));
           } catch (RocksDBException e) {
-            throw new EngineException("no statistics of " + directory, e);
+            throw new EngineException("failed to read the statistics of " + directory, e);
           }
         });
   }

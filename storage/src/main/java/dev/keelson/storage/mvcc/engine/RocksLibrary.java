@@ -63,7 +63,8 @@ final class RocksLibrary {
       RocksDB.loadLibrary(List.of(directory.toString()));
       return true;
     } catch (UnsatisfiedLinkError e) {
-      LOG.warn("the kept RocksDB library is not used: file={}", directory.resolve(KEPT_NAME), e);
+      LOG.warn(
+          "failed to load the cached RocksDB library: file={}", directory.resolve(KEPT_NAME), e);
       return false;
     }
   }
@@ -83,7 +84,7 @@ final class RocksLibrary {
       return keep(inside, home);
     } catch (IOException | UnsupportedOperationException e) {
       // RocksDB's own loader needs less, and at worst leaves a file behind.
-      LOG.warn("the RocksDB library is not kept: directory={} error={}", home, e.toString());
+      LOG.warn("failed to cache the RocksDB library: directory={} error={}", home, e.toString());
       return Optional.empty();
     }
   }
@@ -160,7 +161,7 @@ final class RocksLibrary {
       if (!its.isDirectory()
           || !its.owner().equals(ours.owner())
           || !its.permissions().equals(OWNER_ONLY)) {
-        throw new IOException(directory + " is not this user's alone");
+        throw new IOException(directory + " is not private to this user");
       }
     } finally {
       Files.deleteIfExists(probe);

@@ -82,7 +82,7 @@ final class RocksResources implements AutoCloseable {
       // The library may have to be unpacked into the temporary directory, which may be full or not
       // executable.
       throw new EngineException(
-          "the RocksDB library cannot be loaded on this machine (%s, %s): %s"
+          "failed to load the RocksDB library on this machine (%s, %s): %s"
               .formatted(
                   System.getProperty("os.name"),
                   System.getProperty("os.arch"),

@@ -1,6 +1,7 @@
 /**
- * An ordered byte store with families, atomic batches and snapshots, which is flushed later than
- * the log. RocksDB in production, a tree in memory in simulations and embedded members.
+ * An ordered key-value engine with column families, atomic batches and snapshots, which is flushed
+ * later than the WAL. Production uses RocksDB. Simulations and embedded members use an in-memory
+ * tree.
  */
 @NullMarked
 package dev.keelson.storage.mvcc.engine;

@@ -81,7 +81,7 @@ class MemoryEngineTest {
       failures++;
       if (run.engine.size() == 1) {
         var failed = run.engine.getFirst();
-        assertThatThrownBy(failed::flush).hasMessageContaining("failed before");
+        assertThatThrownBy(failed::flush).hasMessageContaining("after an earlier failure");
         assertThatThrownBy(() -> failed.write(new EngineBatch()))
             .isInstanceOf(EngineException.class);
       }
@@ -260,7 +260,7 @@ class MemoryEngineTest {
           engine.flush(); // which reads earlier files to join them into a larger one
         }
       } catch (EngineException e) {
-        assertThat(e).hasMessageContaining("damaged");
+        assertThat(e).hasMessageContaining("corrupt");
         refused++;
       }
       if (reads.get() <= wrong) {
@@ -348,8 +348,9 @@ class MemoryEngineTest {
     assertThat(new Run(2).finishes(disk)).isTrue();
     long operations = disk.operations();
     try (var engine = new MemoryEngines(disk).openReadOnly(STORE)) {
-      assertThatThrownBy(() -> engine.write(new EngineBatch())).hasMessageContaining("reading");
-      assertThatThrownBy(engine::flush).hasMessageContaining("reading");
+      assertThatThrownBy(() -> engine.write(new EngineBatch()))
+          .hasMessageContaining("is read-only");
+      assertThatThrownBy(engine::flush).hasMessageContaining("is read-only");
     }
     assertThat(disk.operations()).isEqualTo(operations);
   }

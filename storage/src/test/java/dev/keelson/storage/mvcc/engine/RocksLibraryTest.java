@@ -131,7 +131,7 @@ class RocksLibraryTest {
     for (Path home : List.of(open, link)) {
       assertThatThrownBy(() -> RocksLibrary.keep(jar, home))
           .isInstanceOf(IOException.class)
-          .hasMessage(home + " is not this user's alone");
+          .hasMessage(home + " is not private to this user");
     }
     assertThat(open).isEmptyDirectory();
   }

@@ -63,7 +63,7 @@ class EtcdctlMembersTest {
 
     assertThat(awaitSuccess(etcdctl, "member", "remove", id)).contains("removed from cluster");
     assertThat(learner.awaitExit()).as(learner.logTail()).isZero();
-    assertThat(learner.logText()).contains("removed from the cluster for good");
+    assertThat(learner.logText()).contains("permanently removed from the cluster");
     learner.start();
     assertThat(learner.awaitExit()).as(learner.logTail()).isZero();
     await().atMost(SOON).until(() -> etcdctl.run("member", "list").out().lines().count() == 3);

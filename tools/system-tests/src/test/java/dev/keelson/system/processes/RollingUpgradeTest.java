@@ -129,7 +129,7 @@ class RollingUpgradeTest {
   private static long handOvers(ProcessCluster cluster) {
     return cluster.members().stream()
         .flatMap(member -> member.logText().lines())
-        .filter(line -> line.contains("handed over to="))
+        .filter(line -> line.matches(".*(handed over|transferred leadership) to=.*"))
         .count();
   }
 }

@@ -89,7 +89,9 @@ class StrangersTest {
 
   private static Pattern refusal() {
     return Pattern.compile(
-        Programs.isEtcd() ? "cluster ID mismatch" : "peer refuse(d|s us) .* reason=cluster-id");
+        Programs.isEtcd()
+            ? "cluster ID mismatch"
+            : "(rejected peer connection|connection rejected by peer) .* reason=cluster-id");
   }
 
   private static long term(ProcessCluster cluster) {
