@@ -19,18 +19,17 @@ import java.util.regex.Pattern;
 final class CertificatesCommand {
   static final String USAGE =
       """
-      keelson certificates: make an authority, and certificates that it signs
+      keelson certificates: generate a CA and TLS certificates for a cluster
 
       Usage: keelson certificates DIR MEMBER[=HOST,...]...
 
-      Writes to DIR, and keeps what is there:
+      Creates these files in DIR, and keeps existing ones:
+        ca.crt, ca.key          the CA; give only ca.crt to members and clients
+        MEMBER.crt, MEMBER.key  one pair per member, valid for localhost, the member's name and
+                                each HOST (a DNS name or an IP address)
+        root.crt, root.key      a client certificate that authenticates as the user root
 
-        ca.crt, ca.key          the authority; members and clients get ca.crt alone
-        MEMBER.crt, MEMBER.key  for each member: valid for localhost, its name and its hosts, which
-                                are names or IP addresses
-        root.crt, root.key      for a client, who is the user root when authentication is on
-
-      All of them are valid for ten years.
+      All certificates are valid for ten years.
       """;
 
   private static final Pattern MEMBER = Pattern.compile("([\\w.-]+)(?:=([\\w.:,*-]+))?");
@@ -56,7 +55,8 @@ final class CertificatesCommand {
 
   private static int make(List<String> args, PrintStream out) throws IOException, TlsException {
     if (args.size() < 2) {
-      throw new IllegalArgumentException("needs a directory and a member; see --help");
+      throw new IllegalArgumentException(
+          "expected a directory and at least one member; see --help");
     }
     Path directory = directory(args.getFirst());
     var members = args.stream().skip(1).map(CertificatesCommand::member).toList();
@@ -77,7 +77,7 @@ final class CertificatesCommand {
     try {
       Path directory = Path.of(name);
       if (name.startsWith("-") || (Files.exists(directory) && !Files.isDirectory(directory))) {
-        throw new IllegalArgumentException("'" + name + "' is no directory; see --help");
+        throw new IllegalArgumentException("'" + name + "' is not a directory; see --help");
       }
       return directory;
     } catch (InvalidPathException e) {
@@ -91,7 +91,10 @@ final class CertificatesCommand {
     var match = MEMBER.matcher(word);
     if (!match.matches() || List.of("ca", CertificateDirectory.CLIENT).contains(match.group(1))) {
       throw new IllegalArgumentException(
-          "'" + word + "' is no member: NAME or NAME=HOST,..., and neither ca nor root");
+          "'"
+              + word
+              + "' is not a valid member: use NAME or NAME=HOST,...; the names ca and root are"
+              + " reserved");
     }
     var hosts = new ArrayList<>(LOOPBACK);
     hosts.add(match.group(1));

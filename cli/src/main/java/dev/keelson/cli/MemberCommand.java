@@ -83,7 +83,7 @@ final class MemberCommand {
     // OV-oom: an unexpected error on any thread stops the member.
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, bug) -> {
-          log.error("thread died thread={}: the process ends", thread.getName(), bug);
+          log.error("thread died thread={}: exiting", thread.getName(), bug);
           halt(INTERNAL);
         });
     HeapTrim.start();
@@ -114,7 +114,7 @@ final class MemberCommand {
           return how.exitCode();
         }
         member.set(() -> {});
-        log.info("starting the member again to rejoin its cluster");
+        log.info("restarting the member to rejoin its cluster");
       }
     } catch (StartException e) {
       LogSetup.end(); // the reason is the last line of the log
@@ -132,7 +132,7 @@ final class MemberCommand {
   private static MemberStop end(KeelsonServer server, Logger log) throws InterruptedException {
     var how = server.awaitStop();
     if (how instanceof MemberStop.Failed(var thread, var _) && !server.awaitClosed(CLOSED_WITHIN)) {
-      log.error("the member failed in {} and cannot be closed: the process ends as it is", thread);
+      log.error("failed to shut down after a failure in thread {}: exiting immediately", thread);
       halt(how.exitCode());
     }
     return server.awaitTermination();

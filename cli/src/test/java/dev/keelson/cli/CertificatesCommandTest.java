@@ -47,11 +47,11 @@ class CertificatesCommandTest {
       quoteCharacter = '~',
       textBlock =
           """
-          certs        | needs a directory and a member
-          certs ../m1  | '../m1' is no member
-          certs ca     | 'ca' is no member
-          certs m1=a/b | 'm1=a/b' is no member
-          --dir m1     | '--dir' is no directory
+          certs        | expected a directory and at least one member
+          certs ../m1  | '../m1' is not a valid member
+          certs ca     | 'ca' is not a valid member
+          certs m1=a/b | 'm1=a/b' is not a valid member
+          --dir m1     | '--dir' is not a directory
           """)
   void whatCannotBeMeantIsOneLineAndMakesNothing(String line, String message) throws IOException {
     String[] words = line.replace("certs", scratch.resolve("certs").toString()).split(" ");

@@ -28,7 +28,7 @@ class RejoinProcessTest {
       cluster.member(0).start();
       cluster.member(1).start();
 
-      wiped.awaitLine("starting the member again to rejoin its cluster");
+      wiped.awaitLine("restarting the member to rejoin its cluster");
       wiped.awaitLine("this member has rejoined as a voter");
       assertThat(wiped.isAlive()).isTrue();
       assertThat(cluster.member(0).logText() + cluster.member(1).logText())

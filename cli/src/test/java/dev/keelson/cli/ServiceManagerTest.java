@@ -65,7 +65,7 @@ class ServiceManagerTest {
     String clients = clientPort.url();
     var environment = Map.of("NOTIFY_SOCKET", directory.resolve("nobody").toString());
     try (var member = KeelsonProcess.start(directory, environment, member(clients))) {
-      member.awaitLine("the service manager was not told READY=1");
+      member.awaitLine("failed to send READY=1 to the service manager");
       assertThat(health(clients)).isEqualTo(200);
     }
   }

@@ -105,8 +105,8 @@ class UpProcessTest {
       up.awaitLine("Ctrl-C stops all members.");
       up.children().getFirst().destroyForcibly();
 
-      up.awaitLine(" is down: killed (signal 9); starts again in 1 s");
-      up.awaitLine(" is back");
+      up.awaitLine(" is down: killed (signal 9); restarting in 1 s");
+      up.awaitLine(" has restarted");
       assertPrints("OK\n", "put", "greeting", "again");
       stop(up);
     }
@@ -145,7 +145,7 @@ class UpProcessTest {
       up.children().getFirst().destroyForcibly();
 
       up.awaitLine("m1 is down: killed (signal 9)");
-      assertThat(up.lines()).noneMatch(line -> line.contains("starts again"));
+      assertThat(up.lines()).noneMatch(line -> line.contains("restarting"));
       up.terminate();
       assertThat(up.awaitExit()).isEqualTo(128 + 15);
     }
@@ -171,7 +171,7 @@ class UpProcessTest {
       assertThat(up.awaitExit()).isEqualTo(ExitCode.FAILED);
       assertThat(up.lines())
           .containsExactly(
-              "keelson up: port %d is in use; stop what listens there or choose another --port-base"
+              "keelson up: port %d is in use; stop the process that is listening or choose another --port-base"
                   .formatted(taken.getLocalPort()));
     }
     assertThat(scratch).isEmptyDirectory();
@@ -223,10 +223,10 @@ class UpProcessTest {
 
       assertThat(up.awaitExit()).isEqualTo(ExitCode.FAILED);
       assertThat(up.lines())
-          .filteredOn(line -> line.contains("cannot keep") || line.contains("keelson-data: "))
+          .filteredOn(line -> line.contains("failed to rotate") || line.contains("keelson-data: "))
           .singleElement()
           .asString()
-          .endsWith("keelson-data: was deleted or moved while its members ran; all of them stop");
+          .endsWith("keelson-data: was deleted or moved while the cluster was running; stopping all members");
       assertThat(up.children()).isEmpty();
     }
   }

@@ -23,21 +23,21 @@ final class AuthCommands {
         new Definition(
             "auth enable",
             "",
-            "let only users in; there must be a user root",
+            "enable authentication (the user root must exist)",
             List.of(),
             Definition.ANY,
             AuthCommands::enable),
         new Definition(
             "auth disable",
             "",
-            "let everybody in",
+            "disable authentication",
             List.of(),
             Definition.ANY,
             AuthCommands::disable),
         new Definition(
             "auth status",
             "",
-            "tell whether authentication is on",
+            "show whether authentication is enabled",
             List.of(),
             Definition.WITHOUT_FIELDS,
             AuthCommands::status));

@@ -49,14 +49,14 @@ final class CheckCommands {
         new Definition(
             "check perf",
             "",
-            "tell whether the cluster is fast enough; takes a minute",
+            "check write throughput and latency for 60 seconds",
             flags("/etcdctl-check-perf/"),
             Definition.ANY,
             CheckCommands::speed),
         new Definition(
             "check datascale",
             "",
-            "tell how much memory a member needs for many keys",
+            "measure a member's memory use for a given number of keys",
             flags("/etcdctl-check-datascale/"),
             Definition.ANY,
             CheckCommands::memory));
@@ -64,10 +64,10 @@ final class CheckCommands {
 
   private static List<Flag> flags(String prefix) {
     return List.of(
-        Flag.text("load", "s", "s, m, l or xl"),
-        Flag.text("prefix", prefix, "of the keys that are put, and deleted afterwards"),
-        Flag.on("auto-compact", "compact afterwards"),
-        Flag.on("auto-defrag", "defragment the members afterwards"));
+        Flag.text("load", "s", "workload size: s, m, l or xl"),
+        Flag.text("prefix", prefix, "prefix of the test keys, which are deleted afterwards"),
+        Flag.on("auto-compact", "compact the history after the test"),
+        Flag.on("auto-defrag", "defragment the members after the test"));
   }
 
   private static int speed(Arguments arguments, Session session) throws CtlException {
@@ -76,7 +76,7 @@ final class CheckCommands {
     try (var patient = session.with(session.settings().within(PATIENCE))) {
       requireNone(prefix, patient);
       var puts = new PutLoad(patient.client().raw(), prefix, new Size(256, 1_024), load.clients());
-      session.terminal().announceInput("puts keys for " + TIME.toSeconds() + " s");
+      session.terminal().announceInput("writing test keys for " + TIME.toSeconds() + " s");
       Result result;
       try (var _ = new Cleanup(prefix, arguments, patient)) {
         result = puts.during(TIME, load.rate());

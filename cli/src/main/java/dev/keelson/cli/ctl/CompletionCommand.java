@@ -18,7 +18,7 @@ final class CompletionCommand implements LocalCommand {
 
   @Override
   public String summary() {
-    return "print a script that completes commands in a shell";
+    return "generate a shell completion script";
   }
 
   @Override

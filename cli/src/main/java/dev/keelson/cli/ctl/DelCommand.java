@@ -21,7 +21,7 @@ final class DelCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "delete a key, or many";
+    return "delete a key or a range of keys";
   }
 
   @Override
@@ -29,8 +29,8 @@ final class DelCommand implements CtlCommand {
     return List.of(
         KeySpan.PREFIX,
         KeySpan.FROM_KEY,
-        Flag.on("range", "says that RANGE_END is meant"),
-        Flag.on("prev-kv", "print what was deleted"));
+        Flag.on("range", "delete a range without the two-second warning"),
+        Flag.on("prev-kv", "print the deleted keys and values"));
   }
 
   @Override

@@ -8,13 +8,17 @@ import java.util.Optional;
 public final class Destination {
   private static final List<Flag> FLAGS =
       List.of(
-          Flag.text("dest-cacert", "", "as --cacert, for the other cluster"),
-          Flag.text("dest-cert", "", "as --cert"),
-          Flag.text("dest-key", "", "as --key"),
+          Flag.text("dest-cacert", "", "CA certificates for the destination cluster"),
+          Flag.text("dest-cert", "", "client certificate for the destination cluster"),
+          Flag.text("dest-key", "", "private key of --dest-cert"),
           new Flag(
-              "dest-insecure-transport", "", Flag.Kind.SWITCH, "true", "as --insecure-transport"),
-          Flag.text("dest-user", "", "as --user"),
-          Flag.text("dest-password", "", "as --password"));
+              "dest-insecure-transport",
+              "",
+              Flag.Kind.SWITCH,
+              "true",
+              "connect to the destination without TLS unless its URL or a TLS flag requires it"),
+          Flag.text("dest-user", "", "name[:password] for the destination cluster"),
+          Flag.text("dest-password", "", "password of --dest-user"));
 
   private static final Security.Names CERTIFICATES =
       new Security.Names("dest-cacert", "dest-cert", "dest-key", "dest-insecure-transport");

@@ -19,17 +19,19 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
   static DirectoryCommand defrag() {
     return new DirectoryCommand(
         "defrag",
-        "for etcd's scripts: a member frees its space by itself",
+        "no effect (for compatibility): running members free disk space automatically",
         List.of(),
-        "its space is freed while the member runs");
+        "disk space is freed automatically while the member runs");
   }
 
   static DirectoryCommand migrate() {
     return new DirectoryCommand(
         "migrate",
-        "for etcd's scripts: a member reads the data of older versions as they are",
-        List.of(Flag.text("target-version", "", "accepted"), Flag.on("force", "accepted")),
-        "its format is the same for all versions of etcd's API");
+        "no effect (for compatibility): members read the data of older versions directly",
+        List.of(
+            Flag.text("target-version", "", "ignored; accepted for compatibility"),
+            Flag.on("force", "ignored; accepted for compatibility")),
+        "the data format is the same for all etcd API versions");
   }
 
   @Override
@@ -54,10 +56,10 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
     if (Files.exists(member.resolve("snap").resolve("db"))) {
       throw new CtlException(
           CtlException.FAILED,
-          directory + " is of etcd: use the etcdutl of that, or start a member on it");
+          directory + " is an etcd data directory: use etcd's own etcdutl, or start Keelson on it");
     }
     if (!Files.exists(member.resolve("MEMBER"))) {
-      throw new CtlException(CtlException.FAILED, directory + " holds no data of a member");
+      throw new CtlException(CtlException.FAILED, directory + " is not a member's data directory");
     }
     session.terminal().say(directory + ": nothing to do, " + instead);
     return 0;

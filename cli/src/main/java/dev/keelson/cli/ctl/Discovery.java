@@ -25,7 +25,7 @@ final class Discovery {
   private static String add(List<String> found, String domain, String service, boolean tls) {
     try {
       found.addAll(EndpointSource.dnsSrv(domain, service, tls).endpoints());
-      return "no records";
+      return "no SRV records found";
     } catch (IllegalStateException e) {
       return String.valueOf(e.getMessage());
     }

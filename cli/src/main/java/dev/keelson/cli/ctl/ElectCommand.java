@@ -23,17 +23,18 @@ final class ElectCommand implements CtlCommand {
 
   @Override
   public String synopsis() {
-    return "NAME [PROPOSAL]   (the proposal is what others see)";
+    return "NAME [PROPOSAL]   (PROPOSAL is the value that observers see)";
   }
 
   @Override
   public String summary() {
-    return "become the leader, or print who leads";
+    return "campaign in a leader election, or observe it";
   }
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.on("listen", "print each leader").shortened("l"));
+    return List.of(
+        Flag.on("listen", "observe the election and print each new leader").shortened("l"));
   }
 
   @Override

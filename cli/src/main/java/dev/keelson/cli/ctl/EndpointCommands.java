@@ -34,22 +34,24 @@ final class EndpointCommands {
         new Definition(
             "endpoint health",
             "",
-            "tell whether each endpoint serves",
+            "check the health of each endpoint",
             List.of(Endpoints.CLUSTER),
             Definition.WITHOUT_PROTOBUF,
             EndpointCommands::health),
         new Definition(
             "endpoint status",
             "",
-            "tell the state of each endpoint",
+            "show the status of each endpoint",
             List.of(Endpoints.CLUSTER),
             Definition.WITHOUT_PROTOBUF,
             EndpointCommands::status),
         new Definition(
             "endpoint hashkv",
             "",
-            "hash the keys of each endpoint, to compare them",
-            List.of(Endpoints.CLUSTER, Flag.number("rev", 0, "as of this revision; 0 for now")),
+            "print a hash of each endpoint's key history, for comparison",
+            List.of(
+                Endpoints.CLUSTER,
+                Flag.number("rev", 0, "hash up to this revision; 0 means the latest")),
             Definition.WITHOUT_PROTOBUF,
             EndpointCommands::hash));
   }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 /** The endpoints of a command that asks each by itself. */
 public final class Endpoints {
   static final Flag CLUSTER =
-      Flag.on("cluster", "all members of the cluster, whichever --endpoints names");
+      Flag.on("cluster", "use all endpoints from the cluster's member list");
 
   private Endpoints() {}
 

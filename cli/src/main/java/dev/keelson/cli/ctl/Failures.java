@@ -25,16 +25,16 @@ public final class Failures {
       return likeEtcdctl(failure.code(), said);
     }
     if (said.equals(EtcdError.NO_LEADER.message())) {
-      return said + ": a majority of the members does not answer";
+      return said + ": a majority of the members is unavailable";
     }
     String line =
         failure instanceof IndefiniteException
-            ? said + "; the change may have been made: a read tells"
+            ? said + "; the change may have been applied: read the data to check"
             : said;
     return said.equals(EtcdError.CORRUPT.message())
         ? line
-            + ". The alarm CORRUPT blocks writes, and `keelson migrate` raises it too: run `keelson"
-            + " doctor` for the cause"
+            + ". The CORRUPT alarm blocks writes, and `keelson migrate` raises it too: run"
+            + " `keelson doctor` for the cause"
         : line;
   }
 

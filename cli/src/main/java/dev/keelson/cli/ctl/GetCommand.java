@@ -23,7 +23,7 @@ final class GetCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "read a key, or many";
+    return "get a key or a range of keys";
   }
 
   @Override
@@ -31,19 +31,19 @@ final class GetCommand implements CtlCommand {
     return List.of(
         KeySpan.PREFIX,
         KeySpan.FROM_KEY,
-        Flag.number("rev", 0, "as it was at this revision; 0 for now"),
-        Flag.number("limit", 0, "at most so many keys; 0 for all"),
-        Flag.text("order", "", "ASCEND or DESCEND"),
-        Flag.text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION"),
-        Flag.on("keys-only", "without the values"),
-        Flag.on("count-only", "only how many there are; with --write-out=fields"),
-        Flag.on("print-value-only", "only the values; with --write-out=simple"),
-        Flag.text("consistency", "l", "l: the latest; s: what one member has"),
+        Flag.number("rev", 0, "read at this revision; 0 means the latest"),
+        Flag.number("limit", 0, "maximum number of keys; 0 means no limit"),
+        Flag.text("order", "", "sort order: ASCEND or DESCEND"),
+        Flag.text("sort-by", "", "sort field: CREATE, KEY, MODIFY, VALUE or VERSION"),
+        Flag.on("keys-only", "print only the keys"),
+        Flag.on("count-only", "print only the number of keys; requires --write-out=fields"),
+        Flag.on("print-value-only", "print only the values; requires --write-out=simple"),
+        Flag.text("consistency", "l", "l for linearizable, s for serializable (may be stale)"),
         Flag.number("min-create-rev", 0, "only keys created at this revision or later"),
         Flag.number("max-create-rev", 0, "only keys created at this revision or earlier"),
-        Flag.number("min-mod-rev", 0, "only keys changed at this revision or later"),
-        Flag.number("max-mod-rev", 0, "only keys changed at this revision or earlier"),
-        Flag.on("stream", "in parts, for more keys than fit into memory"));
+        Flag.number("min-mod-rev", 0, "only keys modified at this revision or later"),
+        Flag.number("max-mod-rev", 0, "only keys modified at this revision or earlier"),
+        Flag.on("stream", "stream the response, for ranges that do not fit in memory"));
   }
 
   @Override

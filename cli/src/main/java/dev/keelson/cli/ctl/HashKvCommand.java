@@ -11,7 +11,7 @@ import java.util.List;
 /** {@code hashkv}: the hash of a snapshot's keys, as a member with the same keys tells it. */
 final class HashKvCommand implements LocalCommand {
   private static final Flag REVISION =
-      Flag.number("rev", 0, "the revision to hash; 0 is the newest");
+      Flag.number("rev", 0, "hash up to this revision; 0 means the latest");
 
   @Override
   public String name() {
@@ -30,7 +30,8 @@ final class HashKvCommand implements LocalCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(REVISION, Flag.duration("timeout", "10s", "accepted; nothing is locked"));
+    return List.of(
+        REVISION, Flag.duration("timeout", "10s", "ignored; the file is read without a lock"));
   }
 
   @Override

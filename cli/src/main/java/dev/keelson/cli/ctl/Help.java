@@ -16,7 +16,7 @@ record Help(Program program) {
       row(text, command.name(), command.summary());
     }
     text.append('\n').append(program.text());
-    return text.append(" COMMAND --help tells the options of a command.\n").toString();
+    return text.append(" COMMAND --help shows the options of a command.\n").toString();
   }
 
   private static String group(CtlCommand command) {
@@ -29,24 +29,28 @@ record Help(Program program) {
     text.append("Usage: ").append(name).append(" [options] ");
     text.append(command.synopsis()).append("\n\n");
     command.flags().forEach(flag -> flag(text, flag));
-    text.append(command.flags().isEmpty() ? "" : "\n").append("Options of every command:\n");
+    text.append(command.flags().isEmpty() ? "" : "\n").append("Global options:\n");
     GlobalFlags.COMMON.forEach(flag -> flag(text, flag));
-    return text.append('\n').append(program.text()).append(" options lists the rest.\n").toString();
+    return text.append('\n')
+        .append(program.text())
+        .append(" options lists all global options.\n")
+        .toString();
   }
 
   /** The flags of every command. */
   String options() {
-    var text = new StringBuilder("Options of every command:\n\n");
+    var text = new StringBuilder("Global options:\n\n");
     GlobalFlags.ALL.forEach(flag -> flag(text, flag));
     text.append(
         """
 
-        Each of these may also be an environment variable, ETCDCTL_NAME for --name.
+        You can also set each option with an environment variable: ETCDCTL_NAME for --name.
         """);
     return text.append(
             program == Program.ETCDCTL
-                ? "If both are set, the command refuses to guess.\n"
-                : "A flag counts more; so do, for the endpoints, KEELSON_ENDPOINTS.\n")
+                ? "Setting both a flag and its variable is an error.\n"
+                : "Flags take precedence over variables, and KEELSON_ENDPOINTS over"
+                    + " ETCDCTL_ENDPOINTS.\n")
         .toString();
   }
 
@@ -54,7 +58,7 @@ record Help(Program program) {
     String shorthand = flag.shorthand().isEmpty() ? "" : "-" + flag.shorthand() + ", ";
     String value = flag.isSwitch() ? "" : "=" + flag.kind();
     boolean tellsInitial = !flag.initial().isEmpty() && !flag.initial().equals("false");
-    String initial = tellsInitial ? " (" + flag.initial() + ")" : "";
+    String initial = tellsInitial ? " (default " + flag.initial() + ")" : "";
     row(text, shorthand + "--" + flag.name() + value, flag.help() + initial);
   }
 

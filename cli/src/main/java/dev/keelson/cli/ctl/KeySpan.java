@@ -12,8 +12,8 @@ record KeySpan(ByteString key, ByteString end) {
   /** As the key it means the first key; as the end it means no end. */
   private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  static final Flag PREFIX = Flag.on("prefix", "all keys that begin with the given one");
-  static final Flag FROM_KEY = Flag.on("from-key", "the given key and all after it");
+  static final Flag PREFIX = Flag.on("prefix", "select all keys with KEY as their prefix");
+  static final Flag FROM_KEY = Flag.on("from-key", "select all keys greater than or equal to KEY");
 
   static KeySpan of(String command, Arguments arguments) throws CtlException {
     return of(command, arguments.words(), arguments);

@@ -30,7 +30,7 @@ final class LeaseKeepAliveCommand implements LeaseCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.on("once", "renew it once"));
+    return List.of(Flag.on("once", "renew the lease once and exit"));
   }
 
   @Override
@@ -72,7 +72,7 @@ final class LeaseKeepAliveCommand implements LeaseCommand {
         var renewed = stream.next(timeout);
         if (renewed.isEmpty()) {
           throw new CtlException(
-              CtlException.BAD_CONNECTION, "no answer within " + timeout.toSeconds() + " s");
+              CtlException.BAD_CONNECTION, "no response within " + timeout.toSeconds() + " s");
         }
         reconnects.succeeded();
         long ttl = renewed.get().getTTL();

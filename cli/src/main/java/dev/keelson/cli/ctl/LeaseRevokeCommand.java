@@ -19,7 +19,7 @@ final class LeaseRevokeCommand implements LeaseCommand {
 
   @Override
   public String summary() {
-    return "end a lease and delete its keys";
+    return "revoke a lease and delete its keys";
   }
 
   @Override

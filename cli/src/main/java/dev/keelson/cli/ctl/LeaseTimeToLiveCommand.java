@@ -18,12 +18,12 @@ final class LeaseTimeToLiveCommand implements LeaseCommand {
 
   @Override
   public String summary() {
-    return "tell how long a lease has left";
+    return "show the remaining TTL of a lease";
   }
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.on("keys", "also tell its keys"));
+    return List.of(Flag.on("keys", "also list the keys attached to the lease"));
   }
 
   @Override

@@ -22,17 +22,21 @@ final class LockCommand implements CtlCommand {
 
   @Override
   public String synopsis() {
-    return "NAME [PROGRAM ARGUMENT...]   (-- before a program with options)";
+    return "NAME [PROGRAM ARGUMENT...]   (put -- before a program that has options)";
   }
 
   @Override
   public String summary() {
-    return "hold a lock, or run a program under it";
+    return "acquire a lock, and optionally run a program while holding it";
   }
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.number("ttl", 10, "seconds after which the lock of a dead holder is free"));
+    return List.of(
+        Flag.number(
+            "ttl",
+            10,
+            "lease TTL in seconds; the lock is released this long after its holder dies"));
   }
 
   @Override

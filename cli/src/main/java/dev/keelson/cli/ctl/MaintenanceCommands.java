@@ -28,8 +28,8 @@ final class MaintenanceCommands {
     return new Definition(
         "compaction",
         "REVISION",
-        "forget what keys held before a revision",
-        List.of(Flag.on("physical", "wait until its space is free")),
+        "discard the key history before a revision",
+        List.of(Flag.on("physical", "wait until the old revisions are removed from the store")),
         Definition.ANY,
         MaintenanceCommands::compact);
   }
@@ -57,7 +57,7 @@ final class MaintenanceCommands {
         new Definition(
             "alarm list",
             "",
-            "list the alarms that are raised",
+            "list active alarms",
             List.of(),
             Definition.WITHOUT_TABLE,
             (arguments, session) -> {
@@ -68,7 +68,7 @@ final class MaintenanceCommands {
         new Definition(
             "alarm disarm",
             "",
-            "end all alarms",
+            "clear all alarms",
             List.of(),
             Definition.WITHOUT_TABLE,
             MaintenanceCommands::disarm));
@@ -101,7 +101,7 @@ final class MaintenanceCommands {
     return new Definition(
         "defrag",
         "",
-        "give space that compaction has freed back to the file system",
+        "free the disk space of compacted revisions now, without blocking requests",
         List.of(Endpoints.CLUSTER),
         Definition.ANY,
         MaintenanceCommands::defragment);
@@ -144,7 +144,7 @@ final class MaintenanceCommands {
     return new Definition(
         "move-leader",
         "MEMBER",
-        "make another member the leader",
+        "transfer leadership to another member",
         List.of(),
         Definition.WITHOUT_FIELDS,
         MaintenanceCommands::moveLeader);
@@ -180,9 +180,12 @@ final class MaintenanceCommands {
 
   static List<CtlCommand> downgrade() {
     return List.of(
-        downgrade(DowngradeAction.VALIDATE, "tell whether the cluster can go back to a version"),
-        downgrade(DowngradeAction.ENABLE, "let members of the version before take part"),
-        downgrade(DowngradeAction.CANCEL, "give a downgrade up"));
+        downgrade(
+            DowngradeAction.VALIDATE, "check whether the cluster can be downgraded to a version"),
+        downgrade(
+            DowngradeAction.ENABLE,
+            "start a downgrade, so that members can run the previous version"),
+        downgrade(DowngradeAction.CANCEL, "cancel a downgrade"));
   }
 
   private static CtlCommand downgrade(DowngradeAction action, String summary) {

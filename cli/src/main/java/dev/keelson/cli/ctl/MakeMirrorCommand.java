@@ -19,23 +19,27 @@ final class MakeMirrorCommand implements CtlCommand {
 
   @Override
   public String synopsis() {
-    return "ENDPOINT   (of the other cluster)";
+    return "ENDPOINT   (of the destination cluster)";
   }
 
   @Override
   public String summary() {
-    return "copy keys to another cluster as they change";
+    return "continuously copy keys to another cluster";
   }
 
   @Override
   public List<Flag> flags() {
     return Destination.flags(
         List.of(
-            Flag.text("prefix", "", "only keys that begin with this"),
-            Flag.number("rev", 0, "only changes from this revision on; 0 for all keys"),
-            Flag.number("max-txn-ops", 128, "how many keys change there at once, at most"),
-            Flag.text("dest-prefix", "", "there, instead of --prefix"),
-            Flag.on("no-dest-prefix", "there, without --prefix")));
+            Flag.text("prefix", "", "copy only keys with this prefix"),
+            Flag.number(
+                "rev", 0, "copy only changes from this revision on; 0 copies all keys first"),
+            Flag.number(
+                "max-txn-ops",
+                128,
+                "maximum number of operations per transaction at the destination"),
+            Flag.text("dest-prefix", "", "replace --prefix with this prefix at the destination"),
+            Flag.on("no-dest-prefix", "remove --prefix from the keys at the destination")));
   }
 
   @Override

@@ -7,11 +7,11 @@ import java.util.List;
 
 /** {@code member add}: adds a member, which must be started afterwards. */
 final class MemberAddCommand implements MemberCommand {
-  private static final Flag LEARNER = Flag.on("learner", "one that does not vote yet");
+  private static final Flag LEARNER = Flag.on("learner", "add a non-voting member (learner)");
 
   /** The member itself asks to vote, so its start must have the flag, too. */
   private static final Flag AUTO_PROMOTE =
-      Flag.on("auto-promote", "a learner that votes once it has caught up");
+      Flag.on("auto-promote", "add a learner that becomes a voter once it has caught up");
 
   @Override
   public String name() {
@@ -25,7 +25,7 @@ final class MemberAddCommand implements MemberCommand {
 
   @Override
   public String summary() {
-    return "announce a member, and tell how to start it";
+    return "add a member and print the settings to start it with";
   }
 
   @Override

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Common parts of the commands that change members. */
 interface MemberCommand extends CtlCommand {
-  Flag PEER_URLS = Flag.text("peer-urls", "", "where its peers find it, separated by commas");
+  Flag PEER_URLS = Flag.text("peer-urls", "", "comma-separated peer URLs of the member");
 
   @Override
   default List<Format> formats() {

@@ -24,7 +24,8 @@ final class MemberListCommand implements CtlCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.text("consistency", "l", "l: the latest; s: what one member knows"));
+    return List.of(
+        Flag.text("consistency", "l", "l for linearizable, s for serializable (may be stale)"));
   }
 
   @Override

@@ -18,7 +18,7 @@ final class MemberPromoteCommand implements MemberCommand {
 
   @Override
   public String summary() {
-    return "let a learner vote";
+    return "promote a learner to a voting member";
   }
 
   @Override

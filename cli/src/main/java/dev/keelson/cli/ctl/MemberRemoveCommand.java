@@ -18,7 +18,7 @@ final class MemberRemoveCommand implements MemberCommand {
 
   @Override
   public String summary() {
-    return "take a member out of the cluster";
+    return "remove a member from the cluster";
   }
 
   @Override

@@ -18,7 +18,7 @@ final class MemberUpdateCommand implements MemberCommand {
 
   @Override
   public String summary() {
-    return "tell the new peer URLs of a member";
+    return "update the peer URLs of a member";
   }
 
   @Override

@@ -16,7 +16,7 @@ final class OptionsCommand implements LocalCommand {
 
   @Override
   public String summary() {
-    return "list the options that every command has";
+    return "list the global options of the client commands";
   }
 
   @Override

@@ -14,21 +14,21 @@ final class PutCommand implements CtlCommand {
 
   @Override
   public String synopsis() {
-    return "KEY [VALUE]   (without VALUE it is read from standard input)";
+    return "KEY [VALUE]   (reads the value from standard input if VALUE is omitted)";
   }
 
   @Override
   public String summary() {
-    return "set a key";
+    return "set the value of a key";
   }
 
   @Override
   public List<Flag> flags() {
     return List.of(
-        Flag.text("lease", "0", "the lease with which the key ends, in hexadecimal"),
-        Flag.on("prev-kv", "print what the key held before"),
-        Flag.on("ignore-value", "keep the value that the key has"),
-        Flag.on("ignore-lease", "keep the lease that the key has"));
+        Flag.text("lease", "0", "ID of the lease to attach the key to, in hexadecimal"),
+        Flag.on("prev-kv", "print the previous key and value"),
+        Flag.on("ignore-value", "keep the key's current value"),
+        Flag.on("ignore-lease", "keep the key's current lease"));
   }
 
   @Override
@@ -77,7 +77,7 @@ final class PutCommand implements CtlCommand {
   }
 
   private static ByteString typed(Terminal terminal) throws CtlException {
-    terminal.announceInput("type the value; Ctrl-D ends it");
+    terminal.announceInput("Enter the value, then press Ctrl-D:");
     byte[] input = terminal.input();
     if (input.length == 0) {
       throw missing();

@@ -27,7 +27,7 @@ final class Quoted {
     while (reader.at < line.length()) {
       ByteString word = reader.word();
       if (!word.isValidUtf8()) {
-        throw malformed(line, "a word is not UTF-8");
+        throw malformed(line, "invalid UTF-8");
       }
       words.add(word.toStringUtf8());
       reader.skipSpaces();
@@ -70,7 +70,7 @@ final class Quoted {
       }
     }
     if (at == text.length()) {
-      throw malformed(text, "a quote is not closed");
+      throw malformed(text, "missing closing quote");
     }
     at++;
     return bytes.toByteString();
@@ -82,7 +82,7 @@ final class Quoted {
       return;
     }
     if (++at == text.length()) {
-      throw malformed(text, "it ends with a backslash");
+      throw malformed(text, "trailing backslash");
     }
     char escape = text.charAt(at);
     int simple = ESCAPES.indexOf(escape);
@@ -120,7 +120,7 @@ final class Quoted {
     } catch (NumberFormatException | StringIndexOutOfBoundsException e) {
       // Rejected below, like a number that is no valid character.
     }
-    throw malformed(text, "an unknown escape after a backslash");
+    throw malformed(text, "unknown escape sequence");
   }
 
   private static CtlException malformed(String text, String why) {

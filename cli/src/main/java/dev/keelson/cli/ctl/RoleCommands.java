@@ -29,18 +29,18 @@ final class RoleCommands {
     return List.of(
         command("add", "ROLE", "create a role", List.of(), RoleCommands::add),
         command("delete", "ROLE", "delete a role", List.of(), RoleCommands::delete),
-        command("get", "ROLE", "tell what a role permits", List.of(), RoleCommands::get),
+        command("get", "ROLE", "show the permissions of a role", List.of(), RoleCommands::get),
         command("list", "", "list all roles", List.of(), RoleCommands::list),
         command(
             "grant-permission",
             "ROLE read|write|readwrite KEY [RANGE_END]",
-            "permit a role to use keys",
+            "grant a role access to a key or range",
             ranges,
             RoleCommands::grant),
         command(
             "revoke-permission",
             "ROLE KEY [RANGE_END]",
-            "take a permission from a role",
+            "revoke a permission from a role",
             ranges,
             RoleCommands::revoke));
   }

@@ -38,7 +38,7 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
     if (certificate.isPresent() != key.isPresent()) {
       throw new CtlException(
           CtlException.BAD_ARGS,
-          "--" + names.certificate() + " and --" + names.key() + " need each other");
+          "--" + names.certificate() + " and --" + names.key() + " must be used together");
     }
     boolean wanted =
         authorities.isPresent()
@@ -58,7 +58,7 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
    */
   String explained(String why) {
     return sockets.isPresent() && CUT.stream().anyMatch(why::contains)
-        ? why + ": perhaps the member refuses this client's certificate"
+        ? why + ": the member may have rejected the client certificate"
         : why;
   }
 

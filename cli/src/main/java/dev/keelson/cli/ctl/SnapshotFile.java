@@ -137,7 +137,7 @@ final class SnapshotFile implements Closeable {
     digest.update(pending, 0, data);
     if (!Arrays.equals(digest.digest(), Arrays.copyOfRange(pending, data, pendingBytes))) {
       throw new IOException(
-          "could not write snapshot: it does not end with the SHA-256 of what was received");
+          "could not write snapshot: the SHA-256 checksum does not match the received data");
     }
     writePending(pendingBytes);
     try {

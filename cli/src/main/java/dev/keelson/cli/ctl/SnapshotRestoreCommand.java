@@ -21,27 +21,30 @@ import java.util.Optional;
 final class SnapshotRestoreCommand implements LocalCommand {
   private static final Flag NAME = Flag.text("name", "default", "name of the member");
   private static final Flag DATA_DIR =
-      Flag.text("data-dir", "", "data directory to make; by default <name>.keelson");
+      Flag.text("data-dir", "", "data directory to create (default <name>.keelson)");
   private static final Flag WAL_DIR =
-      Flag.text("wal-dir", "", "directory of the log, if it has one of its own");
+      Flag.text("wal-dir", "", "WAL directory, if it is outside the data directory");
   private static final Flag INITIAL_CLUSTER =
       Flag.text("initial-cluster", "", "all members of the new cluster, as name=peer URL,...");
   private static final Flag TOKEN =
-      Flag.text("initial-cluster-token", "etcd-cluster", "makes the ids of this cluster its own");
-  private static final Flag PEER_URLS =
       Flag.text(
-          "initial-advertise-peer-urls", "http://localhost:2380", "where peers reach the member");
+          "initial-cluster-token", "etcd-cluster", "token that makes the new cluster's IDs unique");
+  private static final Flag PEER_URLS =
+      Flag.text("initial-advertise-peer-urls", "http://localhost:2380", "peer URLs of the member");
   private static final Flag SKIP_HASH_CHECK =
-      Flag.on("skip-hash-check", "take a database without a hash, copied from a data directory");
+      Flag.on(
+          "skip-hash-check",
+          "skip the checksum check; required for a database copied from a data directory");
   private static final Flag BUMP_REVISION =
-      Flag.number("bump-revision", 0, "raise the revision by so much; needs --mark-compacted");
-  private static final Flag MARK_COMPACTED =
-      Flag.on("mark-compacted", "compact all revisions that clients may have seen");
-  private static final Flag REVISION =
       Flag.number(
-          "revision", 0, "the state at this revision, from a directory or bucket of backups");
+          "bump-revision", 0, "increase the revision by this amount; requires --mark-compacted");
+  private static final Flag MARK_COMPACTED =
+      Flag.on(
+          "mark-compacted", "mark all earlier revisions as compacted; requires --bump-revision");
+  private static final Flag REVISION =
+      Flag.number("revision", 0, "restore this revision from a backup directory or bucket");
   private static final Flag TIME =
-      Flag.text("time", "", "the state at this time, such as 2026-12-24T10:00:00Z");
+      Flag.text("time", "", "restore to this point in time, such as 2026-12-24T10:00:00Z");
   private static final Flag HISTORY =
       Flag.text("history", "", "the history to restore, if the backups hold several");
   private static final Flag ALLOW_STALE_STATE =
@@ -55,7 +58,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
           "include-uncommitted",
           "also apply WAL entries that the stopped member did not know as committed");
   private static final Flag MEMORY_MAP =
-      Flag.number("initial-memory-map-size", 0, "for etcd's scripts; without effect");
+      Flag.number("initial-memory-map-size", 0, "ignored; accepted for compatibility");
 
   /** Those that a member has as well. */
   private static final List<Flag> OF_MEMBER =
@@ -154,7 +157,9 @@ final class SnapshotRestoreCommand implements LocalCommand {
     if (isPointInTime) {
       throw new CtlException(
           CtlException.FAILED,
-          from + " holds no backups of members: a snapshot alone has one revision and no time");
+          from
+              + " is not a backup location: --revision, --time and --history do not apply to a"
+              + " snapshot file");
     }
     boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
     var source = new SnapshotRestore.Source(Path.of(from), skipHashCheck, bump);
@@ -169,7 +174,8 @@ final class SnapshotRestoreCommand implements LocalCommand {
     boolean byRevision = arguments.isGiven(REVISION.name());
     boolean byTime = arguments.isGiven(TIME.name());
     if (byRevision && byTime) {
-      throw new CtlException(CtlException.BAD_ARGS, "--revision and --time exclude each other");
+      throw new CtlException(
+          CtlException.BAD_ARGS, "--revision and --time cannot be used together");
     }
     if (byRevision) {
       return new Wanted.AtRevision(arguments.number(REVISION.name()));
@@ -183,7 +189,9 @@ final class SnapshotRestoreCommand implements LocalCommand {
     } catch (DateTimeParseException e) {
       throw new CtlException(
           CtlException.BAD_ARGS,
-          "--time=" + text + ": must be a time with its zone, such as 2026-12-24T10:00:00Z");
+          "--time="
+              + text
+              + ": must be a timestamp with a time zone, such as 2026-12-24T10:00:00Z");
     }
   }
 

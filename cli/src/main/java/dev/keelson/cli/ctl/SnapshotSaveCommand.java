@@ -31,7 +31,7 @@ public final class SnapshotSaveCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "save all keys of a member in a file";
+    return "save a snapshot of a member's data to a file";
   }
 
   @Override

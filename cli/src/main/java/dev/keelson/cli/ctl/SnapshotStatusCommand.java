@@ -34,7 +34,7 @@ final class SnapshotStatusCommand implements LocalCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.duration("timeout", "10s", "accepted; the file is read without a lock"));
+    return List.of(Flag.duration("timeout", "10s", "ignored; the file is read without a lock"));
   }
 
   @Override

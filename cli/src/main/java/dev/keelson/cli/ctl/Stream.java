@@ -111,7 +111,7 @@ public final class Stream<Q, R> implements AutoCloseable {
 
   @Override
   public void close() {
-    call.cancel("no more is wanted", null);
+    call.cancel("stream closed by the client", null);
   }
 
   private final class Listener extends ClientCall.Listener<R> {

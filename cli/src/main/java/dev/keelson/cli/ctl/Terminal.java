@@ -66,7 +66,7 @@ public final class Terminal implements AutoCloseable {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new CtlException(
-          CtlException.BAD_INPUT, "standard input cannot be read: " + e.getMessage());
+          CtlException.BAD_INPUT, "failed to read standard input: " + e.getMessage());
     }
   }
 
@@ -79,8 +79,7 @@ public final class Terminal implements AutoCloseable {
             () ->
                 new CtlException(
                     CtlException.BAD_ARGS,
-                    "a password is missing, and there is no terminal to type it at:"
-                        + " use name:password"));
+                    "cannot prompt for a password without a terminal: use name:password"));
   }
 
   /** The terminal; empty if input or output is none. */

@@ -20,12 +20,12 @@ final class TxnCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "compare, then change several keys as one";
+    return "run an atomic compare-and-update transaction";
   }
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.on("interactive", "ask for each part").shortened("i"));
+    return List.of(Flag.on("interactive", "prompt for each section").shortened("i"));
   }
 
   @Override

@@ -59,17 +59,18 @@ final class TxnReader {
       }
     } catch (IOException e) {
       throw new CtlException(
-          CtlException.BAD_INPUT, "standard input cannot be read: " + e.getMessage());
+          CtlException.BAD_INPUT, "failed to read standard input: " + e.getMessage());
     }
     throw new CtlException(
         CtlException.BAD_INPUT,
-        "EOF: comparisons, success requests and failure requests each end with an empty line");
+        "EOF: comparisons, success requests and failure requests must each end with an"
+            + " empty line");
   }
 
   static Compare comparison(String line) throws CtlException {
     Matcher parts = COMPARISON.matcher(line);
     if (!parts.matches()) {
-      throw malformed(line, "it is written like mod(\"key\") = \"0\"");
+      throw malformed(line, "expected a form such as mod(\"key\") = \"0\"");
     }
     var compare = Compare.newBuilder().setKey(Quoted.unescape(parts.group(2)));
     compare.setResult(result(line, parts.group(3)));
@@ -102,7 +103,7 @@ final class TxnReader {
     try {
       return Long.parseLong(value.toStringUtf8());
     } catch (NumberFormatException e) {
-      throw malformed(line, "it compares with a number");
+      throw malformed(line, "expected a number");
     }
   }
 
@@ -136,7 +137,8 @@ final class TxnReader {
       }
       default ->
           throw new CtlException(
-              CtlException.BAD_INPUT, "invalid txn request: " + line + " (get, put or del)");
+              CtlException.BAD_INPUT,
+              "invalid txn request: " + line + " (expected get, put or del)");
     };
   }
 }

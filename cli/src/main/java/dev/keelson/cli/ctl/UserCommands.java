@@ -29,7 +29,7 @@ final class UserCommands {
           "",
           Flag.Kind.SWITCH,
           "true",
-          "ask for the password at the terminal; false: read it from standard input");
+          "prompt for the password; if false, read it from standard input");
 
   private UserCommands() {}
 
@@ -41,15 +41,18 @@ final class UserCommands {
             "create a user",
             List.of(
                 INTERACTIVE,
-                Flag.text("new-user-password", "", "the password"),
-                Flag.on("no-password", "a user who comes with a certificate of this name")),
+                Flag.text("new-user-password", "", "password of the new user"),
+                Flag.on(
+                    "no-password",
+                    "create a user who authenticates only with a client certificate (common"
+                        + " name)")),
             UserCommands::add),
         command("delete", "NAME", "delete a user", List.of(), UserCommands::delete),
         new Definition(
             "user get",
             "NAME",
             "list a user's roles",
-            List.of(Flag.on("detail", "also what each role permits")),
+            List.of(Flag.on("detail", "also show the permissions of each role")),
             Definition.WITHOUT_FIELDS,
             UserCommands::get),
         new Definition(
@@ -60,12 +63,17 @@ final class UserCommands {
             Definition.WITHOUT_FIELDS,
             UserCommands::list),
         command(
-            "passwd", "NAME", "change a password", List.of(INTERACTIVE), UserCommands::password),
-        command("grant-role", "NAME ROLE", "give a user a role", List.of(), UserCommands::grant),
+            "passwd",
+            "NAME",
+            "change a user's password",
+            List.of(INTERACTIVE),
+            UserCommands::password),
+        command(
+            "grant-role", "NAME ROLE", "grant a role to a user", List.of(), UserCommands::grant),
         command(
             "revoke-role",
             "NAME ROLE",
-            "take a role from a user",
+            "revoke a role from a user",
             List.of(),
             UserCommands::revoke));
   }

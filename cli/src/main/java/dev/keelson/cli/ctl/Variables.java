@@ -51,7 +51,7 @@ final class Variables {
       if (arguments.isGiven(flag.name()) && call.environment().containsKey(flag.variable())) {
         throw new CtlException(
             CtlException.FAILED,
-            "both " + flag.variable() + " and --" + flag.name() + " are set: leave out one");
+            "both " + flag.variable() + " and --" + flag.name() + " are set: use only one");
       }
     }
   }

@@ -6,16 +6,17 @@ import java.util.List;
 /** {@code watch}: prints changes as they happen, until it is interrupted. */
 final class WatchCommand implements CtlCommand {
   private static final Flag INTERACTIVE =
-      Flag.on("interactive", "read watches from standard input, one a line").shortened("i");
+      Flag.on("interactive", "read watch requests from standard input, one per line")
+          .shortened("i");
 
   /** The flags of one watch. */
   static final List<Flag> FLAGS =
       List.of(
           KeySpan.PREFIX,
           KeySpan.FROM_KEY,
-          Flag.number("rev", 0, "begin with this revision; 0 for now"),
-          Flag.on("prev-kv", "also print what the keys held before"),
-          Flag.on("progress-notify", "also print how far the watch is while nothing changes"),
+          Flag.number("rev", 0, "start at this revision; 0 watches only new changes"),
+          Flag.on("prev-kv", "also print the previous keys and values"),
+          Flag.on("progress-notify", "print periodic progress notifications while no keys change"),
           INTERACTIVE);
 
   @Override
@@ -30,7 +31,7 @@ final class WatchCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "print changes of keys as they happen";
+    return "watch a key or a range of keys for changes";
   }
 
   @Override
@@ -77,7 +78,7 @@ final class WatchCommand implements CtlCommand {
     if (!key.isEmpty() && !words.isEmpty()) {
       throw new CtlException(
           CtlException.BAD_ARGS,
-          "bad number of arguments: " + Variables.WATCH_KEY + " names a key already");
+          "bad number of arguments: " + Variables.WATCH_KEY + " already specifies a key");
     }
     if (key.isEmpty() && (words.isEmpty() || words.size() > 2)) {
       throw new CtlException(

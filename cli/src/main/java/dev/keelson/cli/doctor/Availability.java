@@ -97,7 +97,7 @@ final class Availability {
         "is connected to its peers, but was not checked: %s %s"
             .formatted(
                 String.join(", ", member.member().getClientURLsList()),
-                failure.map(Failure::problem).orElse("leads to another member")),
+                failure.map(Failure::problem).orElse("reaches a different member")),
         failure
             .filter(Failure::isAboutTls)
             .map(Failure::advice)

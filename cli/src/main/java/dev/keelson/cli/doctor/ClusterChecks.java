@@ -135,7 +135,7 @@ final class ClusterChecks {
           Level.WARNING,
           Finding.CLUSTER,
           "has clocks that differ by %s s".formatted(Words.number(skews.getMax() - skews.getMin())),
-          "Run NTP on each machine. Tokens and certificates expire by the clock.");
+          "Run NTP on each machine. Token and certificate expiry depends on the clock.");
     }
   }
 

@@ -99,7 +99,7 @@ public final class Diagnosis {
     return new Finding(
         Level.ACT_NOW,
         "--endpoints",
-        "lead to different clusters: "
+        "belong to different clusters: "
             + clusters.stream()
                 .map(
                     cluster ->

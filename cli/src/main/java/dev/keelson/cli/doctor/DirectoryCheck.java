@@ -80,7 +80,7 @@ final class DirectoryCheck {
         found.addAll(allowance(config).check(dataDir, "belongs to a member that "));
       }
     } catch (ConfigException e) {
-      find(Level.ACT_NOW, dataDir, e.line(), "Name the data directory of a member.");
+      find(Level.ACT_NOW, dataDir, e.line(), "Specify a member's data directory.");
     } catch (Disk.DirectoryLockedException e) {
       find(
           Level.WARNING,
@@ -144,8 +144,8 @@ final class DirectoryCheck {
       find(
           Level.WARNING,
           dataDir,
-          "was not checked: it holds the data of etcd",
-          "Keelson takes it over when you start a member on it.");
+          "was not checked: it is an etcd data directory",
+          "Keelson imports the data when you start a member on it.");
       return;
     }
     find(
@@ -190,7 +190,7 @@ final class DirectoryCheck {
     find(
         Level.ACT_NOW,
         dataDir,
-        "cannot rejoin its cluster as it is: " + parts[0],
+        "cannot rejoin its cluster with this data: " + parts[0],
         parts.length > 1 ? parts[1] + "." : adviceFor(dataDir, exclusion.state()));
   }
 

@@ -136,9 +136,9 @@ public final class DirectoryDiagnosis {
     return find(
         Level.WARNING,
         "was started empty, and has not rejoined its cluster as %s yet".formatted(stored.name()),
-        "Start the member while a majority of the others is running; its /health says what it"
-            + " waits for. If it should have data, check that its volume is mounted. If another"
-            + " process has this name, do not start this one.");
+        "Start the member while a majority of the others is running; its /health"
+            + " endpoint reports what it is waiting for. If it should have data, check that"
+            + " its volume is mounted. If another process has this name, do not start this one.");
   }
 
   private Optional<Finding> removed() {
@@ -178,8 +178,8 @@ public final class DirectoryDiagnosis {
           Level.NOTE,
           "was restored from revision %d, and has not joined its cluster yet"
               .formatted(stored.revision()),
-          "Every member must be restored from that revision. If others are running, name them"
-              + " with --endpoints to compare.");
+          "Every member must be restored from that revision. If others are running, pass"
+              + " them in --endpoints to compare.");
     }
     return stored.revision() > EMPTY_REVISION
         ? Optional.empty()

@@ -28,7 +28,7 @@ public final class DoctorCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "tell what is wrong, and what to do";
+    return "diagnose a cluster or a data directory, and suggest fixes";
   }
 
   @Override

@@ -38,7 +38,7 @@ public final class StatusCommand implements CtlCommand {
 
   @Override
   public String summary() {
-    return "tell how each member of the cluster does";
+    return "show the status of every member";
   }
 
   @Override
@@ -98,7 +98,7 @@ public final class StatusCommand implements CtlCommand {
               () ->
                   new CtlException(
                       CtlException.FAILED,
-                      first.getKey() + " runs but does not serve: " + first.getValue()));
+                      first.getKey() + " is running but not serving: " + first.getValue()));
     }
   }
 
@@ -208,7 +208,7 @@ public final class StatusCommand implements CtlCommand {
                     answers.put(
                         status.getHeader().getMemberId(),
                         new EndpointStatus(bare(endpoint), status)),
-                () -> failures.put(endpoint, "the time is over"));
+                () -> failures.put(endpoint, "request timed out"));
       } catch (Stream.Ended e) {
         failures.put(endpoint, String.valueOf(e.status().getDescription()));
       }

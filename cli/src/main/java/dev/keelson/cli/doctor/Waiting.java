@@ -86,7 +86,7 @@ public final class Waiting {
 
   static String problem(Probe probe) {
     String reason = probe.pages().unhealthy();
-    return (startedEmpty(probe) ? "fails its health check: " : "runs but does not serve: ")
+    return (startedEmpty(probe) ? "fails its health check: " : "is running but not serving: ")
         + reason;
   }
 

@@ -55,7 +55,7 @@ final class FormerFiles extends RollingPolicyBase {
       }
       deleteOld();
     } catch (IOException e) {
-      throw new RolloverFailure(file + " cannot be put aside", e);
+      throw new RolloverFailure(file + " cannot be rotated", e);
     }
   }
 

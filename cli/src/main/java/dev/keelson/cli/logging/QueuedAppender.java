@@ -45,7 +45,7 @@ final class QueuedAppender extends AsyncAppender {
     if (lost > 0 && getContext() instanceof LoggerContext context) {
       var logger = context.getLogger("Log");
       var args = new Object[] {lost};
-      var line = "log lines were lost, as nobody took them count={}";
+      var line = "dropped log lines because the log output was blocked count={}";
       super.append(
           new LoggingEvent(QueuedAppender.class.getName(), logger, Level.WARN, line, null, args));
       lost = 0;

@@ -82,7 +82,11 @@ record Access(
     }
     boolean counted = changes.isPresent() && other.changes.isPresent();
     return enabled != other.enabled || (counted && !changes.equals(other.changes))
-        ? "authentication is " + state() + " at one, and " + other.state() + " at the other"
+        ? "authentication is "
+            + state()
+            + " in the old cluster, and "
+            + other.state()
+            + " in the new cluster"
         : "";
   }
 

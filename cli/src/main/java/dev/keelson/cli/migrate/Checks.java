@@ -58,7 +58,7 @@ public final class Checks {
       }
     } catch (CallFailedException e) {
       boolean anonymous = e.reason().equals(EtcdError.USER_EMPTY.message());
-      checks.bad(anonymous ? "authentication is on: give --user=root" : e.reason());
+      checks.bad(anonymous ? "authentication is enabled: pass --user=root" : e.reason());
     }
     return List.copyOf(checks.findings);
   }
@@ -84,19 +84,19 @@ public final class Checks {
     StatusResponse status = status(source);
     String version = status.getVersion();
     if (!KNOWN.matcher(version).matches()) {
-      bad("the source is version " + version + ": 3.4 or newer is needed");
+      bad("the old cluster runs version " + version + ": 3.4 or newer is required");
     } else {
-      good("the source is version " + version + ", at revision " + revision(status));
+      good("the old cluster runs version " + version + ", at revision " + revision(status));
     }
     if (status.getIsLearner()) {
-      bad("the member of the source is a learner, which tells too little: name a voter");
+      bad("the old cluster's endpoint is a learner: pass a voting member in --endpoints");
     }
     var list =
         Calls.await(
             source.read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()));
     long learners = list.getMembersList().stream().filter(Member::getIsLearner).count();
     if (learners > 0) {
-      note(learners + " of its members are learners: members do not come along");
+      note(learners + " of its members are learners: membership is not migrated");
     }
   }
 
@@ -107,11 +107,16 @@ public final class Checks {
   private void ofAlarms() throws InterruptedException {
     for (AlarmMember alarm : Halt.alarms(source)) {
       if (alarm.equals(Halt.ALARM)) {
-        note("an earlier cut-over has stopped the writes at the source");
+        note("an earlier cut-over has blocked writes to the old cluster");
       } else if (alarm.getAlarm() == AlarmType.NOSPACE) {
-        bad("the source has the alarm NOSPACE, which would come along: make room, and disarm it");
+        bad(
+            "the old cluster has the NOSPACE alarm, which would be copied: free space, then"
+                + " run `alarm disarm`");
       } else {
-        bad("the source has the alarm " + alarm.getAlarm() + ": its members may differ");
+        bad(
+            "the old cluster has the alarm "
+                + alarm.getAlarm()
+                + ": its members may hold different data");
       }
     }
   }
@@ -120,7 +125,8 @@ public final class Checks {
     Access access = Access.of(source);
     if (!access.users().isEmpty()) {
       note(
-          "%d users and %d roles come with the snapshot: change none of them until the cut-over"
+          ("%d users and %d roles are copied with the snapshot: do not change them before"
+                  + " the cut-over")
               .formatted(access.users().size(), access.roles().size()));
     }
   }
@@ -141,25 +147,25 @@ public final class Checks {
         largest = size > largest.getSerializedSize() ? kv : largest;
       }
     }
-    good("%d keys of %d bytes in all".formatted(count, bytes));
+    good("%d keys, %d bytes in total".formatted(count, bytes));
     if (large > 0) {
       note(
-          "%d values are larger than members take by default, among them that of \"%s\" with %d"
+          "%d values exceed the default request size limit; the largest is \"%s\" with %d"
                   .formatted(large, largest.getKey().toStringUtf8(), largest.getValue().size())
-              + " bytes: give the new members the --max-request-bytes of the old ones");
+              + " bytes: use the old cluster's --max-request-bytes for the new members");
     }
   }
 
   private void ofLeases() throws InterruptedException {
     int leases = Calls.leases(source).size();
     if (leases > 0) {
-      good(leases + " leases keep their ids");
+      good(leases + " leases keep their IDs");
     }
   }
 
   private void ofTarget(Cluster target) throws InterruptedException {
     if (Halt.alarms(target).stream().anyMatch(alarm -> !alarm.equals(Halt.ALARM))) {
-      bad("the new cluster has alarms, and refuses writes");
+      bad("the new cluster has active alarms and rejects writes");
     }
     try {
       DistinctClusters.require(source, target);

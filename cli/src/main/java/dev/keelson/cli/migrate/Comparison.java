@@ -95,7 +95,7 @@ final class Comparison {
     }
     var first = (same < expected.getKvsCount() ? expected : found).getKvs(same);
     throw new MigrationException(
-        "the new cluster is no copy of the source: at revision "
+        "the new cluster is not a copy of the old cluster: at revision "
             + revision
             + " they differ in the key \""
             + first.getKey().toStringUtf8()

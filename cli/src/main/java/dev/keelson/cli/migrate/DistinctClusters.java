@@ -24,8 +24,8 @@ public final class DistinctClusters {
     StatusResponse after = status(source);
     if (precedes(before, other) && precedes(other, after)) {
       throw new MigrationException(
-          ("--endpoints and the argument reach the same cluster (%x): give the old cluster in"
-                  + " --endpoints and the new one as the argument. If they are two clusters,"
+          ("--endpoints and the argument reach the same cluster (%x): pass the old cluster"
+                  + " in --endpoints and the new one as the argument. If they are two clusters,"
                   + " restore the new one with another --initial-cluster-token")
               .formatted(id));
     }

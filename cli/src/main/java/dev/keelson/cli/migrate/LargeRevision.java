@@ -44,7 +44,7 @@ final class LargeRevision {
       return Calls.await(target.change(KVGrpc.getPutMethod(), put)).getHeader();
     }
     if (!Repetition.fits(revision)) {
-      throw new CallFailedException(false, "more keys than a transaction takes");
+      throw new CallFailedException(false, "too many keys for one transaction");
     }
     var txn = Repetition.bare(revision);
     return Calls.await(target.change(KVGrpc.getTxnMethod(), txn)).getHeader();

@@ -13,8 +13,9 @@ import java.util.stream.Collectors;
 final class LastRevisions {
   /** How the operator continues; a revision cannot be undone. */
   static final String REMEDY =
-      "Leases expire there while migrate is not running. Unless clients already use the new"
-          + " cluster, delete its data and the snapshot file, and run this again";
+      "Leases expire in the new cluster while migrate is not running. Unless clients"
+          + " already use the new cluster, delete its data and the snapshot file, and run"
+          + " the command again";
 
   private static final int MOST_COMPARED = 20;
   private static final int MOST_WAITS = 30;
@@ -36,7 +37,7 @@ final class LastRevisions {
       Revision expected = read(source, number);
       if (!expected.deletesOnly() || !keys(expected).equals(keys(found))) {
         throw new MigrationException(
-            "the new cluster is no copy: its own revision %d deleted the key \"%s\". %s"
+            "the new cluster has diverged: its own revision %d deleted the key \"%s\". %s"
                 .formatted(
                     number, found.events().getFirst().getKv().getKey().toStringUtf8(), REMEDY));
       }
@@ -54,7 +55,8 @@ final class LastRevisions {
       }
     }
     throw new MigrationException(
-        "cannot compare revision %d: a watch did not deliver it. Run this again".formatted(number));
+        "cannot compare revision %d: a watch did not deliver it. Run the command again"
+            .formatted(number));
   }
 
   private static Set<ByteString> keys(Revision revision) {

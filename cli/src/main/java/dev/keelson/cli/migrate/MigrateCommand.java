@@ -34,22 +34,26 @@ public final class MigrateCommand implements CtlCommand {
 
   @Override
   public String synopsis() {
-    return "ENDPOINTS   (of the new cluster; --endpoints are the old one's)";
+    return "ENDPOINTS   (of the new cluster; --endpoints specifies the old cluster)";
   }
 
   @Override
   public String summary() {
-    return "move a running cluster, etcd or Keelson, to new members";
+    return "migrate a running etcd or Keelson cluster to a new cluster";
   }
 
   @Override
   public List<Flag> flags() {
     return Destination.flags(
         List.of(
-            Flag.on("dry-run", "only tell what would not fit"),
-            Flag.text("snapshot", "migrate.db", "file from which the new members are restored"),
-            Flag.on("cut-over", "stop writes to the old cluster, copy the last ones, and end"),
-            Flag.on("writers-stopped", "with --cut-over: nobody writes to the old cluster")));
+            Flag.on("dry-run", "check for problems without changing anything"),
+            Flag.text("snapshot", "migrate.db", "snapshot file to restore the new members from"),
+            Flag.on(
+                "cut-over", "stop writes to the old cluster, copy the remaining changes, and exit"),
+            Flag.on(
+                "writers-stopped",
+                "with --cut-over: all writers are stopped, so do not block writes to the old"
+                    + " cluster")));
   }
 
   @Override
@@ -62,6 +66,10 @@ public final class MigrateCommand implements CtlCommand {
     if (arguments.words().size() != 1) {
       throw new CtlException(
           CtlException.BAD_ARGS, "migrate takes one argument: the endpoints of the new cluster");
+    }
+    if (arguments.isOn("writers-stopped") && !arguments.isOn("cut-over")) {
+      // Not an error, because released scripts may pass it.
+      session.terminal().say("Warning: --writers-stopped has no effect without --cut-over");
     }
     var endpoints = Arrays.stream(arguments.words().getFirst().split(",", -1)).toList();
     var there =

@@ -69,7 +69,8 @@ public final class Migration implements AutoCloseable {
     List<AlarmMember> alarms = Halt.alarms(target);
     if (alarms.stream().anyMatch(alarm -> !alarm.equals(Halt.ALARM))) {
       throw new MigrationException(
-          "the new cluster has alarms, and refuses writes: end them with `alarm disarm`");
+          "the new cluster has active alarms and rejects writes: clear them with `alarm"
+              + " disarm`");
     }
     requireCopy(source, target);
     var leases = new LeaseCare(source, target, timing);
@@ -114,7 +115,8 @@ public final class Migration implements AutoCloseable {
     long newest = Calls.revision(source);
     if (reached > newest) {
       throw new MigrationException(
-          "the new cluster is at revision %d, and the source only at %d: it is no copy. %s"
+          ("the new cluster is at revision %d, ahead of the old cluster at %d, so it is not"
+                  + " a copy. %s")
               .formatted(reached, newest, LastRevisions.REMEDY));
     }
     if (reached == 1 && newest > 1) {
@@ -127,7 +129,8 @@ public final class Migration implements AutoCloseable {
       var _ = Calls.await(source.read(KVGrpc.getRangeMethod(), one));
     } catch (CallFailedException e) {
       throw new MigrationException(
-          "the source cannot tell what has changed since revision %d: %s. Restore the new members"
+          ("failed to read the old cluster's changes since revision %d: %s. Restore the new"
+                      + " members")
                   .formatted(reached, e.reason())
               + " from a new snapshot");
     }
@@ -153,8 +156,8 @@ public final class Migration implements AutoCloseable {
     if (Halt.alarms(source).contains(Halt.ALARM)) {
       tell(
           News.Event.WARNING,
-          "an earlier cut-over has stopped the writes at the source: `alarm disarm` lets them go"
-              + " on",
+          "an earlier cut-over has blocked writes to the old cluster: `alarm disarm`"
+              + " allows them again",
           Map.of());
     }
     String difference = Access.of(source).difference(Access.of(target));
@@ -166,7 +169,7 @@ public final class Migration implements AutoCloseable {
   private static String changed(String difference) {
     return "users or roles have changed since the snapshot ("
         + difference
-        + "): change them at the new cluster, too, before you cut over";
+        + "): make the same changes in the new cluster before you cut over";
   }
 
   private void renew() {
@@ -206,7 +209,8 @@ public final class Migration implements AutoCloseable {
     if (mayBeInUse()) {
       tell(
           News.Event.WARNING,
-          "stopped; the new cluster still takes writes, because clients may have changed over",
+          "stopped; the new cluster still accepts writes, because clients may have"
+              + " switched to it",
           Map.of());
       return;
     }
@@ -214,7 +218,8 @@ public final class Migration implements AutoCloseable {
     long reached = Calls.revision(target);
     tell(
         News.Event.PAUSED,
-        "stopped at revision %d; the same command goes on there. Until then the new cluster takes"
+        ("stopped at revision %d; run the same command to resume. Until then the new"
+                    + " cluster accepts")
                 .formatted(reached)
             + " no writes",
         Map.of("revision", reached));
@@ -247,7 +252,7 @@ public final class Migration implements AutoCloseable {
       if (!e.isPassing()) {
         throw e;
       }
-      tell(News.Event.WARNING, "a call failed, and is tried again: " + e.reason(), Map.of());
+      tell(News.Event.WARNING, "request failed, retrying: " + e.reason(), Map.of());
       timing.pause(PATIENCE);
     }
   }
@@ -320,7 +325,8 @@ public final class Migration implements AutoCloseable {
     long millis = TimeUnit.NANOSECONDS.toMillis(timing.nanos() - start);
     tell(
         News.Event.CUT_OVER,
-        "change the clients over: revision %d was the last of the old cluster, %d ms without writes"
+        ("switch clients to the new cluster: the old cluster's last revision is %d, %d ms"
+                + " without writes")
             .formatted(last, millis),
         Map.of("revision", last, "milliseconds", millis));
     leases.equalize();
@@ -332,7 +338,8 @@ public final class Migration implements AutoCloseable {
     long newest = Calls.revision(source);
     if (newest != last) {
       throw new MigrationException(
-          "a client still writes to the source: its revisions %d to %d are not in the new cluster"
+          ("a client is still writing to the old cluster: its revisions %d to %d are not in"
+                  + " the new cluster")
               .formatted(last + 1, newest));
     }
     return true;
@@ -379,7 +386,8 @@ public final class Migration implements AutoCloseable {
       while (replay.reached() < last) {
         if (timing.nanos() - start > MOST_WITHOUT_WRITES_NANOS) {
           throw new MigrationException(
-              "the last changes do not come from the source: its writes go on, run this again");
+              "timed out copying the last changes: the old cluster still accepts writes; run"
+                  + " the command again");
         }
         pending.addAll(changes.next(PATIENCE));
         copyPending();

@@ -68,7 +68,8 @@ final class Replay {
   void add(Revision revision) throws InterruptedException, MigrationException {
     if (revision.number() != latest + 1) {
       throw new MigrationException(
-          "the source has revision %d after %d".formatted(revision.number(), latest));
+          "revision gap: the old cluster sent revision %d after %d"
+              .formatted(revision.number(), latest));
     }
     if (leases.usesRegranted(revision)) {
       settle();
@@ -179,7 +180,7 @@ final class Replay {
         return Calls.revision(target);
       } catch (CallFailedException e) {
         if (i == MOST_FAILURES || !e.isPassing()) {
-          throw new MigrationException("the new cluster does not answer: " + e.reason());
+          throw new MigrationException("the new cluster does not respond: " + e.reason());
         }
         timing.pause(PAUSE);
       }
@@ -216,13 +217,13 @@ final class Replay {
     return new MigrationException(
         "the new cluster has a revision "
             + revision
-            + " of its own: a client writes there, or a lease ended while nobody renewed it."
-            + " Restore its members from a new snapshot");
+            + " of its own: a client wrote to it, or a lease expired while migrate was not"
+            + " renewing it. Restore its members from a new snapshot");
   }
 
   private static MigrationException refused(Revision revision, CallFailedException failure) {
     return new MigrationException(
-        "the new cluster refuses revision %d, of %d bytes and %d keys: %s"
+        "the new cluster rejected revision %d (%d bytes, %d keys): %s"
             .formatted(
                 revision.number(), revision.bytes(), revision.events().size(), failure.reason()));
   }

@@ -62,8 +62,8 @@ final class Revival {
 
   private static MigrationException restart() {
     return new MigrationException(
-        "leases of the new cluster are over since the migration was stopped: restart its leader,"
-            + " which gives them their time again, and run this once more before the shortest TTL"
-            + " has passed");
+        "leases in the new cluster ran out while the migration was paused: restart its"
+            + " leader to reset their TTLs, then run the command again before the shortest TTL"
+            + " passes");
   }
 }

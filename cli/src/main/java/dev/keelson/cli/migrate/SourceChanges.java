@@ -70,12 +70,14 @@ final class SourceChanges implements ChangeFeed {
     close();
     if (response.getCompactRevision() != 0) {
       throw new MigrationException(
-          "the source has compacted revision %d before it was copied: restore the new members"
+          ("the old cluster compacted revision %d before it was copied: restore the new"
+                      + " members")
                   .formatted(changes.next())
               + " from a new snapshot");
     }
     if (++refusals > MOST_REFUSALS) {
-      throw new MigrationException("the source ended the watch: " + response.getCancelReason());
+      throw new MigrationException(
+          "the old cluster canceled the watch: " + response.getCancelReason());
     }
   }
 
@@ -84,7 +86,7 @@ final class SourceChanges implements ChangeFeed {
       reconnects.after(end.status());
     } catch (CtlException e) {
       if (++refusals > MOST_REFUSALS) {
-        throw new MigrationException("the source ended the watch: " + e.line());
+        throw new MigrationException("the old cluster canceled the watch: " + e.line());
       }
     }
   }

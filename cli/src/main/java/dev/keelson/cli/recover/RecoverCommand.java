@@ -31,11 +31,17 @@ import java.util.stream.Collectors;
  */
 public final class RecoverCommand implements LocalCommand {
   private static final Flag WITHOUT =
-      Flag.list("without", "", "voters that are lost for good; without this nothing is changed");
+      Flag.list(
+          "without",
+          "",
+          "permanently lost voters, comma-separated; without this flag nothing is changed");
   private static final Flag BUMP_REVISION =
-      Flag.number("bump-revision", 0, "raise the revision by so much, and compact all below");
+      Flag.number(
+          "bump-revision",
+          0,
+          "increase the revision by this amount and compact all earlier revisions");
   private static final Flag WAL_DIR =
-      Flag.text("wal-dir", "", "directory of the log, if it has one of its own");
+      Flag.text("wal-dir", "", "WAL directory, if it is outside DATA_DIR");
 
   /** No cluster comes near it by writes, and room for many such is left. */
   private static final long MAX_BUMP = 1_000_000_000_000_000L;
@@ -52,7 +58,7 @@ public final class RecoverCommand implements LocalCommand {
 
   @Override
   public String summary() {
-    return "go on with one member when a majority is lost for good";
+    return "rebuild the cluster from one member after permanent quorum loss";
   }
 
   @Override
@@ -80,7 +86,7 @@ public final class RecoverCommand implements LocalCommand {
     } catch (ConfigException e) {
       throw new CtlException(CtlException.FAILED, e.line());
     } catch (AccessDeniedException e) {
-      throw new CtlException(CtlException.FAILED, "no permission for " + e.getFile());
+      throw new CtlException(CtlException.FAILED, "permission denied: " + e.getFile());
     } catch (IOException | UncheckedIOException e) {
       throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
     } finally {
@@ -94,7 +100,7 @@ public final class RecoverCommand implements LocalCommand {
           CtlException.BAD_ARGS, "recover needs the data directory of a stopped member");
     }
     if (arguments.words().size() > 1 && arguments.isGiven(WAL_DIR.name())) {
-      throw new CtlException(CtlException.BAD_ARGS, "--wal-dir belongs to one data directory");
+      throw new CtlException(CtlException.BAD_ARGS, "--wal-dir needs exactly one data directory");
     }
     long bump = arguments.number(BUMP_REVISION.name());
     if (bump < 0 || bump > MAX_BUMP) {
@@ -160,7 +166,7 @@ public final class RecoverCommand implements LocalCommand {
     int run() throws CtlException, IOException {
       if (survivors.areMajority()) {
         return refuse(
-            "%s: that is a majority of the cluster. Start %s as before; nothing is lost."
+            "%s: that is a majority of the cluster. Start %s normally; no data is lost."
                 .formatted(
                     names(survivors.all().stream().map(StoppedMember::name).toList()),
                     survivors.all().size() == 1 ? "it" : "them"));
@@ -190,16 +196,18 @@ public final class RecoverCommand implements LocalCommand {
     private void advise() {
       String newest = survivors.newest().name();
       var missing = missing();
-      say("Nothing was changed. Of these, " + newest + " has the newest data.");
+      say("Nothing was changed. Of these members, " + newest + " has the newest data.");
       if (survivors.mayLackWrites()) {
         say(
-            "It may lack the last writes: those that only %s acknowledged. If their data can still"
+            "It may lack recent writes that only %s acknowledged. If their data can still"
                     .formatted(names(missing))
-                + " be read, name it here, too.");
+                + " be read, pass those directories too.");
       } else {
-        say("It has all that was ever acknowledged.");
+        say("It has every acknowledged write.");
       }
-      say("To go on with %s alone, and never again with the others:".formatted(newest));
+      say(
+          "To continue with only %s and permanently remove the other members, run:"
+              .formatted(newest));
       say("");
       say(
           "  keelson recover %s --without=%s"
@@ -218,14 +226,14 @@ public final class RecoverCommand implements LocalCommand {
         if (!missing.contains(name)) {
           throw new CtlException(
               CtlException.FAILED,
-              "--without=%s: %s is none of the voters that are missing here, which are %s"
+              "--without=%s: %s is not a missing voter; the missing voters are %s"
                   .formatted(String.join(",", named), name, names(missing)));
         }
       }
       if (!named.containsAll(missing)) {
         throw new CtlException(
             CtlException.FAILED,
-            "--without=%s: the cluster has more voters whose data is not here: %s"
+            "--without=%s: the data of these voters is also missing: %s"
                 .formatted(
                     String.join(",", named),
                     names(missing.stream().filter(name -> !named.contains(name)).toList())));
@@ -235,9 +243,10 @@ public final class RecoverCommand implements LocalCommand {
     private void tellWhatNow() {
       var newest = survivors.newest();
       say(
-          "%s is the only member of the cluster now. Start it as before, then add the others, one"
+          ("%s is now the only member of the cluster. Start it normally, then add the"
+                      + " others, one")
                   .formatted(newest.name())
-              + " after the other:");
+              + " at a time:");
       say("");
       newest.content().members().find(newest.id()).stream()
           .flatMap(member -> member.clientUrls().stream())
@@ -250,9 +259,9 @@ public final class RecoverCommand implements LocalCommand {
       }
       say("");
       say(
-          "Start each with an empty data directory and the values that its command prints. It"
-              + " votes");
-      say("once it has caught up. Their old data must not be started again.");
+          "Start each with an empty data directory and the printed settings. It becomes a"
+              + " voter");
+      say("once it has caught up. Never start a member on the old data directories.");
     }
 
     private static String names(List<String> names) {

@@ -70,7 +70,7 @@ final class NotifySocket {
       int closed = (int) close.invokeExact(descriptor);
       return sent == textBytes && closed == 0;
     } catch (Throwable e) {
-      throw new IllegalStateException("C functions throw nothing", e);
+      throw new IllegalStateException("unexpected failure of a native call", e);
     }
   }
 

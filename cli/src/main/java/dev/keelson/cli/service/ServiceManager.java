@@ -42,7 +42,7 @@ public final class ServiceManager {
   /** Sends a state. A failure is logged, as it is no reason to stop a member that serves. */
   private void notifyManager(String state) {
     if (!NotifySocket.send(address, state)) {
-      log.warn("the service manager was not told {}: {}={}", state, VARIABLE, address);
+      log.warn("failed to send {} to the service manager: {}={}", state, VARIABLE, address);
     }
   }
 }

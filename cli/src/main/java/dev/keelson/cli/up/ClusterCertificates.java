@@ -37,7 +37,8 @@ record ClusterCertificates(
       }
       return new ClusterCertificates(certificates.authority(), members, certificates.client());
     } catch (TlsException e) {
-      throw new UpException(e.getMessage() + "; remove " + directory + " to have others made");
+      throw new UpException(
+          e.getMessage() + "; remove " + directory + " to generate new certificates");
     }
   }
 

@@ -73,19 +73,20 @@ final class ClusterDirectory implements AutoCloseable {
       throws UpException {
     if (options.members() != 0 && options.members() != stored.memberCount()) {
       throw new UpException(
-          "--members=%d: the cluster in %s has %d; leave the option out or choose another"
+          ("--members=%d: the cluster in %s has %d members; omit the option or choose" + " another")
                   .formatted(options.members(), root, stored.memberCount())
               + " --data-dir");
     }
     if (options.portBase() != 0 && options.portBase() != stored.portBase()) {
       throw new UpException(
-          "--port-base=%d: the members in %s know each other by base %d; leave the option out or"
+          ("--port-base=%d: the cluster in %s was created with port base %d; omit the"
+                      + " option or")
                   .formatted(options.portBase(), root, stored.portBase())
               + " choose another --data-dir");
     }
     if (options.tls() && !stored.tls()) {
       throw new UpException(
-          "--tls: the members in %s know each other without TLS; choose another --data-dir"
+          "--tls: the cluster in %s was created without TLS; choose another --data-dir"
               .formatted(root));
     }
     return stored;
@@ -108,7 +109,8 @@ final class ClusterDirectory implements AutoCloseable {
         var first = foreign.sorted().findFirst();
         if (first.isPresent()) {
           throw new UpException(
-              "--data-dir=%s: holds %s and is no cluster of ours; choose an empty directory"
+              ("--data-dir=%s: contains %s and was not created by keelson up; choose an empty"
+                      + " directory")
                   .formatted(root, first.get()));
         }
       }
@@ -135,12 +137,13 @@ final class ClusterDirectory implements AutoCloseable {
     }
     if (text.startsWith(FORMAT) && !text.matches(FORMAT + "[12]\n(?s:.*)")) {
       throw new UpException(
-          "--data-dir=%s: was made by another version of Keelson (%s); use that version or choose"
+          ("--data-dir=%s: was created by another version of Keelson (%s); use that version"
+                      + " or choose")
                   .formatted(root, text.lines().findFirst().orElse(""))
               + " another directory");
     }
     throw new UpException(
-        "--data-dir=%s: its file %s is damaged; restore it or choose another directory"
+        "--data-dir=%s: its file %s is corrupt; restore it or choose another directory"
             .formatted(root, PLAN_FILE));
   }
 
@@ -233,7 +236,7 @@ final class ClusterDirectory implements AutoCloseable {
     Path home = root.resolve(member.name());
     if (Files.exists(home.resolve(SERVED_FILE)) && Files.notExists(memberData(member))) {
       throw new UpException(
-          "--data-dir=%s: the data of %s is gone; restore %s or choose another directory"
+          "--data-dir=%s: the data of %s is missing; restore %s or choose another directory"
               .formatted(root, member.name(), memberData(member)));
     }
   }
@@ -242,7 +245,8 @@ final class ClusterDirectory implements AutoCloseable {
   void requirePresent() throws UpException {
     if (Files.notExists(root.resolve(PLAN_FILE))) {
       throw new UpException(
-          "--data-dir=%s: was deleted or moved while its members ran; all of them stop"
+          ("--data-dir=%s: was deleted or moved while the cluster was running; stopping all"
+                  + " members")
               .formatted(root));
     }
   }
@@ -271,7 +275,7 @@ final class ClusterDirectory implements AutoCloseable {
       case AccessDeniedException denied -> "permission denied: " + denied.getFile();
       case FileSystemException specific when specific.getReason() != null ->
           specific.getReason() + ": " + specific.getFile();
-      case NoSuchFileException missing -> "no such place: " + missing.getFile();
+      case NoSuchFileException missing -> "no such file or directory: " + missing.getFile();
       default -> String.valueOf(failure.getMessage());
     };
   }

@@ -49,7 +49,7 @@ final class ClusterView {
     if (!answered) {
       seen.silentRounds++;
       boolean news = seen.up && !seen.down && seen.silentRounds == ROUNDS_BEFORE_NEWS;
-      return news ? Optional.of(name + " does not answer") : Optional.empty();
+      return news ? Optional.of(name + " is not responding") : Optional.empty();
     }
     boolean wasSilent = seen.up && seen.silentRounds >= ROUNDS_BEFORE_NEWS;
     boolean wasDown = seen.down;
@@ -57,9 +57,9 @@ final class ClusterView {
     seen.up = true;
     seen.down = false;
     if (wasDown) {
-      return Optional.of(name + " is back");
+      return Optional.of(name + " has restarted");
     }
-    return wasSilent ? Optional.of(name + " answers again") : Optional.empty();
+    return wasSilent ? Optional.of(name + " is responding again") : Optional.empty();
   }
 
   private Optional<String> leadership(Map<String, Optional<MemberStatus>> answers) {
@@ -71,7 +71,9 @@ final class ClusterView {
     if (leader.isEmpty()) {
       leaderlessRounds++;
       boolean news = term != 0 && leaderlessRounds == ROUNDS_BEFORE_NEWS;
-      return news ? Optional.of("no leader: writes wait") : Optional.empty();
+      return news
+          ? Optional.of("no leader: writes are blocked until one is elected")
+          : Optional.empty();
     }
     boolean wasLeaderless = leaderlessRounds >= ROUNDS_BEFORE_NEWS;
     leaderlessRounds = 0;
@@ -83,7 +85,7 @@ final class ClusterView {
     }
     term = found.term();
     leaderId = found.leaderId();
-    return Optional.of(leaderName() + " leads in term " + Long.toUnsignedString(term));
+    return Optional.of(leaderName() + " is the leader in term " + Long.toUnsignedString(term));
   }
 
   /** This member's process has ended: its silence is not reported, its next answer is. */

@@ -18,7 +18,7 @@ final class Ports {
       String ports = busy.stream().map(String::valueOf).collect(Collectors.joining(", "));
       String subject = busy.size() == 1 ? "port " + ports + " is" : "ports " + ports + " are";
       throw new UpException(
-          subject + " in use; stop what listens there or choose another --port-base");
+          subject + " in use; stop the process that is listening or choose another --port-base");
     }
   }
 

@@ -119,7 +119,8 @@ final class Supervisor {
         .ifPresent(
             alarm ->
                 console.line(
-                    "the alarm %s stands: writes are refused until `etcdctl alarm disarm`"
+                    ("the %s alarm is active: writes are rejected until you fix the cause and run"
+                            + " `etcdctl alarm disarm`")
                         .formatted(alarm)));
   }
 
@@ -223,7 +224,7 @@ final class Supervisor {
     if (restart) {
       long rest = member.backoff.afterRunOf(millisSince(member.startedNanos));
       member.restartNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(rest);
-      line += "; starts again in " + rest / 1_000 + " s";
+      line += "; restarting in " + rest / 1_000 + " s";
     }
     console.line(line);
   }
@@ -236,7 +237,7 @@ final class Supervisor {
           launch(member.plan);
         } catch (IOException e) {
           member.restartNanos += TimeUnit.MILLISECONDS.toNanos(Backoff.MAX_MILLIS);
-          console.line(member.name() + " cannot be started again: " + e.getMessage());
+          console.line(member.name() + " cannot be restarted: " + e.getMessage());
         }
       }
     }
@@ -261,7 +262,7 @@ final class Supervisor {
         // Deleted: what the member goes on writing has no name, and ends with its process.
       } catch (IOException e) {
         if (!member.logFails) {
-          console.line("cannot keep the log of " + member.name() + " small: " + e.getMessage());
+          console.line("failed to rotate the log of " + member.name() + ": " + e.getMessage());
         }
         member.logFails = true;
       }

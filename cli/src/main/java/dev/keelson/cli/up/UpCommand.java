@@ -130,7 +130,7 @@ public final class UpCommand {
                   member.clientUrl(),
                   member.name().equals(leader) ? "  leader" : ""));
     }
-    console.text("\nTry, in another terminal");
+    console.text("\nTry these commands in another terminal:");
     if (plan.portBase() != ClusterPlan.DEFAULT_PORT_BASE || plan.tls()) {
       console.text("  export ETCDCTL_ENDPOINTS=" + plan.endpoints());
     }

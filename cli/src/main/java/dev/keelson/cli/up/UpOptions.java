@@ -27,21 +27,21 @@ record UpOptions(
     boolean help) {
   static final String USAGE =
       """
-      keelson up: start a cluster on this machine and watch it
+      keelson up: start and supervise a local cluster
 
       Usage: keelson up [options]
 
-        --members=1|3|5      how many members (3)
-        --data-dir=DIR       where they keep their data, also after they stop (keelson-data)
-        --port-base=N        the first member's client port (2379); the second's is N+20000, the
-                             third's N+30000 and so on; peers use the port after
-        --tls                encrypt all connections, with certificates that are made in DIR/tls
-        --cors=ORIGIN,...    web pages that may use the cluster, as scheme://host[:port] or '*';
-                             pages on localhost always may, and all others are refused
-        --no-restart         leave a member down that died
-        --help               print this
+        --members=1|3|5      number of members (default 3)
+        --data-dir=DIR       directory for the members' data and logs (default keelson-data)
+        --port-base=N        client port of the first member (default 2379); the second uses
+                             N+20000, the third N+30000, and so on; peer port = client port + 1
+        --tls                use TLS for all connections, with certificates generated in DIR/tls
+        --cors=ORIGIN,...    web origins to allow in addition to localhost, as
+                             scheme://host[:port] or '*'
+        --no-restart         do not restart a member that exits
+        --help               show this help
 
-      Ctrl-C stops all members; the next start finds the data again.
+      Ctrl-C stops all members. Their data is kept for the next start.
       """;
 
   /** {@link #USAGE} describes them. */

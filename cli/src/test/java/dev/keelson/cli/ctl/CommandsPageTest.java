@@ -33,7 +33,7 @@ class CommandsPageTest {
     return new Commands(Program.KEELSON, new KeelsonCommands())
         .all().stream()
             .map(CommandsPageTest::row)
-            .collect(Collectors.joining("\n", "| command | does |\n|---|---|\n", "\n"));
+            .collect(Collectors.joining("\n", "| Command | Description |\n|---|---|\n", "\n"));
   }
 
   private static String row(CtlCommand command) {

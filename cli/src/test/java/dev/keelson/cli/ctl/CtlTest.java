@@ -40,7 +40,7 @@ class CtlTest {
           --hex gett a | 1 | unknown command 'gett'; did you mean 'get'?
           get a --endpoints=here | 128 | --endpoints: 'here' is not host:port
           get a --endpoints=h:70000 | 128 | --endpoints: 'h:70000' is not host:port
-          get a --cert=me.pem | 128 | --cert and --key need each other
+          get a --cert=me.pem | 128 | --cert and --key must be used together
           get a --cacert= | 128 | empty string is passed to --cacert option
           get a -w xml | 4 | --write-out=xml: must be simple, json, fields, table or protobuf
           put a b c | 128 | too many arguments: a value with spaces needs quotes

@@ -18,7 +18,7 @@ class EtcdctlTest {
   @Test
   void aSettingInTwoPlacesIsRefused() {
     assertThat(run("get a --user=root:x", Map.of("ETCDCTL_USER", "me")))
-        .isEqualTo(new Run(1, "Error: both ETCDCTL_USER and --user are set: leave out one\n"));
+        .isEqualTo(new Run(1, "Error: both ETCDCTL_USER and --user are set: use only one\n"));
   }
 
   @Test

@@ -100,9 +100,9 @@ class SecurityTest {
     "https://ENDPOINT --cacert=DIR/others.crt, its certificate is not signed by a trusted"
         + " authority",
     "https://ENDPOINT, its certificate is not signed by a trusted authority",
-    "ENDPOINT --cacert=DIR/ca.crt, Received fatal alert|refuses this client's certificate",
+    "ENDPOINT --cacert=DIR/ca.crt, Received fatal alert|rejected the client certificate",
     "ENDPOINT --cacert=DIR/ca.crt --cert=DIR/bob.crt --key=DIR/bob.key, Received fatal"
-        + " alert|refuses this client's certificate"
+        + " alert|rejected the client certificate"
   })
   void anotherIsToldWhy(String flags, String why) {
     Run refused = run("get a --endpoints=" + flags, "3s");

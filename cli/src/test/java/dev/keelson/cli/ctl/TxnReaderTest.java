@@ -33,11 +33,11 @@ class TxnReaderTest {
       quoteCharacter = '~',
       textBlock =
           """
-          mod(a) = 0         | it is written like mod("key") = "0"
-          mod("a") = "x"     | it compares with a number
+          mod(a) = 0         | expected a form such as mod("key") = "0"
+          mod("a") = "x"     | expected a number
           mod("a") ~~ "0"    | the operator must be =, !=, < or >
           size("a") = "0"    | unknown target size
-          val("a") = "\\q"   | an unknown escape after a backslash
+          val("a") = "\\q"   | unknown escape sequence
           """)
   void aMalformedComparisonIsShownWithTheReason(String line, String reason) {
     assertThatThrownBy(() -> TxnReader.comparison(line))
@@ -66,10 +66,10 @@ class TxnReaderTest {
       quoteCharacter = '~',
       textBlock =
           """
-          watch a     | invalid txn request: watch a (get, put or del)
+          watch a     | invalid txn request: watch a (expected get, put or del)
           put a       | invalid txn request: put a (no value)
-          put "a b    | malformed text: put "a b (a quote is not closed)
-          put a "\\u" | malformed text: put a "\\u" (an unknown escape after a backslash)
+          put "a b    | malformed text: put "a b (missing closing quote)
+          put a "\\u" | malformed text: put a "\\u" (unknown escape sequence)
           """)
   void aMalformedRequestIsShownWithTheReason(String line, String message) {
     assertThatThrownBy(() -> TxnReader.operation(line)).hasMessage(message);

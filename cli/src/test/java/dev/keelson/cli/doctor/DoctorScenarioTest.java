@@ -37,7 +37,7 @@ class DoctorScenarioTest {
       var finding = cluster.awaitFinding("", "cluster", "has no quorum");
 
       assertThat(finding.text()).endsWith("needs 2 of 3 voters and has only m3");
-      cluster.awaitFinding("", "m1", "runs but does not serve: WAITS FOR");
+      cluster.awaitFinding("", "m1", "is running but not serving: WAITS FOR");
       soon()
           .untilAsserted(
               () ->

@@ -56,10 +56,10 @@ class QueuedAppenderTest {
 
     long lost =
         written.stream()
-            .filter(line -> line.startsWith("log lines were lost"))
+            .filter(line -> line.startsWith("dropped log lines"))
             .mapToLong(line -> Long.parseLong(line.substring(line.indexOf('=') + 1)))
             .sum();
-    var kept = written.stream().filter(line -> !line.startsWith("log")).map(Long::valueOf).toList();
+    var kept = written.stream().filter(line -> !line.startsWith("dropped")).map(Long::valueOf).toList();
     assertThat(lost).isPositive();
     assertThat(kept).isSorted().hasSize((int) (LINES - lost));
   }

@@ -37,7 +37,7 @@ class ChecksTest {
         .satisfiesExactly(
             version -> assertThat(version).contains("3.4 or newer"),
             alarm -> assertThat(alarm).contains("NOSPACE"),
-            copy -> assertThat(copy).contains("it is no copy"));
+            copy -> assertThat(copy).contains("it is not a copy"));
   }
 
   @Test
@@ -46,7 +46,7 @@ class ChecksTest {
 
     assertThat(found(Level.NOTE, source.restored()))
         .containsExactly(
-            "1 values are larger than members take by default, among them that of \"large\" with"
-                + " 2000000 bytes: give the new members the --max-request-bytes of the old ones");
+            "1 values exceed the default request size limit; the largest is \"large\" with"
+                + " 2000000 bytes: use the old cluster's --max-request-bytes for the new members");
   }
 }

@@ -34,6 +34,17 @@ class MigrateEndpointsTest {
   }
 
   @Test
+  void warnsThatWritersStoppedNeedsCutOver() throws Exception {
+    try (var only = new ModelMember(folder.resolve("only")).start()) {
+      String migrate = "migrate " + only.endpoint() + " --dry-run --writers-stopped";
+      String warning = "Warning: --writers-stopped has no effect without --cut-over";
+
+      assertThat(Run.of(migrate, environment(only)).said()).startsWith(warning);
+      assertThat(Run.of(migrate + " --cut-over", environment(only)).said()).doesNotContain(warning);
+    }
+  }
+
+  @Test
   void namesBothClustersWhenItFindsTheCutOverComplete() throws Exception {
     try (var source = new ModelMember(folder.resolve("old")).start();
         var target = new ModelMember(folder.resolve("new"))) {

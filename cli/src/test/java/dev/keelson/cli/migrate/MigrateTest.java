@@ -101,11 +101,11 @@ class MigrateTest {
       fresh.startAll();
       first.awaitText("behind");
       clients.awaitWrites(SOME);
-      assertThat(first.stop().said()).contains("the same command goes on there");
+      assertThat(first.stop().said()).contains("run the same command to resume");
       clients.awaitWrites(SOME);
 
       var last = RunningCommand.start(environment, with(migrate, "--cut-over"));
-      last.awaitText("change the clients over");
+      last.awaitText("switch clients to the new cluster");
       clients.change(endpoint);
       clients.awaitWrites(SOME);
       Run run = last.awaitEnd();

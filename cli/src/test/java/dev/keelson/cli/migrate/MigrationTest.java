@@ -38,11 +38,11 @@ class MigrationTest {
 
     FakeCluster ahead = source.restored();
     long _ = ahead.put("c", "3", 0);
-    refuses(ahead, "at revision 4, and the source only at 3");
+    refuses(ahead, "at revision 4, ahead of the old cluster at 3");
 
     FakeCluster full = source.restored();
     full.alarms.add(FakeCluster.full());
-    refuses(full, "has alarms");
+    refuses(full, "has active alarms");
 
     FakeCluster old = source.restored();
     long _ = source.put("d", "4", 0);
@@ -106,7 +106,7 @@ class MigrationTest {
       assertThatThrownBy(() -> migration.cutOver(true)).hasMessageContaining("user new");
     }
     assertThat(source.alarms).as("its writes go on").isEmpty();
-    assertThat(target.alarms).as("no lease may expire there").containsExactly(Halt.ALARM);
+    assertThat(target.alarms).as("no lease may expire in the new cluster").containsExactly(Halt.ALARM);
 
     target.users.add("new");
     try (var migration = begin(target)) {
@@ -135,7 +135,7 @@ class MigrationTest {
 
     try (var migration = begin(target)) {
       assertThatThrownBy(() -> migration.cutOver(true))
-          .hasMessageContaining("authentication is on at one");
+          .hasMessageContaining("authentication is on in the old cluster");
     }
   }
 
@@ -199,11 +199,11 @@ class MigrationTest {
     long _ = source.put("other", "1", 8);
     FakeCluster target = source.restored();
     target.store.end(7);
-    refuses(target, "Leases expire there while migrate is not running");
+    refuses(target, "Leases expire in the new cluster while migrate is not running");
 
     target.store.end(8);
     source.store.end(8);
     source.store.end(7);
-    refuses(target, "its own revision 5 deleted the key \"other\". Leases expire there");
+    refuses(target, "its own revision 5 deleted the key \"other\". Leases expire in the new cluster");
   }
 }

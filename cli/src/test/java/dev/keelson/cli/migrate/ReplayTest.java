@@ -199,7 +199,7 @@ class ReplayTest {
 
     assertThatThrownBy(() -> replay(target, reached))
         .isInstanceOf(MigrationException.class)
-        .hasMessageContaining("a client writes there");
+        .hasMessageContaining("a client wrote to it");
   }
 
   @Test

@@ -51,7 +51,7 @@ class RecoverProcessTest {
       String dataDir = survivor.spec().dataDir().toString();
 
       assertThat(Run.of("recover " + dataDir + " --without=m2", environment))
-          .extracting(Run::exitCode, run -> run.said().contains("has more voters"))
+          .extracting(Run::exitCode, run -> run.said().contains("is also missing"))
           .containsExactly(1, true);
       assertThat(Run.of("recover " + dataDir + " " + copyOf(Path.of(dataDir)), environment).said())
           .as("a refusal shows the table by which to choose")

@@ -53,14 +53,14 @@ class ClusterDirectoryTest {
   void otherPortsAreRefused() throws UpException {
     make(scratch, 3, 3000);
 
-    assertRefused(options(scratch, 0, 3001), "know each other by base 3000");
+    assertRefused(options(scratch, 0, 3001), "was created with port base 3000");
   }
 
   @Test
   void aForeignDirectoryIsRefusedAndLeftAsItIs() throws IOException {
     Files.createDirectories(scratch.resolve("member/wal"));
 
-    assertRefused(options(scratch, 0, 0), "holds member and is no cluster of ours");
+    assertRefused(options(scratch, 0, 0), "contains member and was not created by keelson up");
     assertThat(scratch.resolve(ClusterDirectory.LOCK_FILE)).doesNotExist();
   }
 
@@ -129,7 +129,7 @@ class ClusterDirectoryTest {
     make(scratch, 1, 3000);
 
     assertRefused(
-        withTls(scratch), "--tls: the members in " + scratch + " know each other without");
+        withTls(scratch), "--tls: the cluster in " + scratch + " was created without");
   }
 
   @Test
@@ -170,7 +170,7 @@ class ClusterDirectoryTest {
       directory.prepare();
       Files.delete(directory.memberData(member));
 
-      assertThatThrownBy(directory::prepare).hasMessageContaining("the data of m2 is gone");
+      assertThatThrownBy(directory::prepare).hasMessageContaining("the data of m2 is missing");
     }
   }
 

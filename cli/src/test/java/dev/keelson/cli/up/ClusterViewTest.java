@@ -13,7 +13,7 @@ class ClusterViewTest {
 
   @Test
   void anElectionIsOneLineHoweverOftenItIsHeardOf() {
-    assertThat(view.observe(all(2, 1))).containsExactly("m2 leads in term 1");
+    assertThat(view.observe(all(2, 1))).containsExactly("m2 is the leader in term 1");
     assertThat(view.observe(all(2, 1))).isEmpty();
     assertThat(view.leaderName()).isEqualTo("m2");
   }
@@ -24,7 +24,7 @@ class ClusterViewTest {
     var mixed = new HashMap<>(all(1, 4));
     mixed.put("m3", Optional.of(new MemberStatus(3, 2, 5)));
 
-    assertThat(view.observe(mixed)).containsExactly("m2 leads in term 5");
+    assertThat(view.observe(mixed)).containsExactly("m2 is the leader in term 5");
     assertThat(view.observe(all(1, 4))).as("who has not heard yet").isEmpty();
   }
 
@@ -33,9 +33,9 @@ class ClusterViewTest {
     view.observe(all(1, 4));
 
     assertThat(view.observe(all(0, 5))).isEmpty();
-    assertThat(view.observe(all(0, 5))).containsExactly("no leader: writes wait");
+    assertThat(view.observe(all(0, 5))).containsExactly("no leader: writes are blocked until one is elected");
     assertThat(view.observe(all(0, 6))).isEmpty();
-    assertThat(view.observe(all(1, 7))).containsExactly("m1 leads in term 7");
+    assertThat(view.observe(all(1, 7))).containsExactly("m1 is the leader in term 7");
   }
 
   @Test
@@ -44,7 +44,7 @@ class ClusterViewTest {
     view.observe(all(0, 4));
     view.observe(all(0, 4));
 
-    assertThat(view.observe(all(1, 4))).containsExactly("m1 leads in term 4");
+    assertThat(view.observe(all(1, 4))).containsExactly("m1 is the leader in term 4");
   }
 
   @Test
@@ -61,9 +61,9 @@ class ClusterViewTest {
     silent.put("m3", Optional.empty());
 
     assertThat(view.observe(silent)).isEmpty();
-    assertThat(view.observe(silent)).containsExactly("m3 does not answer");
+    assertThat(view.observe(silent)).containsExactly("m3 is not responding");
     assertThat(view.observe(silent)).isEmpty();
-    assertThat(view.observe(all(1, 4))).containsExactly("m3 answers again");
+    assertThat(view.observe(all(1, 4))).containsExactly("m3 is responding again");
   }
 
   @Test
@@ -79,7 +79,7 @@ class ClusterViewTest {
       assertThat(view.observe(starting)).isEmpty();
     }
 
-    assertThat(view.observe(all(1, 4))).containsExactly("m3 is back");
+    assertThat(view.observe(all(1, 4))).containsExactly("m3 has restarted");
     assertThat(view.observe(all(1, 4))).isEmpty();
   }
 
@@ -88,7 +88,7 @@ class ClusterViewTest {
     var answers =
         Map.of("m1", Optional.of(new MemberStatus(1, 0xabcL, 2)), "m2", none(), "m3", none());
 
-    assertThat(view.observe(answers)).containsExactly("member abc leads in term 2");
+    assertThat(view.observe(answers)).containsExactly("member abc is the leader in term 2");
   }
 
   private static Optional<MemberStatus> none() {

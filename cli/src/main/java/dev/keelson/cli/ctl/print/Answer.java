@@ -27,7 +27,8 @@ public interface Answer {
   }
 
   private static IllegalStateException missing() {
-    return new IllegalStateException("a command's list of formats is wrong");
+    return new IllegalStateException(
+        "the command declares an output format that it does not support");
   }
 
   /** Rows with a head; the simple format prints the rows, separated by commas. */

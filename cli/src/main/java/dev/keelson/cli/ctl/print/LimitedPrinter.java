@@ -23,7 +23,8 @@ import java.util.List;
  */
 abstract class LimitedPrinter implements Printer {
   private static IllegalStateException missing() {
-    return new IllegalStateException("a command's list of formats is wrong");
+    return new IllegalStateException(
+        "the command declares an output format that it does not support");
   }
 
   @Override
