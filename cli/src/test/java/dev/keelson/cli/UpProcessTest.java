@@ -171,7 +171,8 @@ class UpProcessTest {
       assertThat(up.awaitExit()).isEqualTo(ExitCode.FAILED);
       assertThat(up.lines())
           .containsExactly(
-              "keelson up: port %d is in use; stop the process that is listening or choose another --port-base"
+              ("keelson up: port %d is in use; stop the process that is listening"
+                      + " or choose another --port-base")
                   .formatted(taken.getLocalPort()));
     }
     assertThat(scratch).isEmptyDirectory();
@@ -226,7 +227,9 @@ class UpProcessTest {
           .filteredOn(line -> line.contains("failed to rotate") || line.contains("keelson-data: "))
           .singleElement()
           .asString()
-          .endsWith("keelson-data: was deleted or moved while the cluster was running; stopping all members");
+          .endsWith(
+              "keelson-data: was deleted or moved while the cluster was running; stopping all"
+                  + " members");
       assertThat(up.children()).isEmpty();
     }
   }

@@ -59,7 +59,8 @@ class QueuedAppenderTest {
             .filter(line -> line.startsWith("dropped log lines"))
             .mapToLong(line -> Long.parseLong(line.substring(line.indexOf('=') + 1)))
             .sum();
-    var kept = written.stream().filter(line -> !line.startsWith("dropped")).map(Long::valueOf).toList();
+    var kept =
+        written.stream().filter(line -> !line.startsWith("dropped")).map(Long::valueOf).toList();
     assertThat(lost).isPositive();
     assertThat(kept).isSorted().hasSize((int) (LINES - lost));
   }

@@ -106,7 +106,9 @@ class MigrationTest {
       assertThatThrownBy(() -> migration.cutOver(true)).hasMessageContaining("user new");
     }
     assertThat(source.alarms).as("its writes go on").isEmpty();
-    assertThat(target.alarms).as("no lease may expire in the new cluster").containsExactly(Halt.ALARM);
+    assertThat(target.alarms)
+        .as("no lease may expire in the new cluster")
+        .containsExactly(Halt.ALARM);
 
     target.users.add("new");
     try (var migration = begin(target)) {
@@ -204,6 +206,7 @@ class MigrationTest {
     target.store.end(8);
     source.store.end(8);
     source.store.end(7);
-    refuses(target, "its own revision 5 deleted the key \"other\". Leases expire in the new cluster");
+    refuses(
+        target, "its own revision 5 deleted the key \"other\". Leases expire in the new cluster");
   }
 }

@@ -128,8 +128,7 @@ class ClusterDirectoryTest {
   void aClusterWithoutTlsStaysWithout() throws UpException {
     make(scratch, 1, 3000);
 
-    assertRefused(
-        withTls(scratch), "--tls: the cluster in " + scratch + " was created without");
+    assertRefused(withTls(scratch), "--tls: the cluster in " + scratch + " was created without");
   }
 
   @Test

@@ -33,7 +33,8 @@ class ClusterViewTest {
     view.observe(all(1, 4));
 
     assertThat(view.observe(all(0, 5))).isEmpty();
-    assertThat(view.observe(all(0, 5))).containsExactly("no leader: writes are blocked until one is elected");
+    assertThat(view.observe(all(0, 5)))
+        .containsExactly("no leader: writes are blocked until one is elected");
     assertThat(view.observe(all(0, 6))).isEmpty();
     assertThat(view.observe(all(1, 7))).containsExactly("m1 is the leader in term 7");
   }

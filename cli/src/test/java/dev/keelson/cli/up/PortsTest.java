@@ -15,7 +15,8 @@ class PortsTest {
         var peer = new ServerSocket(base + 20_001, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       assertThatThrownBy(() -> Ports.requireFree(new ClusterPlan(3, base, "t", false)))
           .hasMessage(
-              "ports %d, %d are in use; stop the process that is listening or choose another --port-base"
+              ("ports %d, %d are in use; stop the process that is listening"
+                      + " or choose another --port-base")
                   .formatted(client.getLocalPort(), peer.getLocalPort()));
     }
   }

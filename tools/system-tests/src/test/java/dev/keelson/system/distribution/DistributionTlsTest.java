@@ -64,7 +64,7 @@ class DistributionTlsTest {
 
       var refused = run("get a --cacert=" + ours + flags);
       assertThat(refused.lines().getLast())
-          .containsPattern("Received fatal alert|refuses this client's certificate");
+          .containsPattern("Received fatal alert|rejected the client certificate");
       assertThat(member.isRunning()).isTrue();
     }
   }
