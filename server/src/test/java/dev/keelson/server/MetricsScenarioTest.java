@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.server.cluster.version.BuildVersion;
+import dev.keelson.server.observability.metrics.MetricsPage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +19,6 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("OP30")
 class MetricsScenarioTest {
   @TempDir Path directory;
+
+  @SuppressWarnings("NullAway.Init") // each test calls start
   private TestCluster cluster;
 
   /** A row of the list; why the name does not exist here, or empty. */
@@ -43,9 +45,8 @@ class MetricsScenarioTest {
     }
   }
 
-  @BeforeEach
-  void start() throws StartException {
-    cluster = new TestCluster(directory, 3, "--metrics=extensive").startAll();
+  private void start(String... flags) throws StartException {
+    cluster = new TestCluster(directory, 3, flags).startAll();
     cluster.client(0).put("first", "1");
   }
 
@@ -56,11 +57,21 @@ class MetricsScenarioTest {
 
   @Test
   @Tag("OP41")
-  void namesTypesAndLabelsAreThoseOfEtcd() {
+  void namesTypesAndLabelsMatchEtcdAndTheReferencePage() throws StartException, IOException {
+    // These flags enable the optional metrics: request durations, backups and certificates.
+    start(
+        "--metrics=extensive",
+        "--backup-dir=" + directory.resolve("backups"),
+        "--listen-metrics-urls=https://127.0.0.1:0",
+        "--auto-tls");
     // Without an alarm there is none to label.
     cluster.client(0).alarm(AlarmRequest.AlarmAction.ACTIVATE, 0x77, AlarmType.NOSPACE);
     // Nor is there a peer before one was met.
     await().untilAsserted(() -> assertIsEtcds(Scrape.of(cluster.clientPort(0))));
+
+    int port = cluster.clientPort(0);
+    var etcd = list().collect(Collectors.toMap(Known::name, Known::missing));
+    MetricsPage.assertIsCurrent(MetricsPage.generate(port, Scrape.of(port)::labels, etcd));
   }
 
   private static void assertIsEtcds(Scrape scrape) {
@@ -86,7 +97,8 @@ class MetricsScenarioTest {
 
   @Test
   @Tag("OP41")
-  void numbersAreThoseOfTheirMember() {
+  void numbersAreThoseOfTheirMember() throws StartException {
+    start("--metrics=extensive");
     // Its own leader may change on a busy machine: all is asked again then.
     await()
         .untilAsserted(
@@ -125,7 +137,8 @@ class MetricsScenarioTest {
   }
 
   @Test
-  void countersMoveWithWhatIsDone() {
+  void countersMoveWithWhatIsDone() throws StartException {
+    start("--metrics=extensive");
     int member = cluster.awaitLeader();
     int port = cluster.clientPort(member);
     var before = Scrape.of(port);
@@ -163,7 +176,8 @@ class MetricsScenarioTest {
   }
 
   @Test
-  void peersAreToldFromEachOther() {
+  void peersAreToldFromEachOther() throws StartException {
+    start("--metrics=extensive");
     int leader = cluster.awaitLeader();
     var self = Long.toHexString(cluster.client(leader).status().getHeader().getMemberId());
     var peer =

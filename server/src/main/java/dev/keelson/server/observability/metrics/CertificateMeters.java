@@ -11,7 +11,7 @@ record CertificateMeters(CertificateWatch certificates, LongSupplier epochSecond
   void register(MetricFamilies families) {
     families.gauges(
         "keelson_certificate_days_left",
-        "Days until a certificate in use ends",
+        "Days until a certificate in use expires. Requires TLS.",
         List.of("for", "file"),
         sink -> {
           long now = epochSeconds.getAsLong();
@@ -24,7 +24,7 @@ record CertificateMeters(CertificateWatch certificates, LongSupplier epochSecond
         });
     families.gauges(
         "keelson_certificate_problem",
-        "1 while a file cannot be used or a certificate has ended",
+        "1 if a certificate file is unusable or a certificate has expired. Requires TLS.",
         List.of("for"),
         sink ->
             certificates

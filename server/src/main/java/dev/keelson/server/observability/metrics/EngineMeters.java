@@ -15,38 +15,39 @@ record EngineMeters(LiveStore store) {
     gauge(
         registry,
         "keelson.rocksdb.table.bytes",
-        "Bytes of all table files",
+        "Total size of RocksDB table files in bytes.",
         of -> of.engineStats().bytesOnDisk());
     gauge(
         registry,
         "keelson.rocksdb.table.files",
-        "Table files in use",
+        "Number of RocksDB table files in use.",
         of -> of.engineWork().tableFiles());
     gauge(
         registry,
         "keelson.rocksdb.compaction.pending.bytes",
-        "Bytes that compactions have yet to rewrite",
+        "Estimated bytes that RocksDB compactions still have to rewrite.",
         of -> of.engineWork().pendingCompactionBytes());
     gauge(
         registry,
         "keelson.rocksdb.compactions.running",
-        "Compactions under way",
+        "Number of running RocksDB compactions.",
         of -> of.engineWork().runningCompactions());
     gauge(
         registry,
         "keelson.rocksdb.flushes.running",
-        "Flushes under way",
+        "Number of running RocksDB flushes.",
         of -> of.engineWork().runningFlushes());
     gauge(
         registry,
         "keelson.rocksdb.write.delayed.rate",
-        "Bytes a second to which writes are slowed down; 0 if they are not",
+        "Rate in bytes per second to which RocksDB throttles writes; 0 if not throttled.",
         of -> of.engineWork().delayedBytesPerSecond());
   }
 
   private void memory(MeterRegistry registry, String part, ToDoubleFunction<MvccStore> bytes) {
     Gauge.builder("keelson.rocksdb.memory.bytes", () -> held(bytes))
-        .description("Memory outside of the heap; memtables are charged to the cache too")
+        .description(
+            "Off-heap memory used by RocksDB in bytes. The cache value includes memtables.")
         .tag("part", part)
         .register(registry);
   }

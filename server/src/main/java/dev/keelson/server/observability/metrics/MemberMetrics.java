@@ -55,7 +55,9 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     try {
       thread.execute(() -> query.reply().accept(scrape()));
     } catch (RejectedExecutionException e) {
-      query.reply().accept(failure(503, "too many scrapes wait, or the member stops\n"));
+      query
+          .reply()
+          .accept(failure(503, "too many scrapes are pending, or the member is shutting down\n"));
     }
   }
 
@@ -67,8 +69,8 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
       current.bareCounters.forEach(counter -> text.append(counter.text()));
       return new HttpReply(200, CONTENT_TYPE, text.toString(), Map.of());
     } catch (RuntimeException e) {
-      log.error("metrics cannot be told", e);
-      return failure(500, "metrics cannot be told: " + e + "\n");
+      log.error("failed to collect metrics", e);
+      return failure(500, "failed to collect metrics: " + e + "\n");
     }
   }
 
@@ -92,7 +94,9 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     new EngineMeters(sources.store()).register(registry);
     new ProcessMeters(sources.memoryBytes()).register(families, registry);
     families.gauge(
-        "keelson_clock_seconds", "The clock, since 1970", sources.epochSeconds()::getAsLong);
+        "keelson_clock_seconds",
+        "Wall clock of the member in seconds since the Unix epoch.",
+        sources.epochSeconds()::getAsLong);
     return new Made(registry, new ArrayList<>(families.bareCounters()));
   }
 

@@ -13,20 +13,23 @@ record NetworkMeters(MetricSources sources) {
 
   void register(MetricFamilies families) {
     families.counters(
-        "etcd_network_peer_sent_bytes_total", "Bytes to a peer", TO, each(PeerStats::sentBytes));
+        "etcd_network_peer_sent_bytes_total",
+        "Bytes sent to each peer.",
+        TO,
+        each(PeerStats::sentBytes));
     families.counters(
         "etcd_network_peer_received_bytes_total",
-        "Bytes from a peer",
+        "Bytes received from each peer.",
         FROM,
         each(PeerStats::receivedBytes));
     families.counters(
         "etcd_network_peer_sent_failures_total",
-        "Messages that could not be sent to a peer",
+        "Number of messages that could not be sent to each peer.",
         TO,
         each(PeerStats::droppedMessages));
     families.histograms(
         "etcd_network_peer_round_trip_time_seconds",
-        "Time of a ping to a peer",
+        "Round-trip time to each peer.",
         TO,
         sink ->
             sources
@@ -35,30 +38,38 @@ record NetworkMeters(MetricSources sources) {
                 .forEach(peer -> sink.distribution(peer.roundTrips(), hex(peer.peer()))));
     families.gauges(
         "etcd_network_active_peers",
-        "1 if messages can be sent to a peer",
+        "1 if the peer is connected, otherwise 0.",
         BOTH,
         eachPair(peer -> peer.connected() ? 1 : 0));
     families.gauges(
-        "etcd_network_known_peers", "1 for each other member", BOTH, eachPair(peer -> 1));
+        "etcd_network_known_peers",
+        "1 for each other member of the cluster.",
+        BOTH,
+        eachPair(peer -> 1));
     families.counters(
         "etcd_network_disconnected_peers_total",
-        "Connections to a peer that were lost",
+        "Number of lost connections to each peer.",
         BOTH,
         eachPair(PeerStats::disconnects));
     families.gauges(
         "keelson_peer_queued_bytes",
-        "Bytes that wait to be sent to a peer",
+        "Bytes queued for sending to each peer.",
         List.of("peer"),
         each(PeerStats::queuedBytes));
     families.counter(
         "keelson_member_replacements_total",
-        "Members that lost their data and that this one, as the leader, replaced automatically",
+        "Number of members that this member, as leader, replaced automatically after data"
+            + " loss.",
         sources.replacements()::getAsLong);
     var calls = sources.calls();
     families.counter(
-        "etcd_network_client_grpc_received_bytes_total", "Bytes of requests", calls::receivedBytes);
+        "etcd_network_client_grpc_received_bytes_total",
+        "Bytes of gRPC requests received from clients.",
+        calls::receivedBytes);
     families.counter(
-        "etcd_network_client_grpc_sent_bytes_total", "Bytes of answers", calls::sentBytes);
+        "etcd_network_client_grpc_sent_bytes_total",
+        "Bytes of gRPC responses sent to clients.",
+        calls::sentBytes);
   }
 
   private Consumer<MetricFamilies.Sink> each(ToDoubleFunction<PeerStats> number) {

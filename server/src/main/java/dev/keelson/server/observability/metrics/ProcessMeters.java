@@ -35,7 +35,7 @@ record ProcessMeters(long memoryBytes) {
     }
     families.gauge(
         "process_start_time_seconds",
-        "Start, in seconds since 1970",
+        "Start time of the process in seconds since the Unix epoch.",
         () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1e3);
   }
 
@@ -43,12 +43,12 @@ record ProcessMeters(long memoryBytes) {
   private static void registerCollections(MetricFamilies families) {
     families.counters(
         "jvm_gc_collection_seconds_total",
-        "Time in collections",
+        "Time spent in garbage collection in seconds.",
         List.of("gc"),
         eachCollector(collector -> collector.getCollectionTime() / 1e3));
     families.counters(
         "jvm_gc_collections_total",
-        "Collections",
+        "Number of garbage collections.",
         List.of("gc"),
         eachCollector(GarbageCollectorMXBean::getCollectionCount));
   }
@@ -63,29 +63,41 @@ record ProcessMeters(long memoryBytes) {
   private static void registerUnix(MetricFamilies families, UnixOperatingSystemMXBean unix) {
     families.counter(
         "process_cpu_seconds_total",
-        "Processor time, of user and system",
+        "User and system CPU time in seconds.",
         () -> unix.getProcessCpuTime() / 1e9);
-    families.gauge("process_open_fds", "Open file descriptors", unix::getOpenFileDescriptorCount);
-    families.gauge("process_max_fds", "Most file descriptors", unix::getMaxFileDescriptorCount);
-    families.gauge("os_fd_used", "Open file descriptors", unix::getOpenFileDescriptorCount);
-    families.gauge("os_fd_limit", "Most file descriptors", unix::getMaxFileDescriptorCount);
+    families.gauge(
+        "process_open_fds", "Number of open file descriptors.", unix::getOpenFileDescriptorCount);
+    families.gauge(
+        "process_max_fds",
+        "Maximum number of open file descriptors.",
+        unix::getMaxFileDescriptorCount);
+    families.gauge(
+        "os_fd_used", "Number of open file descriptors.", unix::getOpenFileDescriptorCount);
+    families.gauge(
+        "os_fd_limit", "Maximum number of open file descriptors.", unix::getMaxFileDescriptorCount);
   }
 
   private static void registerMemory(MetricFamilies families) {
     families.gauges(
-        "process_resident_memory_bytes", "Memory in use", List.of(), fromStatus("VmRSS:"));
+        "process_resident_memory_bytes",
+        "Resident memory size in bytes. Linux only.",
+        List.of(),
+        fromStatus("VmRSS:"));
     families.gauges(
-        "process_virtual_memory_bytes", "Address space in use", List.of(), fromStatus("VmSize:"));
+        "process_virtual_memory_bytes",
+        "Virtual memory size in bytes. Linux only.",
+        List.of(),
+        fromStatus("VmSize:"));
   }
 
   private void registerLimits(MetricFamilies families) {
     families.gauge(
         "keelson_memory_needed_bytes",
-        "Memory that this member may take, by its settings",
+        "Memory that this member can use with its current settings, in bytes.",
         () -> memoryBytes);
     families.gauges(
         "keelson_memory_limit_bytes",
-        "Memory that its machine or container has for it",
+        "Memory limit of the machine or container in bytes. Absent if unknown.",
         List.of(),
         sink ->
             ProcessLimits.ofThisProcess()
@@ -93,7 +105,7 @@ record ProcessMeters(long memoryBytes) {
                 .ifPresent(limit -> sink.value((double) limit)));
     families.gauges(
         "keelson_processor_limit",
-        "Processors that its container lets it use; none for no limit",
+        "CPU limit of the container in cores. Absent if there is no limit.",
         List.of(),
         sink -> ProcessLimits.ofThisProcess().processors().ifPresent(limit -> sink.value(limit)));
   }

@@ -36,17 +36,23 @@ record RpcMeters(CallMeasures calls) {
     registerDurations(families);
     registerBudget(families);
     families.counters(
-        "grpc_server_started_total", "Calls begun", LABELS, each(MethodMeasures::started));
+        "grpc_server_started_total",
+        "Number of RPCs started.",
+        LABELS,
+        each(MethodMeasures::started));
     families.counters(
         "grpc_server_msg_received_total",
-        "Messages of clients",
+        "Number of gRPC messages received from clients.",
         LABELS,
         each(MethodMeasures::received));
     families.counters(
-        "grpc_server_msg_sent_total", "Messages to clients", LABELS, each(MethodMeasures::sent));
+        "grpc_server_msg_sent_total",
+        "Number of gRPC messages sent to clients.",
+        LABELS,
+        each(MethodMeasures::sent));
     families.counters(
         "grpc_server_handled_total",
-        "Calls ended, by status",
+        "Number of RPCs completed, by status code.",
         List.of("grpc_type", "grpc_service", "grpc_method", "grpc_code"),
         sink ->
             calls
@@ -67,15 +73,15 @@ record RpcMeters(CallMeasures calls) {
   private void registerBudget(MetricFamilies families) {
     families.gauge(
         "keelson_client_memory_bytes",
-        "Memory that client connections hold",
+        "Memory held by client connections in bytes.",
         () -> calls.budget().map(Admission::usedBytes).orElse(0L));
     families.gauge(
         "keelson_client_memory_limit_bytes",
-        "Size of the client memory budget",
+        "Size of the client memory budget in bytes.",
         () -> calls.budget().map(Admission::limitBytes).orElse(0L));
     families.counter(
         "keelson_client_memory_evictions_total",
-        "Client connections closed to free memory",
+        "Number of client connections closed to free memory.",
         () -> calls.budget().map(Admission::evictions).orElse(0L));
   }
 
@@ -86,7 +92,7 @@ record RpcMeters(CallMeasures calls) {
     }
     families.histograms(
         "grpc_server_handling_seconds",
-        "Time from the begin of a call to its end",
+        "Duration of RPCs. Requires --metrics=extensive.",
         LABELS,
         sink ->
             calls

@@ -20,16 +20,16 @@ record ServerMeters(MetricSources sources) {
     registerAlarms(families);
     families.gauge(
         "etcd_debugging_auth_revision",
-        "Revision of the users and roles",
+        "Current revision of the authentication store.",
         () -> sources.store().auth().published().current().revision());
     var health = sources.health();
     families.bareCounter(
-        "etcd_server_health_success", "GET /health answered healthy", health::healthy);
+        "etcd_server_health_success", "Number of successful /health checks.", health::healthy);
     families.bareCounter(
-        "etcd_server_health_failures", "GET /health answered unhealthy", health::unhealthy);
+        "etcd_server_health_failures", "Number of failed /health checks.", health::unhealthy);
     families.gauge(
         "etcd_server_quota_backend_bytes",
-        "Quota of the store; 0 for none",
+        "Storage quota in bytes; 0 if there is no quota.",
         () -> Math.max(0, sources.quota().reportedBytes()));
   }
 
@@ -40,20 +40,28 @@ record ServerMeters(MetricSources sources) {
   private void registerStanding(MetricFamilies families) {
     var replica = sources.stages().replica().measures();
     families.gauge(
-        "etcd_server_has_leader", "1 if a leader is known", () -> of(status().hasLeader()));
+        "etcd_server_has_leader",
+        "1 if this member knows a leader, otherwise 0.",
+        () -> of(status().hasLeader()));
     families.gauge(
-        "etcd_server_is_leader", "1 if this member leads", () -> of(status().isLeader()));
+        "etcd_server_is_leader",
+        "1 if this member is the leader, otherwise 0.",
+        () -> of(status().isLeader()));
     families.gauge(
         "etcd_server_is_learner",
-        "1 if this member is a learner",
+        "1 if this member is a learner, otherwise 0.",
         () -> of(status().role() == Role.LEARNER));
     families.counter(
-        "etcd_server_leader_changes_seen_total", "Leader changes seen", replica::leaderChanges);
+        "etcd_server_leader_changes_seen_total",
+        "Number of leader changes seen by this member.",
+        replica::leaderChanges);
     families.counter(
-        "etcd_server_read_indexes_failed_total", "Read indexes refused", replica::failedReads);
+        "etcd_server_read_indexes_failed_total",
+        "Number of failed read index requests.",
+        replica::failedReads);
     families.counter(
         "etcd_server_slow_read_indexes_total",
-        "Read indexes that did not come in time",
+        "Number of read index requests that got no response in time.",
         replica::slowReads);
   }
 
@@ -61,36 +69,41 @@ record ServerMeters(MetricSources sources) {
     var stages = sources.stages();
     families.gauge(
         "etcd_server_proposals_committed_total",
-        "Index of the last committed entry",
+        "Index of the last committed Raft entry.",
         () -> status().commitIndex());
     families.gauge(
         "etcd_server_proposals_applied_total",
-        "Index of the last applied entry",
+        "Index of the last applied Raft entry.",
         () -> sources.store().current().applied().index());
     families.gauge(
-        "etcd_server_proposals_pending", "Clients that wait", () -> stages.pending().size());
+        "etcd_server_proposals_pending",
+        "Number of proposals waiting for a result.",
+        () -> stages.pending().size());
     families.counter(
         "etcd_server_proposals_failed_total",
-        "Proposals that failed or may have",
+        "Number of proposals that failed or whose outcome is unknown.",
         () -> stages.pending().failed());
     families.counter(
         "etcd_server_slow_apply_total",
-        "Batches that took longer to apply than --warning-apply-duration",
+        "Number of batches that took longer to apply than --warning-apply-duration.",
         () -> stages.apply().measures().slow());
   }
 
   private void registerIdentity(MetricFamilies families) {
     var id = Long.toHexString(sources.identity().memberId());
     families.gauges(
-        "etcd_server_id", "1 for this member", List.of("server_id"), sink -> sink.value(1, id));
+        "etcd_server_id",
+        "Always 1. The label is the member ID in hexadecimal.",
+        List.of("server_id"),
+        sink -> sink.value(1, id));
     families.gauges(
         "etcd_server_version",
-        "1 for the version of the API that is served",
+        "Always 1. The label is the etcd API version that this member serves.",
         List.of("server_version"),
         sink -> sink.value(1, ApiVersions.SERVER));
     families.gauges(
         "etcd_cluster_version",
-        "1 for the version that all members keep to",
+        "Always 1. The label is the cluster version.",
         List.of("cluster_version"),
         sink -> {
           var cluster = sources.store().version().current();
@@ -104,7 +117,7 @@ record ServerMeters(MetricSources sources) {
     var build = BuildVersion.current();
     families.gauges(
         "keelson_build_info",
-        "1 for the build that runs, and its Java",
+        "Always 1. The labels are the Keelson version, its commit and the Java version.",
         List.of("version", "commit", "java"),
         sink -> sink.value(1, build.version(), build.commit(), Runtime.version().toString()));
   }
@@ -112,7 +125,7 @@ record ServerMeters(MetricSources sources) {
   private void registerAlarms(MetricFamilies families) {
     families.gauges(
         "etcd_debugging_server_alarms",
-        "Alarms raised, by member and kind",
+        "1 for each active alarm, by member and type. Absent without alarms.",
         List.of("server_id", "alarm_type"),
         sink -> {
           // Clients may raise one alarm twice; it is reported once.

@@ -18,49 +18,49 @@ record StageMeters(MetricSources sources) {
     queue(registry, "apply", () -> stages.apply().queued());
     families.histogram(
         "keelson_replica_batch_inputs",
-        "Messages, proposals and reads in one round of the replica thread",
+        "Number of messages, proposals and reads per iteration of the Raft thread.",
         stages.replica().measures().batches());
     families.histogram(
         "keelson_wal_batch_appends",
-        "Appends that one fdatasync made durable",
+        "Number of WAL appends per fdatasync call.",
         stages.wal().measures().batches());
     families.histogram(
         "keelson_apply_batch_entries",
-        "Entries that became visible together",
+        "Number of entries per applied batch.",
         stages.apply().measures().batches());
     families.histogram(
         "keelson_apply_duration_seconds",
-        "Time of a batch from its first entry to its last answer",
+        "Time to apply a batch, from its first entry to its last response.",
         stages.apply().measures().times());
     families.histogram(
         "keelson_store_flush_duration_seconds",
-        "Time of making the store durable",
+        "Latency of flushing the store to disk.",
         stages.flushLoop().flushes());
     var comparison = stages.apply().comparison();
     families.gauge(
         "keelson_state_agreed_index",
-        "Last index at which this state was that of the member that told its own",
+        "Last Raft index at which a reported state hash matched this member's hash.",
         comparison::agreedIndex);
     families.counter(
         "keelson_state_differences_total",
-        "Times that a member told another state than this one",
+        "Number of reported state hashes that differed from this member's hash.",
         comparison::different);
     families.gauges(
         "keelson_stalled_workers",
-        "Those who live and get nowhere; without the core the member serves nobody",
+        "Number of stalled threads. A stalled core thread prevents serving requests.",
         List.of("kind"),
         sink -> {
           sink.value(stalled(true), "core");
           sink.value(stalled(false), "background");
         });
     Gauge.builder("keelson.apply.backlog", () -> behind())
-        .description("Entries that are committed and not applied yet")
+        .description("Number of entries that are committed but not yet applied.")
         .register(registry);
   }
 
   private static void queue(MeterRegistry registry, String stage, Supplier<Number> depth) {
     Gauge.builder("keelson.queue.depth", depth)
-        .description("What waits before a stage")
+        .description("Number of items queued for each processing stage.")
         .tag("stage", stage)
         .register(registry);
   }

@@ -21,12 +21,14 @@ record StoreMeters(MetricSources sources) {
 
   private void registerSizes(MetricFamilies families) {
     families.gauge(
-        "etcd_mvcc_db_total_size_in_bytes", "Bytes on disk", sized(StoreStats::bytesOnDisk));
+        "etcd_mvcc_db_total_size_in_bytes",
+        "Size of the store's files on disk in bytes.",
+        sized(StoreStats::bytesOnDisk));
     families.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",
-        "Bytes of all stored versions",
+        "Size of all stored key versions in bytes. The quota applies to this value.",
         sized(StoreStats::bytesInUse));
-    families.gauge("etcd_debugging_mvcc_keys_total", "Keys", sized(StoreStats::keys));
+    families.gauge("etcd_debugging_mvcc_keys_total", "Number of keys.", sized(StoreStats::keys));
   }
 
   /** Reads a size of the store in use, which stays open meanwhile. */
@@ -40,29 +42,38 @@ record StoreMeters(MetricSources sources) {
 
   /** Operations since the store was opened: a restart or an installed snapshot resets them to 0. */
   private void registerOperations(MetricFamilies families) {
-    families.counter("etcd_mvcc_put_total", "Puts", () -> store().operations().puts());
-    families.counter("etcd_mvcc_delete_total", "Deletes", () -> store().operations().deletes());
-    families.counter("etcd_mvcc_range_total", "Ranges", () -> store().operations().ranges());
+    families.counter(
+        "etcd_mvcc_put_total", "Number of put operations.", () -> store().operations().puts());
+    families.counter(
+        "etcd_mvcc_delete_total",
+        "Number of delete operations.",
+        () -> store().operations().deletes());
+    families.counter(
+        "etcd_mvcc_range_total",
+        "Number of range operations.",
+        () -> store().operations().ranges());
     families.counter(
         "etcd_mvcc_txn_total",
-        "Commands of more than one operation",
+        "Number of transactions with more than one operation.",
         () -> store().operations().txns());
     families.gauge(
         "etcd_debugging_mvcc_total_put_size_in_bytes",
-        "Bytes of keys and values put",
+        "Total size of the keys and values written by puts, in bytes.",
         () -> store().operations().putBytes());
   }
 
   private void registerHistory(MetricFamilies families) {
     families.gauge(
-        "etcd_debugging_mvcc_current_revision", "Newest revision", () -> store().revision());
+        "etcd_debugging_mvcc_current_revision",
+        "Current revision of the store.",
+        () -> store().revision());
     families.gauge(
         "etcd_debugging_mvcc_compact_revision",
-        "Revision of the last compaction",
+        "Revision of the last compaction.",
         () -> store().compactRevision());
     families.counter(
         "etcd_debugging_mvcc_db_compaction_keys_total",
-        "Versions removed behind compactions",
+        "Number of key versions removed by compaction.",
         () -> store().compactor().removedVersions());
   }
 
@@ -70,89 +81,101 @@ record StoreMeters(MetricSources sources) {
     var stages = sources.stages();
     families.histogram(
         "etcd_disk_wal_fsync_duration_seconds",
-        "Time of an fdatasync of the log",
+        "Latency of WAL fdatasync calls.",
         stages.wal().measures().syncs());
     families.gauge(
         "etcd_disk_wal_write_bytes_total",
-        "Bytes of entries made durable in the log",
+        "Bytes of entries written to the WAL, excluding record framing.",
         () -> stages.wal().measures().bytes());
     families.histogram(
         "etcd_disk_backend_commit_duration_seconds",
-        "Time the store takes for a batch of entries",
+        "Latency of committing a batch to the store, excluding the flush to disk.",
         stages.apply().measures().commits());
   }
 
   private void registerScrub(MetricFamilies families) {
     var scrub = sources.scrub();
     families.counter(
-        "keelson_scrub_passes_total", "Times that all files were read for damage", scrub::passes);
-    families.counter("keelson_scrub_bytes_total", "Bytes that were read for damage", scrub::bytes);
+        "keelson_scrub_passes_total",
+        "Number of completed scrubs, which check all files for corruption.",
+        scrub::passes);
+    families.counter("keelson_scrub_bytes_total", "Bytes read by scrubs.", scrub::bytes);
   }
 
   private static void registerBackups(MetricFamilies families, Backups backups) {
     families.gauge(
         "keelson_backup_last_timestamp_seconds",
-        "When the newest backup was begun; 0 for none",
+        "Start of the newest full backup in seconds since the Unix epoch; 0 if there is none.",
         () -> backups.latest().epochSeconds());
     families.gauge(
-        "keelson_backup_last_bytes", "Size of the newest backup", () -> backups.latest().bytes());
+        "keelson_backup_last_bytes",
+        "Size of the newest full backup in bytes.",
+        () -> backups.latest().bytes());
     families.counter(
-        "keelson_backup_failures_total", "Backups that could not be made", backups::failures);
+        "keelson_backup_failures_total", "Number of failed backup attempts.", backups::failures);
     families.gauge(
         "keelson_backup_failing_since_timestamp_seconds",
-        "Since when backups fail or their location hangs; 0 while they work",
+        "Unix time since which backups fail or their location is unresponsive; 0 if they work.",
         backups::failingSinceEpochSeconds);
     families.gauge(
         "keelson_backup_last_saved_change_age_seconds",
-        "Time since changes were last saved; 0 if none is unsaved or another member saves them",
+        "Seconds since changes were last backed up; 0 if none is pending or another"
+            + " member writes the backups.",
         backups::lastSavedChangeAgeSeconds);
     families.counter(
         "keelson_backup_trials_total",
-        "Times that the newest backup was read as a restore does",
+        "Number of trial restores of the newest backup.",
         backups::trials);
     families.counter(
         "keelson_backup_trial_failures_total",
-        "Times that it could not be restored",
+        "Number of failed trial restores.",
         backups::failedTrials);
   }
 
   private void registerLeases(MetricFamilies families) {
     var leases = sources.leases();
     families.counter(
-        "etcd_debugging_lease_granted_total", "Leases granted", () -> leases.get().granted());
+        "etcd_debugging_lease_granted_total",
+        "Number of leases granted.",
+        () -> leases.get().granted());
     families.counter(
-        "etcd_debugging_lease_revoked_total", "Leases revoked", () -> leases.get().revoked());
+        "etcd_debugging_lease_revoked_total",
+        "Number of leases revoked.",
+        () -> leases.get().revoked());
     families.counter(
         "etcd_debugging_lease_renewed_total",
-        "Leases renewed by this member as leader",
+        "Number of lease renewals handled by this member as leader.",
         () -> leases.get().renewed());
     families.counter(
         "etcd_debugging_server_lease_expired_total",
-        "Leases this member, as leader, let expire",
+        "Number of leases expired by this member as leader.",
         () -> leases.get().expired());
-    families.gauge("keelson_leases", "Leases that exist", () -> leases.get().leases());
+    families.gauge("keelson_leases", "Number of active leases.", () -> leases.get().leases());
   }
 
   private void registerWatches(MetricFamilies families) {
     var watches = sources.watches();
-    families.gauge("etcd_debugging_mvcc_watcher_total", "Watchers", () -> watches.get().watchers());
     families.gauge(
-        "etcd_debugging_mvcc_watch_stream_total", "Watch streams", () -> watches.get().streams());
+        "etcd_debugging_mvcc_watcher_total", "Number of watchers.", () -> watches.get().watchers());
+    families.gauge(
+        "etcd_debugging_mvcc_watch_stream_total",
+        "Number of watch streams.",
+        () -> watches.get().streams());
     families.gauge(
         "etcd_debugging_mvcc_slow_watcher_total",
-        "Watchers that are behind and told from history",
+        "Number of watchers that are catching up from history.",
         () -> watches.get().watchersBehind());
     families.counter(
         "etcd_debugging_mvcc_events_total",
-        "Events told to watchers",
+        "Number of events sent to watchers.",
         () -> watches.get().eventsSent());
     families.gauge(
         "keelson_watch_slow_streams",
-        "Watch streams whose clients do not take what they are told",
+        "Number of watch streams whose clients read too slowly.",
         () -> watches.get().slowStreams());
     families.gauge(
         "keelson_watch_waiting_bytes",
-        "Bytes of events that clients have not taken yet",
+        "Bytes of watch events waiting to be read by clients.",
         () -> watches.get().waitingBytes());
   }
 

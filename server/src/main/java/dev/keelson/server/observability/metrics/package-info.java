@@ -1,6 +1,6 @@
 /**
- * The metrics of a member at GET /metrics: one class for each area, which reads the numbers that
- * the stages keep. Nothing here runs between scrapes.
+ * Prometheus metrics at GET /metrics, with one class for each area. Values are read on each scrape,
+ * and nothing runs between scrapes.
  */
 @NullMarked
 package dev.keelson.server.observability.metrics;
