@@ -10,7 +10,7 @@ scrape_configs:
     static_configs:
       - targets: [m1:2379, m2:2379, m3:2379]
     relabel_configs:
-      # Panels say m1, not m1:2379.
+      # Dashboards show m1 instead of m1:2379.
       - source_labels: [__address__]
         regex: ([^:]+):.*
         target_label: member

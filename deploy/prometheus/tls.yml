@@ -1,4 +1,4 @@
-# As prometheus.yml, for docker-compose.tls.yml: metrics are at a port of their own, without a certificate.
+# Variant of prometheus.yml for docker-compose.tls.yml. It scrapes the metrics port, which has no TLS.
 global:
   scrape_interval: 5s
   evaluation_interval: 15s
@@ -11,7 +11,7 @@ scrape_configs:
     static_configs:
       - targets: [m1:2381, m2:2381, m3:2381]
     relabel_configs:
-      # Panels say m1, not m1:2381.
+      # Dashboards show m1 instead of m1:2381.
       - source_labels: [__address__]
         regex: ([^:]+):.*
         target_label: member
