@@ -1,6 +1,5 @@
 /**
- * The lessor: which leases exist, and when each of them expires. Pure: no threads, and the time is
- * an argument.
+ * Tracks leases and their expiry times. Uses no threads, and takes the current time as an argument.
  */
 @NullMarked
 package dev.keelson.lease;

@@ -105,8 +105,8 @@ class SnapshotRestoreCommandTest {
         .isEqualTo(
             new Run(
                 1,
-                "Error: --initial-cluster=m1=http://127.0.0.1:21480: does not hold this member,"
-                    + " --name=m9; known are m1\n"));
+                "Error: --initial-cluster=m1=http://127.0.0.1:21480: does not include this"
+                    + " member (--name=m9); it lists m1\n"));
     var _ = Files.createDirectories(Path.of(dataDir, "member"));
     assertThat(run("snapshot", "restore", file, "--data-dir=" + dataDir).said())
         .startsWith("Error: data-dir \"" + dataDir + "\" not empty or could not be read");

@@ -37,8 +37,8 @@ final class AddressBuilder {
   ServerConfig.Listeners listeners() throws ConfigException {
     if (settings.has(Flag.LISTEN_CLIENT_URLS) && !settings.has(Flag.ADVERTISE_CLIENT_URLS)) {
       throw ConfigException.invalid(
-          "--advertise-client-urls is required when --listen-client-urls is given: clients and"
-              + " members must be told where to reach this member");
+          "--advertise-client-urls is required when --listen-client-urls is given: clients"
+              + " and other members need an address for this member");
     }
     var listening = new EnumMap<Flag, List<MemberUrl>>(Flag.class);
     for (Flag flag : LISTENERS) {
@@ -79,7 +79,8 @@ final class AddressBuilder {
     for (MemberUrl url : urls(flag)) {
       if (!url.isAddressOrLocalhost()) {
         throw settings.refuse(
-            flag, "'" + url.host() + "' is a name; a listener needs an IP address or localhost");
+            flag,
+            "'" + url.host() + "' is a host name; a listen URL needs an IP address or localhost");
       }
       if (places.stream().noneMatch(place -> place.covers(url))) {
         places.removeIf(url::covers);
@@ -99,11 +100,11 @@ final class AddressBuilder {
 
   private void requireReachable(Flag flag, MemberUrl url) throws ConfigException {
     if (url.port() == 0 && !url.isSocketFile()) {
-      throw settings.refuse(flag, url + " has port 0, which nobody can connect to");
+      throw settings.refuse(flag, url + " has port 0, which cannot be advertised");
     }
     if (url.isWildcard()) {
       warnings.add(
-          "--%s: other machines cannot connect to %s; name an address of this machine"
+          "--%s: other machines cannot connect to %s; specify an address of this machine"
               .formatted(flag.flagName(), url));
     }
   }
@@ -124,7 +125,8 @@ final class AddressBuilder {
       throw settings.refuse(flag, "'" + text + "' " + e.line());
     }
     if (url.isSocketFile() && !OF_CLIENTS.contains(flag)) {
-      throw settings.refuse(flag, "'" + text + "' is a file; only clients are served there");
+      throw settings.refuse(
+          flag, "'" + text + "' is a Unix socket, which is supported only for client URLs");
     }
     return url;
   }
@@ -136,13 +138,13 @@ final class AddressBuilder {
     if (own == null) {
       throw settings.refuse(
           Flag.INITIAL_CLUSTER,
-          "does not hold this member, --name=%s; known are %s"
+          "does not include this member (--name=%s); it lists %s"
               .formatted(name, String.join(", ", members.keySet())));
     }
     if (!mayBeOnePlace(own, advertised) || !mayBeOnePlace(advertised, own)) {
       throw settings.refuse(
           Flag.INITIAL_CLUSTER,
-          "gives member %s the peer URLs %s, but --initial-advertise-peer-urls is %s"
+          "lists member %s with the peer URLs %s, but --initial-advertise-peer-urls is %s"
               .formatted(name, own, advertised));
     }
     var state =

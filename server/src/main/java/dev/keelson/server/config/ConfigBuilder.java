@@ -49,7 +49,7 @@ final class ConfigBuilder {
     String name = settings.text(Flag.NAME);
     if (!NAME.matcher(name).matches()) {
       throw settings.refuse(
-          Flag.NAME, "must be 1 to 255 characters without spaces, commas, '=' and slashes");
+          Flag.NAME, "must be 1 to 255 characters without spaces, commas, '=' or slashes");
     }
     var identity = identity(name);
     var listeners = addresses.listeners();
@@ -121,7 +121,7 @@ final class ConfigBuilder {
     var flag = Flag.LEASE_CHECKPOINT_INTERVAL;
     long nanos = typed.nanos(flag).orElse(0);
     if (nanos < LEAST_LEASE_CHECKPOINT_NANOS) {
-      throw settings.refuse(flag, "must be a time such as 10s or 5m, at least 1s");
+      throw settings.refuse(flag, "must be a duration such as 10s or 5m, at least 1s");
     }
     return nanos;
   }
@@ -133,7 +133,7 @@ final class ConfigBuilder {
       return DEFAULT_WATCH_PROGRESS_MILLIS; // as etcd does for its own default
     }
     if (nanos < LEAST_WATCH_PROGRESS_NANOS) {
-      throw settings.refuse(flag, "must be a time such as 5s or 10m, at least 100ms");
+      throw settings.refuse(flag, "must be a duration such as 5s or 10m, at least 100ms");
     }
     return nanos / 1_000_000;
   }
@@ -177,7 +177,8 @@ final class ConfigBuilder {
   private long duration(Flag flag) throws ConfigException {
     return typed
         .nanos(flag)
-        .orElseThrow(() -> settings.refuse(flag, "must be a time such as " + flag.defaultText()));
+        .orElseThrow(
+            () -> settings.refuse(flag, "must be a duration such as " + flag.defaultText()));
   }
 
   private ServerConfig.Auth auth() throws ConfigException {
@@ -191,7 +192,9 @@ final class ConfigBuilder {
     var origins = listed(Flag.CORS);
     for (var origin : origins) {
       if (!HttpPolicy.isValidOrigin(origin)) {
-        throw settings.refuse(Flag.CORS, "'" + origin + "' is no origin: scheme://host:port or *");
+        throw settings.refuse(
+            Flag.CORS,
+            "'" + origin + "' is not a valid origin; use scheme://host:port, loopback or *");
       }
     }
     return new HttpPolicy(
@@ -237,8 +240,8 @@ final class ConfigBuilder {
             () ->
                 settings.refuse(
                     Flag.AUTO_COMPACTION_RETENTION,
-                    "error parsing CompactionRetention: must be a time such as 5m or 1h30m, or a"
-                        + " number of hours"));
+                    "error parsing CompactionRetention: must be a duration such as 5m or 1h30m, or"
+                        + " a number of hours"));
   }
 
   private ServerConfig.Resources resources() throws ConfigException {
@@ -261,7 +264,8 @@ final class ConfigBuilder {
   private Optional<ServerConfig.Backup> backup() throws ConfigException {
     long nanos = typed.nanos(Flag.BACKUP_INTERVAL).orElse(-1);
     if (nanos < LEAST_BACKUP_NANOS) {
-      throw settings.refuse(Flag.BACKUP_INTERVAL, "must be a time such as 12h or 30m, at least 1m");
+      throw settings.refuse(
+          Flag.BACKUP_INTERVAL, "must be a duration such as 12h or 30m, at least 1m");
     }
     int keep = (int) typed.number(Flag.BACKUP_KEEP, 1, 1_000_000);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(nanos);
@@ -271,7 +275,7 @@ final class ConfigBuilder {
     long retention = TimeUnit.NANOSECONDS.toSeconds(typed.nanos(Flag.BACKUP_RETENTION).orElse(-1));
     if (retention < 1) {
       throw settings.refuse(
-          Flag.BACKUP_RETENTION, "must be a time such as 48h, or 168h for a week");
+          Flag.BACKUP_RETENTION, "must be a duration such as 48h, or 168h for a week");
     }
     int least = settings.has(Flag.BACKUP_KEEP) ? keep : 1;
     return backupLocation().map(at -> new ServerConfig.Backup(at, seconds, least, retention));
@@ -294,7 +298,7 @@ final class ConfigBuilder {
     long nanos = typed.nanos(Flag.SCRUB_INTERVAL).orElse(-1);
     if (nanos != 0 && nanos < LEAST_SCRUB_NANOS) {
       throw settings.refuse(
-          Flag.SCRUB_INTERVAL, "must be 0, or a time such as 12h or 30m, at least 1s");
+          Flag.SCRUB_INTERVAL, "must be 0, or a duration such as 12h or 30m, at least 1s");
     }
     return new ServerConfig.Scrub(nanos, typed.bytes(Flag.SCRUB_RATE_BYTES, 1, Long.MAX_VALUE));
   }

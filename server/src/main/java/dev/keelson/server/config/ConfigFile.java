@@ -101,7 +101,7 @@ final class ConfigFile {
     }
     var former = into.put(flag, new Settings.Given(withUnit(flag, text), fileName + ": " + key));
     if (former != null) {
-      throw refuse("'" + key + "' is there twice");
+      throw refuse("'" + key + "' is specified more than once");
     }
   }
 
@@ -148,9 +148,9 @@ final class ConfigFile {
       var mark = e.getProblemMark();
       String where = mark == null ? "" : " line " + (mark.getLine() + 1);
       throw ConfigException.invalid(
-          "--config-file=" + fileName + where + ": no valid YAML, " + oneLine(e.getProblem()));
+          "--config-file=" + fileName + where + ": invalid YAML: " + oneLine(e.getProblem()));
     } catch (YAMLException e) {
-      throw refuse("no valid YAML, " + oneLine(e.getMessage()));
+      throw refuse("invalid YAML: " + oneLine(e.getMessage()));
     }
     return switch (document) {
       case null -> Map.of();

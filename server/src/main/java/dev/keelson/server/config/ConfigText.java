@@ -29,7 +29,8 @@ final class ConfigText {
       return text.startsWith(MARK) ? text.substring(MARK.length()) : text;
     } catch (CharacterCodingException e) {
       long line = 1 + lineEnds(bytes, rest.position());
-      throw new IOException("line " + line + " is not in " + charset + "; save the file as UTF-8");
+      throw new IOException(
+          "line " + line + " is not valid " + charset + "; save the file as UTF-8");
     }
   }
 

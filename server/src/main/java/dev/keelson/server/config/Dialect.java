@@ -40,7 +40,7 @@ enum Dialect {
       return Optional.empty();
     }
     if (this == KEELSON || !flag.mayBeMissing()) {
-      return Optional.of("is etcd's and not available in this version of Keelson");
+      return Optional.of("is an etcd setting that this version of Keelson does not support");
     }
     return flagName.equals(FeatureGates.FLAG)
         ? FeatureGates.mistakeIn(value)

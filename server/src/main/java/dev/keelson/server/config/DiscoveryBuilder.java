@@ -17,7 +17,11 @@ record DiscoveryBuilder(TypedSettings typed) {
     if (given.size() > 1) {
       throw typed
           .settings()
-          .refuse(given.get(1), "excludes --" + given.getFirst().flagName() + "; give one of them");
+          .refuse(
+              given.get(1),
+              "cannot be combined with --"
+                  + given.getFirst().flagName()
+                  + "; specify only one of them");
     }
     requireBoth(Flag.DISCOVERY_ENDPOINTS, Flag.DISCOVERY_TOKEN);
     requireBoth(Flag.DISCOVERY_TOKEN, Flag.DISCOVERY_ENDPOINTS);
@@ -29,14 +33,14 @@ record DiscoveryBuilder(TypedSettings typed) {
 
   private void requireBoth(Flag given, Flag missing) throws ConfigException {
     if (!text(given).isEmpty() && text(missing).isEmpty()) {
-      throw typed.settings().refuse(given, "needs --" + missing.flagName() + " as well");
+      throw typed.settings().refuse(given, "requires --" + missing.flagName() + " to be set");
     }
   }
 
   private Discovery.Registry registry() throws ConfigException {
     String token = text(Flag.DISCOVERY_TOKEN);
     if (token.contains("/")) {
-      throw typed.settings().refuse(Flag.DISCOVERY_TOKEN, "must have no slash");
+      throw typed.settings().refuse(Flag.DISCOVERY_TOKEN, "must not contain a slash");
     }
     var endpoints = typed.list(Flag.DISCOVERY_ENDPOINTS);
     var places = new ArrayList<String>();
@@ -95,7 +99,7 @@ record DiscoveryBuilder(TypedSettings typed) {
       return Optional.empty();
     }
     if (password.isEmpty() && colon < 0) {
-      throw typed.settings().refuse(Flag.DISCOVERY_USER, "needs --discovery-password as well");
+      throw typed.settings().refuse(Flag.DISCOVERY_USER, "requires --discovery-password to be set");
     }
     return Optional.of(
         password.isEmpty()

@@ -41,7 +41,8 @@ final class FeatureGates {
       }
       if (!NAMES.contains(name)) {
         String nearest = FlagSuggestion.nearest(name, NAMES).orElseThrow();
-        return Optional.of("has no gate '%s'; did you mean '%s'?".formatted(name, nearest));
+        return Optional.of(
+            "contains the unknown feature gate '%s'; did you mean '%s'?".formatted(name, nearest));
       }
       var isOn = Switch.parse(part.substring(equals + 1));
       if (equals < 0 || isOn.isEmpty()) {
@@ -50,7 +51,8 @@ final class FeatureGates {
       gates.put(name, isOn.get());
     }
     return isOn(gates, CHECKPOINT_PERSIST) && !isOn(gates, CHECKPOINT)
-        ? Optional.of("has %s=true, which needs %s=true".formatted(CHECKPOINT_PERSIST, CHECKPOINT))
+        ? Optional.of(
+            "sets %s=true, which requires %s=true".formatted(CHECKPOINT_PERSIST, CHECKPOINT))
         : Optional.empty();
   }
 

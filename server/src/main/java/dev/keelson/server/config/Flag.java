@@ -9,357 +9,384 @@ import java.util.Optional;
  * the help and the documentation are derived from this table.
  */
 public enum Flag {
-  NAME(Section.MEMBER, "name", "default", "name of this member, unique in its cluster"),
-  DATA_DIR(Section.MEMBER, "data-dir", "", "data directory (<name>.keelson when empty)"),
-  WAL_DIR(Section.MEMBER, "wal-dir", "", "log directory (<data-dir>/member/wal when empty)"),
+  NAME(Section.MEMBER, "name", "default", "name of this member; must be unique in the cluster"),
+  DATA_DIR(Section.MEMBER, "data-dir", "", "path to the data directory (default: <name>.keelson)"),
+  WAL_DIR(
+      Section.MEMBER, "wal-dir", "", "path to the WAL directory (default: <data-dir>/member/wal)"),
   LISTEN_CLIENT_URLS(
       Section.MEMBER,
       "listen-client-urls",
       "http://localhost:2379",
-      "where clients are served, http://, https://, unix:// or unixs://; hosts are IPs or"
-          + " localhost"),
+      "URLs to listen on for client traffic (http, https, unix or unixs); each host must be"
+          + " an IP address or localhost"),
   LISTEN_CLIENT_HTTP_URLS(
       Section.MEMBER,
       "listen-client-http-urls",
       "",
-      "where clients are served over HTTP alone; listen-client-urls then speak gRPC alone"),
+      "URLs to listen on for HTTP requests; if set, --listen-client-urls serves only gRPC"),
   LISTEN_METRICS_URLS(
       Section.MEMBER,
       "listen-metrics-urls",
       "",
-      "more places for /metrics, /health, /livez and /readyz, and nothing else"),
+      "additional URLs that serve only /metrics, /health, /livez and /readyz"),
   LISTEN_PEER_URLS(
       Section.MEMBER,
       "listen-peer-urls",
       "http://localhost:2380",
-      "where peers are served; hosts are IPs or localhost"),
+      "URLs to listen on for peer traffic; each host must be an IP address or localhost"),
 
   SOCKET_REUSE_PORT(
       Section.MEMBER,
       "socket-reuse-port",
       "false",
-      "share the ports above with processes that ask for it, too"),
+      "set SO_REUSEPORT on listeners, so that other processes can bind the same ports"),
   SOCKET_REUSE_ADDRESS(
       Section.MEMBER,
       "socket-reuse-address",
       "false",
-      "take ports on which connections of an earlier run linger; a member always does"),
+      "accepted for etcd compatibility; listeners always set SO_REUSEADDR"),
 
   ADVERTISE_CLIENT_URLS(
       Section.CLUSTER,
       "advertise-client-urls",
       "http://localhost:2379",
-      "client URLs told to others; required when listen-client-urls is given"),
+      "client URLs to advertise; required if --listen-client-urls is set"),
   INITIAL_ADVERTISE_PEER_URLS(
       Section.CLUSTER,
       "initial-advertise-peer-urls",
       "http://localhost:2380",
-      "peer URLs told to others"),
+      "peer URLs to advertise to the other members"),
   INITIAL_CLUSTER(
       Section.CLUSTER,
       "initial-cluster",
       "",
-      "members at the birth of the cluster, name=url,... (<name>=<initial-advertise-peer-urls>"
-          + " when empty)"),
-  INITIAL_CLUSTER_STATE(Section.CLUSTER, "initial-cluster-state", "new", "'new' or 'existing'"),
+      "members for bootstrapping the cluster, as name=url,... (default:"
+          + " <name>=<initial-advertise-peer-urls>)"),
+  INITIAL_CLUSTER_STATE(
+      Section.CLUSTER,
+      "initial-cluster-state",
+      "new",
+      "'new' to bootstrap a cluster, or 'existing' to join one"),
   INITIAL_CLUSTER_TOKEN(
       Section.CLUSTER,
       "initial-cluster-token",
       "etcd-cluster",
-      "keeps clusters apart that have equal members"),
+      "bootstrap token that distinguishes clusters with the same member list"),
   DISCOVERY_SRV(
       Section.CLUSTER,
       "discovery-srv",
       "",
-      "domain whose SRV records _etcd-server-ssl._tcp and _etcd-server._tcp name the members, in"
-          + " place of initial-cluster"),
+      "DNS domain whose SRV records (_etcd-server-ssl._tcp, _etcd-server._tcp) list the"
+          + " members; replaces --initial-cluster"),
   DISCOVERY_SRV_NAME(
       Section.CLUSTER,
       "discovery-srv-name",
       "",
-      "suffix of the service in these records: _etcd-server-<suffix>"),
+      "suffix of the SRV service name: _etcd-server-<suffix>"),
   DISCOVERY_ENDPOINTS(
       Section.CLUSTER,
       "discovery-endpoints",
       "",
-      "another cluster, host:port,..., where the members of a new one register, in place of"
-          + " initial-cluster"),
+      "endpoints (host:port,...) of the discovery cluster, where the members of a new"
+          + " cluster register; replaces --initial-cluster"),
   DISCOVERY_TOKEN(
       Section.CLUSTER,
       "discovery-token",
       "",
-      "name of the new cluster there; /_etcd/registry/<token>/_config/size has the number of its"
-          + " members"),
+      "name of the new cluster in the discovery cluster; the key"
+          + " /_etcd/registry/<token>/_config/size holds the number of members"),
   DISCOVERY_USER(
-      Section.CLUSTER, "discovery-user", "", "user of that cluster, name or name:password"),
-  DISCOVERY_PASSWORD(Section.CLUSTER, "discovery-password", "", "the user's password"),
+      Section.CLUSTER,
+      "discovery-user",
+      "",
+      "user for the discovery cluster, as name or name:password"),
+  DISCOVERY_PASSWORD(Section.CLUSTER, "discovery-password", "", "password for --discovery-user"),
   DISCOVERY_INSECURE_TRANSPORT(
       Section.CLUSTER,
       "discovery-insecure-transport",
       "true",
-      "speak to that cluster without TLS, unless an https:// endpoint or a file asks for it"),
+      "connect to the discovery cluster without TLS, unless an https:// endpoint or a"
+          + " certificate file is specified"),
   DISCOVERY_CACERT(
-      Section.CLUSTER, "discovery-cacert", "", "authorities of that cluster's certificates"),
-  DISCOVERY_CERT(Section.CLUSTER, "discovery-cert", "", "certificate that is shown to it"),
-  DISCOVERY_KEY(Section.CLUSTER, "discovery-key", "", "its private key"),
+      Section.CLUSTER,
+      "discovery-cacert",
+      "",
+      "CA certificate file for verifying the discovery cluster"),
+  DISCOVERY_CERT(
+      Section.CLUSTER, "discovery-cert", "", "client certificate file for the discovery cluster"),
+  DISCOVERY_KEY(Section.CLUSTER, "discovery-key", "", "private key file for --discovery-cert"),
   STRICT_RECONFIG_CHECK(
       Section.CLUSTER,
       "strict-reconfig-check",
       "true",
-      "refuse changes of the members that would leave no working majority"),
-  MAX_LEARNERS(Section.CLUSTER, "max-learners", "1", "learners that the cluster may have"),
+      "reject membership changes that would cause quorum loss"),
+  MAX_LEARNERS(Section.CLUSTER, "max-learners", "1", "maximum number of learners in the cluster"),
   AUTO_PROMOTE(
       Section.CLUSTER,
       "auto-promote",
       "false",
-      "if this member is a learner, let it vote once it has caught up"),
+      "promote this member from learner to voter once it has caught up"),
   FORCE_NEW_CLUSTER(
       Section.CLUSTER,
       "force-new-cluster",
       "false",
-      "make this member, with its data, the only one of its cluster: the majority is lost for"
-          + " good"),
+      "rebuild the cluster from this member and its data after permanent quorum loss"),
   REJOIN(
       Section.CLUSTER,
       "rejoin",
       "true",
-      "rejoin under a new id if the data is lost, was replaced or is an old copy"),
+      "rejoin automatically with a new ID if the member's data is lost, replaced or outdated"),
   HEARTBEAT_INTERVAL(
-      Section.CLUSTER, "heartbeat-interval", "100", "milliseconds between a leader's heartbeats"),
+      Section.CLUSTER,
+      "heartbeat-interval",
+      "100",
+      "interval between leader heartbeats, in milliseconds"),
   ELECTION_TIMEOUT(
       Section.CLUSTER,
       "election-timeout",
       "1000",
-      "milliseconds without a leader before an election; 5 heartbeats to 50000"),
+      "time without a leader before an election starts, in milliseconds; at least 5 times"
+          + " --heartbeat-interval and at most 50000"),
   // Not etcd's 10000: etcd writes a small file then, Keelson flushes the store.
   SNAPSHOT_COUNT(
       Section.CLUSTER,
       "snapshot-count",
       "1000000",
-      "applied entries after which the store is flushed and the log behind it may go; at most one"
-          + " flush in as many milliseconds, so that etcd's 10000 does no harm"),
+      "number of applied entries that triggers a store flush, after which the Raft log can"
+          + " be truncated; a value of N triggers at most one flush every N milliseconds"),
   SNAPSHOT_CATCHUP_ENTRIES(
       Section.CLUSTER,
       "snapshot-catchup-entries",
       "5000",
-      "log entries kept behind that point for late followers"),
+      "number of Raft log entries to keep after truncation, so that slow followers catch up"),
 
   LEASE_CHECKPOINT_INTERVAL(
       Section.CLUSTER,
       "lease-checkpoint-interval",
       "5m",
-      "time between two records of what is left of a long lease; at least 1s"),
+      "interval between checkpoints of the remaining TTL of long leases; at least 1s"),
 
   QUOTA_BACKEND_BYTES(
       Section.LIMITS,
       "quota-backend-bytes",
       "0",
-      "largest store; 0 is two fifths of its disk, a negative number is no quota"),
+      "storage quota in bytes; 0 means 40% of the disk, and a negative value disables it"),
   AUTO_COMPACTION_MODE(
       Section.LIMITS,
       "auto-compaction-mode",
       "periodic",
-      "'periodic' keeps the history of a time, 'revision' a number of revisions"),
+      "'periodic' to retain history by age, or 'revision' to retain a number of revisions"),
   AUTO_COMPACTION_RETENTION(
       Section.LIMITS,
       "auto-compaction-retention",
       "0",
-      "history that is kept: 5m, 1h30m, a plain number for hours, or a number of revisions; 0 keeps"
-          + " all"),
+      "history to retain: a duration (5m, 1h30m) or a number of hours in periodic mode, a"
+          + " number of revisions in revision mode; 0 disables auto-compaction"),
   MAX_REQUEST_BYTES(
-      Section.LIMITS, "max-request-bytes", "1572864", "largest client request; at most 32MiB"),
-  MAX_TXN_OPS(Section.LIMITS, "max-txn-ops", "128", "operations in one branch of a transaction"),
+      Section.LIMITS,
+      "max-request-bytes",
+      "1572864",
+      "maximum size of a client request in bytes; at most 32MiB"),
+  MAX_TXN_OPS(Section.LIMITS, "max-txn-ops", "128", "maximum operations in one transaction branch"),
   // Not etcd's four thousand million: every stream costs memory (MEM-bound).
   MAX_CONCURRENT_STREAMS(
       Section.LIMITS,
       "max-concurrent-streams",
       "10000",
-      "requests and watches at one time on one client connection"),
+      "maximum number of concurrent requests and streams per client connection"),
   // Not etcd's 5s: shells and proxies ping more often, and a ping costs next to nothing.
   GRPC_KEEPALIVE_MIN_TIME(
       Section.LIMITS,
       "grpc-keepalive-min-time",
       "1s",
-      "time that a client must leave between two pings; one that does not is disconnected"),
+      "minimum interval between client pings; clients that ping more often are disconnected"),
   GRPC_KEEPALIVE_INTERVAL(
       Section.LIMITS,
       "grpc-keepalive-interval",
       "2h",
-      "silence of a client after which the member pings it; 0 is never"),
+      "idle time after which the member pings a client; 0 disables pings"),
   GRPC_KEEPALIVE_TIMEOUT(
       Section.LIMITS,
       "grpc-keepalive-timeout",
       "20s",
-      "time for the answer, after which the connection is closed; 0 is no ping either"),
+      "time to wait for a ping response before closing the connection; 0 disables pings"),
   WATCH_PROGRESS_NOTIFY_INTERVAL(
       Section.LIMITS,
       "watch-progress-notify-interval",
       "10m",
-      "time between two progress messages to an idle watch that asked for them; at least 100ms"),
+      "interval between progress notifications for idle watches that request them; at least"
+          + " 100ms"),
   CORS(
       Section.LIMITS,
       "cors",
       "*",
-      "origins whose pages may read answers over HTTP, scheme://host:port,...; '*' for all;"
-          + " 'loopback' adds pages on loopback addresses and refuses all unlisted origins"),
+      "origins allowed to read HTTP responses (CORS), as scheme://host:port,...; '*' allows"
+          + " all; 'loopback' allows loopback origins and rejects requests from unlisted origins"),
   HOST_WHITELIST(
       Section.LIMITS,
       "host-whitelist",
       "*",
-      "host names by which the client port may be called over HTTP, name,...; '*' for all"),
+      "host names accepted in the Host header of HTTP requests without TLS; '*' allows all"),
 
   ENABLE_GRPC_GATEWAY(
-      Section.LIMITS, "enable-grpc-gateway", "true", "serve the API as JSON too, below /v3/"),
+      Section.LIMITS, "enable-grpc-gateway", "true", "enable the JSON gateway under /v3/"),
 
   CERT_FILE(
       Section.TLS,
       "cert-file",
       "",
-      "certificate for clients, with its chain, in PEM; for https://"),
-  KEY_FILE(Section.TLS, "key-file", "", "its private key, in PEM: PKCS#1, SEC1 or PKCS#8"),
+      "server certificate file for https:// client URLs (PEM, including the chain)"),
+  KEY_FILE(
+      Section.TLS,
+      "key-file",
+      "",
+      "private key file for --cert-file (PEM: PKCS#1, SEC1 or PKCS#8)"),
   TRUSTED_CA_FILE(
       Section.TLS,
       "trusted-ca-file",
       "",
-      "authorities of clients' certificates, in PEM; clients then need one"),
+      "CA certificate file for verifying clients (PEM); makes client certificates mandatory"),
   CLIENT_CERT_AUTH(
       Section.TLS,
       "client-cert-auth",
       "false",
-      "demand a certificate of clients; its common name is their user"),
+      "require client certificates, and use their common name (CN) as the user name"),
   CLIENT_CERT_ALLOWED_HOSTNAME(
       Section.TLS,
       "client-cert-allowed-hostname",
       "",
-      "names of which a client's certificate must be valid for one, name,..."),
+      "comma-separated host names; a client certificate must be valid for one of them"),
   CLIENT_CRL_FILE(
-      Section.TLS, "client-crl-file", "", "revocation list for clients' certificates, DER or PEM"),
+      Section.TLS, "client-crl-file", "", "certificate revocation list for clients (DER or PEM)"),
   CLIENT_CERT_FILE(
       Section.TLS,
       "client-cert-file",
       "",
-      "certificate for connections of the member's own to the client port; cert-file when empty"),
-  CLIENT_KEY_FILE(Section.TLS, "client-key-file", "", "its private key"),
+      "certificate file for the member's own connections to its client port (default:"
+          + " --cert-file)"),
+  CLIENT_KEY_FILE(Section.TLS, "client-key-file", "", "private key file for --client-cert-file"),
   AUTO_TLS(
       Section.TLS,
       "auto-tls",
       "false",
-      "issue a certificate for clients unless there is one; they can't verify it"),
+      "generate a self-signed certificate for client URLs if none is configured"),
   PEER_CERT_FILE(
       Section.TLS,
       "peer-cert-file",
       "",
-      "certificate for peers, with its chain, in PEM; for https:// between members"),
-  PEER_KEY_FILE(Section.TLS, "peer-key-file", "", "its private key"),
+      "certificate file for https:// peer URLs (PEM, including the chain)"),
+  PEER_KEY_FILE(Section.TLS, "peer-key-file", "", "private key file for --peer-cert-file"),
   PEER_TRUSTED_CA_FILE(
       Section.TLS,
       "peer-trusted-ca-file",
       "",
-      "authorities of peers' certificates, in PEM; peers then need one"),
+      "CA certificate file for verifying peers (PEM); makes peer certificates mandatory"),
   PEER_CLIENT_CERT_AUTH(
-      Section.TLS, "peer-client-cert-auth", "false", "demand a certificate of peers"),
+      Section.TLS, "peer-client-cert-auth", "false", "require client certificates from peers"),
   PEER_CERT_ALLOWED_CN(
       Section.TLS,
       "peer-cert-allowed-cn",
       "",
-      "common names of which a peer's certificate must have one, name,..."),
+      "comma-separated common names (CN); a peer certificate must have one of them"),
   PEER_CERT_ALLOWED_HOSTNAME(
       Section.TLS,
       "peer-cert-allowed-hostname",
       "",
-      "names of which a peer's certificate must be valid for one, name,..."),
+      "comma-separated host names; a peer certificate must be valid for one of them"),
   PEER_CRL_FILE(
-      Section.TLS, "peer-crl-file", "", "revocation list for peers' certificates, DER or PEM"),
+      Section.TLS, "peer-crl-file", "", "certificate revocation list for peers (DER or PEM)"),
   PEER_CLIENT_CERT_FILE(
       Section.TLS,
       "peer-client-cert-file",
       "",
-      "certificate for connections to peers; peer-cert-file when empty"),
-  PEER_CLIENT_KEY_FILE(Section.TLS, "peer-client-key-file", "", "its private key"),
+      "certificate file for outgoing peer connections (default: --peer-cert-file)"),
+  PEER_CLIENT_KEY_FILE(
+      Section.TLS, "peer-client-key-file", "", "private key file for --peer-client-cert-file"),
   PEER_AUTO_TLS(
       Section.TLS,
       "peer-auto-tls",
       "false",
-      "issue a certificate for peers unless there is one; they can't verify it"),
+      "generate a self-signed certificate for peer URLs if none is configured"),
   PEER_SKIP_CLIENT_SAN_VERIFICATION(
       Section.TLS,
       "peer-skip-client-san-verification",
       "false",
-      "let a peer connect from an address that its certificate does not name"),
+      "accept a peer whose address is not in its certificate's subject alternative names"),
   SELF_SIGNED_CERT_VALIDITY(
       Section.TLS,
       "self-signed-cert-validity",
       "1",
-      "years that certificates of auto-tls and peer-auto-tls are valid"),
+      "validity in years of certificates generated by --auto-tls and --peer-auto-tls"),
   CIPHER_SUITES(
       Section.TLS,
       "cipher-suites",
       "",
-      "suites of TLS 1.2 in the order of preference, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256,..."),
-  TLS_MIN_VERSION(Section.TLS, "tls-min-version", "TLS1.2", "'TLS1.2' or 'TLS1.3'"),
-  TLS_MAX_VERSION(Section.TLS, "tls-max-version", "", "the same; the newest when empty"),
+      "comma-separated TLS 1.2 cipher suites in order of preference, such as"
+          + " TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"),
+  TLS_MIN_VERSION(
+      Section.TLS, "tls-min-version", "TLS1.2", "minimum TLS version: 'TLS1.2' or 'TLS1.3'"),
+  TLS_MAX_VERSION(Section.TLS, "tls-max-version", "", "maximum TLS version (default: the newest)"),
 
   AUTH_TOKEN(
       Section.AUTH,
       "auth-token",
       "simple",
-      "tokens that a login hands out: 'simple', 'jwt,sign-method=M,...' or empty for none"),
+      "type of authentication token: 'simple', 'jwt,sign-method=M,...', or empty for none"),
   AUTH_TOKEN_TTL(
       Section.AUTH,
       "auth-token-ttl",
       "300",
-      "seconds that a simple token lives without being used"),
+      "time in seconds after which an unused simple token expires"),
   BCRYPT_COST(
       Section.AUTH,
       "bcrypt-cost",
       "10",
-      "cost of a password's hash, 4 to 31; each step doubles it"),
+      "bcrypt cost of password hashes, from 4 to 31; each step doubles the hashing time"),
 
   WAL_SEGMENT_BYTES(
-      Section.RESOURCES, "wal-segment-bytes", "67108864", "size of one file of the log"),
+      Section.RESOURCES, "wal-segment-bytes", "67108864", "size of each WAL segment file"),
   WAL_CACHE_BYTES(
       Section.RESOURCES,
       "wal-cache-bytes",
       "1048576",
-      "recent log entries kept in memory for followers"),
+      "size of the in-memory cache of recent Raft log entries for followers"),
   BLOCK_CACHE_BYTES(
       Section.RESOURCES,
       "block-cache-bytes",
       "134217728",
-      "blocks of the store kept in memory; less by default beside a small heap"),
+      "size of the store's block cache; the default is reduced for small heaps"),
   MEMTABLE_BYTES(
       Section.RESOURCES,
       "memtable-bytes",
       "67108864",
-      "changes gathered in memory before the store writes them; less by default beside a small"
-          + " heap"),
+      "size of the store's in-memory write buffer; the default is reduced for small heaps"),
   SNAPSHOT_SEND_RATE_BYTES(
       Section.RESOURCES,
       "snapshot-send-rate-bytes",
       "0",
-      "bytes a second when a snapshot is sent to a follower; 0 is no bound"),
+      "rate limit for sending snapshots to followers, in bytes per second; 0 is unlimited"),
   SNAPSHOT_SAVE_RATE_BYTES(
       Section.RESOURCES,
       "snapshot-save-rate-bytes",
       "0",
-      "bytes a second that are read while clients save snapshots, each of which reads the store"
-          + " twice; 0 is no bound"),
+      "rate limit for reading the store when clients save snapshots, in bytes per second;"
+          + " each snapshot reads the store twice; 0 is unlimited"),
 
   SCRUB_INTERVAL(
       Section.RESOURCES,
       "scrub-interval",
       "24h",
-      "time from one reading of all files for damage to the next; 0 is never"),
+      "interval between scrubs, which check all files for corruption; 0 disables them"),
   SCRUB_RATE_BYTES(
-      Section.RESOURCES, "scrub-rate-bytes", "5000000", "bytes a second of that reading"),
+      Section.RESOURCES, "scrub-rate-bytes", "5000000", "scrub rate limit in bytes per second"),
 
   BACKUP_DIR(
       Section.BACKUP,
       "backup-dir",
       "",
-      "directory or s3://BUCKET/PREFIX for backups that the leader writes; the members of a cluster"
-          + " may share it. Without it none are written"),
-  BACKUP_INTERVAL(Section.BACKUP, "backup-interval", "1h", "time from one backup to the next"),
+      "directory or s3://BUCKET/PREFIX to which the leader writes backups; members of one"
+          + " cluster can share it; empty disables backups"),
+  BACKUP_INTERVAL(Section.BACKUP, "backup-interval", "1h", "interval between full backups"),
   BACKUP_KEEP(
       Section.BACKUP,
       "backup-keep",
@@ -373,65 +400,69 @@ public enum Flag {
       "how long each backup is kept, such as 168h; by default --backup-keep times"
           + " --backup-interval"),
 
-  LOG_LEVEL(Section.LOG, "log-level", "info", "'debug', 'info', 'warn' or 'error'"),
+  LOG_LEVEL(Section.LOG, "log-level", "info", "log level: 'debug', 'info', 'warn' or 'error'"),
   LOG_FORMAT(
       Section.LOG,
       "log-format",
       "console",
-      "'console' for people, or 'json' with etcd's field names"),
+      "log format: 'console' for plain text, or 'json' with etcd's field names"),
   LOG_OUTPUTS(
-      Section.LOG, "log-outputs", "default", "'stderr', which is the default, 'stdout' and files"),
+      Section.LOG,
+      "log-outputs",
+      "default",
+      "comma-separated log destinations: 'stderr' (or 'default'), 'stdout' or file paths"),
   ENABLE_LOG_ROTATION(
       Section.LOG,
       "enable-log-rotation",
       "false",
-      "begin a new file when that of log-outputs is full"),
+      "rotate the log file specified by --log-outputs"),
   LOG_ROTATION_CONFIG_JSON(
       Section.LOG,
       "log-rotation-config-json",
       "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\":"
           + " false}",
-      "when: MiB of a file, then days and number of former files that are kept, 0 for all"),
+      "log rotation settings: maxsize is the file size in MiB; maxage (days) and maxbackups"
+          + " (count) limit the rotated files, and 0 keeps all"),
   WARNING_APPLY_DURATION(
       Section.LOG,
       "warning-apply-duration",
       "100ms",
-      "time to apply a batch of writes above which it is logged and counted"),
+      "log a warning if applying a batch of writes takes longer than this duration"),
   WARNING_UNARY_REQUEST_DURATION(
       Section.LOG,
       "warning-unary-request-duration",
       "300ms",
-      "time to answer a request above which it is logged; one line a second for each method"),
-  METRICS(Section.LOG, "metrics", "basic", "'basic', or 'extensive' for the duration of calls too"),
+      "log a warning if a unary request takes longer than this duration; at most one line"
+          + " per second for each method"),
+  METRICS(
+      Section.LOG, "metrics", "basic", "'basic', or 'extensive' to add gRPC latency histograms"),
   ENABLE_DISTRIBUTED_TRACING(
       Section.LOG,
       "enable-distributed-tracing",
       "false",
-      "send calls as spans to an OpenTelemetry collector: those that their client traces, and some"
-          + " more"),
+      "export traces of client requests to an OpenTelemetry collector"),
   DISTRIBUTED_TRACING_ADDRESS(
       Section.LOG,
       "distributed-tracing-address",
       "localhost:4317",
-      "where it takes OTLP over gRPC, without TLS"),
+      "address of the collector (OTLP over gRPC, without TLS)"),
   DISTRIBUTED_TRACING_SERVICE_NAME(
       Section.LOG,
       "distributed-tracing-service-name",
       "etcd",
-      "service that the spans belong to, the same for all members"),
+      "service name in traces; use the same name on all members"),
   DISTRIBUTED_TRACING_INSTANCE_ID(
       Section.LOG,
       "distributed-tracing-instance-id",
       "",
-      "name of this member there, unique in the service"),
+      "instance ID of this member in traces; must be unique within the service"),
   DISTRIBUTED_TRACING_SAMPLING_RATE(
       Section.LOG,
       "distributed-tracing-sampling-rate",
       "0",
-      "calls of a million that are sent though their client does not trace them"),
+      "samples per million requests without trace context"),
 
-  CONFIG_FILE(
-      Section.COMMAND, "config-file", "", "YAML file of these settings; flags and environment win"),
+  CONFIG_FILE(Section.COMMAND, "config-file", "", "path to a YAML configuration file"),
   VERSION(Section.COMMAND, "version", "false", "print the version and exit"),
   HELP(Section.COMMAND, "help", "false", "print this help and exit"),
   /** For the supervisor: its members must end with it, even when it is killed. */
@@ -446,7 +477,7 @@ public enum Flag {
     AUTH("Authentication"),
     RESOURCES("Resources"),
     BACKUP("Backups"),
-    LOG("Log"),
+    LOG("Logging, metrics and tracing"),
     COMMAND("Command"),
     HIDDEN("");
 

@@ -47,7 +47,7 @@ final class Flags {
   private static String nameIn(String word) throws ConfigException {
     if (!word.startsWith("-") || word.equals("-") || word.equals("--")) {
       throw ConfigException.badUsage(
-          "'" + word + "' is no flag; every setting is given as --flag=value");
+          "'" + word + "' is not a flag; specify each setting as --flag=value");
     }
     return word.startsWith("--") ? word.substring(2) : word.substring(1);
   }
@@ -92,18 +92,18 @@ final class Flags {
   static String help(Dialect dialect) {
     String program = dialect == Dialect.ETCD ? "etcd" : "keelson server";
     var lines = new ArrayList<String>();
-    lines.add(program + ": run one member");
+    lines.add(program + ": run a cluster member");
     lines.add("");
     lines.add("Usage: " + program + " [--flag=value ...]");
     lines.add("");
     lines.add(
-        "Each flag may also be given as environment variable, %s for --name,"
+        "You can also set each flag with an environment variable (%s for --name)"
             .formatted(dialect.variable("name")));
-    lines.add("or in the file that --config-file names.");
+    lines.add("or in the file specified by --config-file.");
     if (dialect == Dialect.ETCD) {
       lines.add(
-          "Other flags of etcd are accepted without effect, unless the member or its cluster");
-      lines.add("would not be what they ask for.");
+          "Other etcd flags are accepted and ignored. A flag is rejected if ignoring it would");
+      lines.add("change the requested durability or cluster membership.");
     }
     for (Flag.Section section : Flag.Section.values()) {
       if (section == Flag.Section.HIDDEN) {

@@ -27,9 +27,9 @@ public record HeapShare(long heapBytes) {
         : Optional.of(
             "a heap of "
                 + (heapBytes >> 20)
-                + " MiB is too small to delete 100,000 keys at once, by a request or at the end of"
-                + " a lease: that ends this member, at each start again, until it has 384 MiB of"
-                + " memory or KEELSON_JAVA_OPTS=-Xmx192m");
+                + " MiB is too small to delete 100,000 keys in one request or lease expiry. Such a"
+                + " delete causes a crash loop. Give the member 384 MiB of memory, or set"
+                + " KEELSON_JAVA_OPTS=-Xmx192m");
   }
 
   /** The size of something that takes so much beside the usual heap, or a larger one. */

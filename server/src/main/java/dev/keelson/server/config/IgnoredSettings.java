@@ -28,7 +28,8 @@ final class IgnoredSettings {
   List<String> warnings() {
     var warnings = new ArrayList<String>();
     if (!etcds.isEmpty()) {
-      warnings.add("settings of etcd without effect here: " + String.join(", ", etcds));
+      warnings.add(
+          "ignored etcd settings that have no effect in Keelson: " + String.join(", ", etcds));
     }
     if (!unknown.isEmpty()) {
       warnings.add("unknown settings: " + String.join(", ", unknown));

@@ -34,7 +34,7 @@ public final class InitialMembers {
             "%s belongs to two members, %s and %s".formatted(url, owner, member));
       }
       if (!given.add(url)) {
-        throw ConfigException.invalid("%s is there twice for member %s".formatted(url, member));
+        throw ConfigException.invalid("%s is listed twice for member %s".formatted(url, member));
       }
       members.computeIfAbsent(member, _ -> new ArrayList<>()).add(url);
     }
@@ -49,10 +49,11 @@ public final class InitialMembers {
       throw ConfigException.invalid("'" + text + "' " + e.line());
     }
     if (url.isSocketFile()) {
-      throw ConfigException.invalid("'" + text + "' is a file; only clients are served there");
+      throw ConfigException.invalid(
+          "'" + text + "' is a Unix socket, which is supported only for client URLs");
     }
     if (url.port() == 0) {
-      throw ConfigException.invalid(url + " has port 0, which nobody can connect to");
+      throw ConfigException.invalid(url + " has port 0, which cannot be advertised");
     }
     return url;
   }

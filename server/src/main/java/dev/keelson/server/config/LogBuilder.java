@@ -76,12 +76,12 @@ record LogBuilder(TypedSettings typed) {
     try {
       json = JsonParser.parseString(text.isBlank() ? "{}" : text).getAsJsonObject();
     } catch (JsonParseException | IllegalStateException e) {
-      throw refuse("is no JSON object, such as {\"maxsize\": 100, \"maxbackups\": 5}");
+      throw refuse("must be a JSON object, such as {\"maxsize\": 100, \"maxbackups\": 5}");
     }
     for (String key : json.keySet()) {
       if (!ROTATION_KEYS.contains(key)) {
         String nearest = FlagSuggestion.nearest(key, ROTATION_KEYS).orElseThrow();
-        throw refuse("has no key '%s'; did you mean '%s'?".formatted(key, nearest));
+        throw refuse("contains the unknown key '%s'; did you mean '%s'?".formatted(key, nearest));
       }
     }
     int mebibytes = number(json, "maxsize");
@@ -100,7 +100,7 @@ record LogBuilder(TypedSettings typed) {
     }
     var number = WholeNumber.parse(value.toString());
     if (number.isEmpty() || number.getAsLong() < 0 || number.getAsLong() > Integer.MAX_VALUE) {
-      throw refuse("'" + key + "' must be a whole number, 0 or more");
+      throw refuse("'" + key + "' must be an integer, 0 or more");
     }
     return (int) number.getAsLong();
   }

@@ -46,12 +46,12 @@ public record MemberUrl(String scheme, String host, int port) {
     // A final slash is accepted; a path would mean a server behind a proxy.
     String authority = rest.endsWith("/") ? rest.substring(0, rest.length() - 1) : rest;
     if (authority.contains("/") || authority.contains("?") || authority.contains("#")) {
-      throw ConfigException.invalid("must have no path, only " + scheme + "://host:port");
+      throw ConfigException.invalid("must not have a path; use " + scheme + "://host:port");
     }
     int colon = authority.lastIndexOf(':');
     boolean insideBrackets = colon < authority.lastIndexOf(']');
     if (colon < 1 || insideBrackets) {
-      throw ConfigException.invalid("has no port, must have the form " + scheme + "://host:port");
+      throw ConfigException.invalid("has no port; use " + scheme + "://host:port");
     }
     return new MemberUrl(
         scheme, host(authority.substring(0, colon)), port(authority.substring(colon + 1)));
@@ -59,11 +59,11 @@ public record MemberUrl(String scheme, String host, int port) {
 
   private static MemberUrl parseSocketFile(String scheme, String path) throws ConfigException {
     if (path.isEmpty()) {
-      throw ConfigException.invalid("has no path, must have the form " + scheme + ":///path");
+      throw ConfigException.invalid("has no path; use " + scheme + ":///path");
     }
     if (path.getBytes(StandardCharsets.UTF_8).length > MAX_SOCKET_PATH_BYTES) {
       throw ConfigException.invalid(
-          "is too long: the path of a socket has at most " + MAX_SOCKET_PATH_BYTES + " bytes");
+          "is too long: a Unix socket path is limited to " + MAX_SOCKET_PATH_BYTES + " bytes");
     }
     return new MemberUrl(scheme, path, 0);
   }
@@ -74,13 +74,14 @@ public record MemberUrl(String scheme, String host, int port) {
       if (IPV6.matcher(address).matches()) {
         return address;
       }
-      throw ConfigException.invalid("'" + text + "' is no IPv6 address");
+      throw ConfigException.invalid("'" + text + "' is not a valid IPv6 address");
     }
     if (text.contains(":")) {
-      throw ConfigException.invalid("an IPv6 address must stand in brackets: http://[::1]:2379");
+      throw ConfigException.invalid(
+          "an IPv6 address must be enclosed in brackets: http://[::1]:2379");
     }
     if (!HOST_NAME.matcher(text).matches()) {
-      throw ConfigException.invalid("'" + text + "' is no host name and no IP address");
+      throw ConfigException.invalid("'" + text + "' is not a valid host name or IP address");
     }
     return text;
   }

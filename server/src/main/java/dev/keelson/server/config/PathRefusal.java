@@ -12,7 +12,7 @@ public final class PathRefusal {
   public static String reason(InvalidPathException refused) {
     boolean ascii = refused.getInput().chars().allMatch(c -> c <= LAST_ASCII);
     return ascii
-        ? "is no valid path"
-        : "has letters that the locale does not know; set LC_ALL=C.UTF-8";
+        ? "is not a valid path"
+        : "contains characters that the current locale cannot encode; set LC_ALL=C.UTF-8";
   }
 }

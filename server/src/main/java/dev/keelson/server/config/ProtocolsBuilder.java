@@ -25,7 +25,8 @@ record ProtocolsBuilder(TypedSettings typed) {
           .settings()
           .refuse(
               Flag.CIPHER_SUITES,
-              "are suites of TLS 1.2, which --tls-min-version=TLS1.3 excludes; leave them out");
+              "applies only to TLS 1.2, which --tls-min-version=TLS1.3 disables; remove one of"
+                  + " the flags");
     }
     List<String> versions =
         from13 ? List.of(TLS_1_3) : upTo12 ? List.of(TLS_1_2) : List.of(TLS_1_2, TLS_1_3);
@@ -51,7 +52,7 @@ record ProtocolsBuilder(TypedSettings typed) {
                       typed
                           .settings()
                           .refuse(
-                              Flag.CIPHER_SUITES, "'" + name + "' is no suite that etcd knows")));
+                              Flag.CIPHER_SUITES, "'" + name + "' is not a known cipher suite")));
     }
     return suites;
   }

@@ -67,7 +67,7 @@ final class SettingsReader {
       return withDefaults(given.over(variables.byFormerNames()));
     }
     warnings.add(
-        "all settings come from %s; other flags and variables are passed over"
+        "all settings are read from %s; other flags and environment variables are ignored"
             .formatted(naming.text(Flag.CONFIG_FILE)));
     return withDefaults(file(naming));
   }
@@ -88,7 +88,7 @@ final class SettingsReader {
     try {
       return ConfigFile.parse(dialect, name, files.read(Path.of(name)), ignored);
     } catch (NoSuchFileException e) {
-      throw given.refuse(Flag.CONFIG_FILE, "there is no such file");
+      throw given.refuse(Flag.CONFIG_FILE, "the file does not exist");
     } catch (InvalidPathException e) {
       throw given.refuse(Flag.CONFIG_FILE, PathRefusal.reason(e));
     } catch (IOException e) {

@@ -101,7 +101,8 @@ final class TlsBuilder {
     var hostNames = typed.list(Flag.PEER_CERT_ALLOWED_HOSTNAME);
     if (!commonNames.isEmpty() && !hostNames.isEmpty()) {
       throw settings.refuse(
-          Flag.PEER_CERT_ALLOWED_CN, "excludes --peer-cert-allowed-hostname; give one of them");
+          Flag.PEER_CERT_ALLOWED_CN,
+          "cannot be combined with --peer-cert-allowed-hostname; specify only one of them");
     }
     return new Allowed(commonNames, hostNames, typed.isOn(Flag.PEER_SKIP_CLIENT_SAN_VERIFICATION));
   }
@@ -169,7 +170,7 @@ final class TlsBuilder {
       if (certificateFile.isPresent() != keyFile.isPresent()) {
         Flag given = certificateFile.isPresent() ? certificate : key;
         Flag missing = certificateFile.isPresent() ? key : certificate;
-        throw settings.refuse(given, "needs --" + missing.flagName() + " as well");
+        throw settings.refuse(given, "requires --" + missing.flagName() + " to be set");
       }
       return certificateFile.map(file -> new CertificateFiles(file, keyFile.orElseThrow()));
     }
@@ -182,7 +183,7 @@ final class TlsBuilder {
               .orElse(plane.urls.getFirst());
       return settings.refuse(
           flag,
-          "https needs --%s and --%s, or --%s"
+          "https requires --%s and --%s, or --%s"
               .formatted(
                   plane.certificate.flagName(), plane.key.flagName(), plane.automatic.flagName()));
     }
@@ -191,7 +192,7 @@ final class TlsBuilder {
       Flag given = certificate ? plane.certificate : demanded ? plane.demanded : plane.automatic;
       if (certificate || demanded || automatic) {
         warnings.add(
-            "--%s is given, but connections are not encrypted: --%s has no https:// URL"
+            "--%s is set, but connections are not encrypted: --%s has no https:// URL"
                 .formatted(given.flagName(), plane.urls.getFirst().flagName()));
       }
     }

@@ -28,7 +28,8 @@ record TracingBuilder(TypedSettings typed) {
     String text = text(Flag.DISTRIBUTED_TRACING_ADDRESS);
     var url = url(text.contains("://") ? text : SCHEME + text);
     if (!url.scheme().equals("http") || url.port() == 0) {
-      throw refuse("must have the form host:port; a collector is spoken to without TLS");
+      throw refuse(
+          "must have the form host:port; TLS connections to the collector are not supported");
     }
     return url.toString().substring(SCHEME.length());
   }

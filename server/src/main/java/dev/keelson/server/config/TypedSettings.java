@@ -59,7 +59,7 @@ record TypedSettings(Settings settings) {
     long value =
         WholeNumber.parse(settings.text(flag).strip())
             .orElseThrow(
-                () -> settings.refuse(flag, "must be a whole number" + alsoWithin(least, most)));
+                () -> settings.refuse(flag, "must be an integer" + alsoWithin(least, most)));
     return within(flag, value, least, most);
   }
 

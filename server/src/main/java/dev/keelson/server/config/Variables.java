@@ -121,7 +121,8 @@ final class Variables {
       warnings.add("unknown environment variable " + variable);
     } else if (!etcds.get().asksForNothing(value)) {
       warnings.add(
-          "environment variable %s has no effect: --%s is etcd's and not available in this version"
+          ("environment variable %s has no effect: --%s is an etcd flag that this version does"
+                  + " not support")
               .formatted(variable, name));
     }
   }
@@ -133,7 +134,7 @@ final class Variables {
     unread.removeAll(OF_OTHERS);
     if (!unread.isEmpty()) {
       warnings.add(
-          "variables that '%s' does not read: %s; '%s' does"
+          "'%s' ignores these environment variables: %s; only '%s' reads them"
               .formatted(
                   read == Dialect.ETCD ? "keelson etcd" : "keelson server",
                   String.join(", ", unread),
@@ -153,6 +154,6 @@ final class Variables {
 
   private static ConfigException refuseBoth(String variable, String flagName) {
     return ConfigException.invalid(
-        "%s is set, and so is --%s: give only one of them".formatted(variable, flagName));
+        "both %s and --%s are set; specify only one of them".formatted(variable, flagName));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps the deadlines of leases in a running member: the thread of the lessor, the requests of
- * clients and peers, and the proposals that revoke leases.
+ * Lease expiry and renewal in a running member: the lessor thread, requests from clients and peers,
+ * and the proposals that revoke expired leases.
  */
 @NullMarked
 package dev.keelson.server.lease;

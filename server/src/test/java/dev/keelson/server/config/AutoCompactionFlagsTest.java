@@ -50,7 +50,7 @@ class AutoCompactionFlagsTest {
     "periodic, h, error parsing CompactionRetention",
     "periodic, 99999999999999999h, error parsing CompactionRetention",
     "periodic, 99999999, must be from 0",
-    "revision, 1h, must be a whole number",
+    "revision, 1h, must be an integer",
     "revision, -1, must be 0 or more"
   })
   void whatCannotBeMeantStopsTheStart(String mode, String retention, String line) {

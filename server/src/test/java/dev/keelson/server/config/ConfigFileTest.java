@@ -35,7 +35,7 @@ class ConfigFileTest {
     assertThat(run.warnings())
         .singleElement()
         .asString()
-        .startsWith("settings of etcd without effect here: ")
+        .startsWith("ignored etcd settings that have no effect in Keelson: ")
         .contains("max-wals")
         .doesNotContain("cert-file", "discovery-srv");
   }
@@ -55,7 +55,8 @@ class ConfigFileTest {
   void aSettingOfEtcdThatWouldChangeSomethingIsRefusedByItsName(String line, String key) {
     assertThat(refused(line))
         .isEqualTo(
-            "--config-file=m.yml: '%s' is etcd's and not available in this version of Keelson"
+            ("--config-file=m.yml: '%s' is an etcd setting that this version of Keelson"
+                    + " does not support")
                 .formatted(key));
   }
 
@@ -150,13 +151,13 @@ class ConfigFileTest {
                 ConfigException.INVALID,
                 "--config-file="
                     + file
-                    + ": cannot be read: line 2 is not in UTF-8; save the file as UTF-8"));
+                    + ": cannot be read: line 2 is not valid UTF-8; save the file as UTF-8"));
   }
 
   @Test
   void keysMayBeInAnyCaseButOnlyOnce() {
     assertThat(run("Name: a\nDATA-DIR: data\n").config().identity().name()).isEqualTo("a");
-    assertThat(refused("name: a\nName: b\n")).endsWith("'Name' is there twice");
+    assertThat(refused("name: a\nName: b\n")).endsWith("'Name' is specified more than once");
   }
 
   private ServerConfig saved(String text, Charset charset) throws IOException {

@@ -45,12 +45,12 @@ class ConnectionFlagsTest {
     assertThat(run.config().connections().leastPingNanos()).isEqualTo(5 * SECOND);
     assertThat(run.config().connections().reusePort()).isTrue();
     assertThat(run.config().warnings().applyNanos()).isEqualTo(SECOND / 5);
-    assertThat(run.warnings()).noneMatch(line -> line.contains("without effect"));
+    assertThat(run.warnings()).noneMatch(line -> line.contains("that have no effect"));
   }
 
   @Test
   void aTimeNeedsAUnit() {
     assertThatThrownBy(() -> ServerConfig.of("--grpc-keepalive-timeout=20"))
-        .hasMessage("--grpc-keepalive-timeout=20: must be a time such as 20s");
+        .hasMessage("--grpc-keepalive-timeout=20: must be a duration such as 20s");
   }
 }

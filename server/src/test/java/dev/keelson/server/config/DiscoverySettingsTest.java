@@ -20,16 +20,17 @@ class DiscoverySettingsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--initial-cluster=default=http://localhost:2380 --discovery-srv=a | excludes"
-            + " --initial-cluster; give one of them",
-        "--discovery-srv=a --discovery-endpoints=b:1 --discovery-token=t | excludes"
-            + " --discovery-srv",
-        "--discovery-token=t | --discovery-token=t: needs --discovery-endpoints as well",
-        "--discovery-endpoints=a --discovery-token=t | has no port, must have the form",
+        "--initial-cluster=default=http://localhost:2380 --discovery-srv=a | cannot"
+            + " be combined with --initial-cluster; specify only one of them",
+        "--discovery-srv=a --discovery-endpoints=b:1 --discovery-token=t | cannot be"
+            + " combined with --discovery-srv",
+        "--discovery-token=t | --discovery-token=t: requires --discovery-endpoints to be set",
+        "--discovery-endpoints=a --discovery-token=t | has no port; use",
         "--discovery-endpoints=a:1, --discovery-token=t | has an empty element",
-        "--discovery-endpoints=a:1 --discovery-token=t/u | must have no slash",
-        "--discovery-endpoints=a:1 --discovery-token=t --discovery-cert=c | needs --discovery-key",
-        "--discovery-endpoints=a:1 --discovery-token=t --discovery-user=u | needs"
+        "--discovery-endpoints=a:1 --discovery-token=t/u | must not contain a slash",
+        "--discovery-endpoints=a:1 --discovery-token=t --discovery-cert=c | requires"
+            + " --discovery-key",
+        "--discovery-endpoints=a:1 --discovery-token=t --discovery-user=u | requires"
             + " --discovery-password"
       })
   void aMistakeIsNamed(String flags, String reason) {

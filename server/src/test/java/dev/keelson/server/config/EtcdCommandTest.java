@@ -27,7 +27,7 @@ class EtcdCommandTest {
     assertThat(run(flags, Map.of()).warnings())
         .singleElement()
         .asString()
-        .startsWith("settings of etcd without effect here: ");
+        .startsWith("ignored etcd settings that have no effect in Keelson: ");
   }
 
   @Test
@@ -72,22 +72,24 @@ class EtcdCommandTest {
 
     assertThat(run.warnings())
         .containsExactly(
-            "settings of etcd without effect here: --max-wals, --enable-pprof, --feature-gates,"
-                + " --vv, ETCD_MEMORY_MLOCK, ETCD_RAFT_READ_TIMEOUT");
+            "ignored etcd settings that have no effect in Keelson: --max-wals,"
+                + " --enable-pprof, --feature-gates, --vv, ETCD_MEMORY_MLOCK,"
+                + " ETCD_RAFT_READ_TIMEOUT");
   }
 
   @ParameterizedTest(name = "{0}")
   @CsvSource(
       delimiter = '|',
       value = {
-        "--unsafe-no-fsync | is etcd's and not available",
-        "--discovery=https://a.example/token | is etcd's and not available",
-        "--logger=capnslog | is etcd's and not available",
+        "--unsafe-no-fsync | is an etcd setting that this version of Keelson does not" + " support",
+        "--discovery=https://a.example/token | is an etcd setting that this version"
+            + " of Keelson does not support",
+        "--logger=capnslog | is an etcd setting that this version of Keelson does not" + " support",
         "--pre-vote=maybe | flag --pre-vote must be true or false",
         "--max-wals=many | flag --max-wals must be a value such as 5",
         "--feature-gates=InitialCorruptChek=true | did you mean 'InitialCorruptCheck'?",
         "--feature-gates=LeaseCheckpoint | must have the form LeaseCheckpoint=true or",
-        "--feature-gates=LeaseCheckpointPersist=true | which needs LeaseCheckpoint=true",
+        "--feature-gates=LeaseCheckpointPersist=true | which requires LeaseCheckpoint=true",
         "--experimental-enable-v2v3=/v2 | unknown flag"
       })
   void whatWouldMakeAnotherMemberIsRefused(String flag, String reason) {
@@ -101,7 +103,8 @@ class EtcdCommandTest {
   void aVariableThatWouldMakeAnotherMemberIsRefused() {
     assertThat(refused(List.of(), Map.of("ETCD_UNSAFE_NO_FSYNC", "true")).line())
         .isEqualTo(
-            "ETCD_UNSAFE_NO_FSYNC=true is etcd's and not available in this version of Keelson");
+            "ETCD_UNSAFE_NO_FSYNC=true is an etcd setting that this version of Keelson"
+                + " does not support");
   }
 
   /** As Bitnami's scripts, and Kubernetes for a service named "etcd", fill the environment. */
@@ -122,7 +125,8 @@ class EtcdCommandTest {
     assertThat(run.config().identity().name()).isEqualTo("etcd-0");
     assertThat(run.warnings())
         .containsExactly(
-            "variables that 'keelson etcd' does not read: KEELSON_NAME; 'keelson server' does",
+            "'keelson etcd' ignores these environment variables: KEELSON_NAME; only 'keelson"
+                + " server' reads them",
             "unknown settings: ETCD_BASE_DIR, ETCD_PORT");
   }
 
@@ -143,7 +147,7 @@ class EtcdCommandTest {
     assertThat(refused.exitCode()).isEqualTo(ConfigException.INVALID);
     assertThat(refused.line())
         .isEqualTo(
-            "%s is set, and so is %s: give only one of them"
+            "both %s and %s are set; specify only one of them"
                 .formatted(variable, flag.substring(0, flag.indexOf('='))));
   }
 
@@ -193,9 +197,9 @@ class EtcdCommandTest {
     assertThat(config.security().peers().isOn()).isTrue();
     assertThat(run.warnings())
         .containsExactly(
-            "all settings come from m.yml; other flags and variables are passed over",
-            "settings of etcd without effect here: experimental-initial-corrupt-check, logger,"
-                + " max-wals",
+            "all settings are read from m.yml; other flags and environment variables are ignored",
+            "ignored etcd settings that have no effect in Keelson:"
+                + " experimental-initial-corrupt-check, logger, max-wals",
             "unknown settings: peer-transport-security.unknown.a");
   }
 
@@ -214,7 +218,8 @@ class EtcdCommandTest {
 
     assertThat(((ServerCommand.Run) read).warnings())
         .containsExactly(
-            "variables that 'keelson server' does not read: ETCD_NAME; 'keelson etcd' does");
+            "'keelson server' ignores these environment variables: ETCD_NAME; only 'keelson etcd'"
+                + " reads them");
   }
 
   private static ServerCommand.Run run(List<String> flags, Map<String, String> environment) {

@@ -47,7 +47,8 @@ class FormerNameTest {
     assertThat(interval(run)).isEqualTo(5_000);
     assertThat(run.warnings())
         .containsExactly(
-            "settings of etcd without effect here: ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK");
+            "ignored etcd settings that have no effect in Keelson:"
+                + " ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK");
   }
 
   /** As RKE2 writes it. */

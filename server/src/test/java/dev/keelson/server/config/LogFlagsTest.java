@@ -56,10 +56,11 @@ class LogFlagsTest {
       value = {
         "--log-outputs=stderr | | must be a single file with --enable-log-rotation",
         "--log-outputs=/a,/b | | must be a single file with --enable-log-rotation",
-        "--log-outputs=/a | {maxsize | is no JSON object",
-        "--log-outputs=/a | [] | is no JSON object",
-        "--log-outputs=/a | {\"max-size\": 1} | has no key 'max-size'; did you mean 'maxsize'?",
-        "--log-outputs=/a | {\"maxsize\": -1} | 'maxsize' must be a whole number, 0 or more",
+        "--log-outputs=/a | {maxsize | must be a JSON object",
+        "--log-outputs=/a | [] | must be a JSON object",
+        "--log-outputs=/a | {\"max-size\": 1} | contains the unknown key 'max-size';"
+            + " did you mean 'maxsize'?",
+        "--log-outputs=/a | {\"maxsize\": -1} | 'maxsize' must be an integer, 0 or more",
         "--log-outputs=/a | {\"compress\": 7} | 'compress' must be true or false"
       })
   void whatCannotBeRotatedIsRefused(String outputs, String json, String reason) {

@@ -36,7 +36,7 @@ class ServerCommandTest {
     assertThat(run(List.of("--stop-with-stdin")).stopWithStdin()).isTrue();
     assertThat(run(List.of("--stop-with-stdin=false")).stopWithStdin()).isFalse();
     assertThat(refused("--stop-with-stdin", "false").line())
-        .isEqualTo("'false' is no flag; every setting is given as --flag=value");
+        .isEqualTo("'false' is not a flag; specify each setting as --flag=value");
     assertThat(refused("--stop-with-stdin=maybe").line()).contains("must be true or false");
   }
 
@@ -69,7 +69,8 @@ class ServerCommandTest {
 
     assertThat(refused.exitCode()).isEqualTo(ConfigException.BAD_USAGE);
     assertThat(refused.line())
-        .isEqualTo("flag --discovery is etcd's and not available in this version of Keelson");
+        .isEqualTo(
+            "flag --discovery is an etcd setting that this version of Keelson does not support");
   }
 
   @Test
@@ -88,9 +89,9 @@ class ServerCommandTest {
     assertThat(run.config().identity().name()).isEqualTo("m1");
     assertThat(run.warnings())
         .containsExactly(
-            "settings of etcd without effect here: --logger, --pre-vote, --max-wals,"
-                + " --memory-mlock, --compact-hash-check-time");
-    assertThat(refused("--memory-mlock").line()).contains("--memory-mlock is etcd's");
+            "ignored etcd settings that have no effect in Keelson: --logger, --pre-vote,"
+                + " --max-wals, --memory-mlock, --compact-hash-check-time");
+    assertThat(refused("--memory-mlock").line()).contains("--memory-mlock is an etcd setting");
   }
 
   @Test
@@ -103,15 +104,15 @@ class ServerCommandTest {
 
     assertThat(run.warnings())
         .containsExactly(
-            "--advertise-client-urls: other machines cannot connect to http://0.0.0.0:2379; name an"
-                + " address of this machine");
+            "--advertise-client-urls: other machines cannot connect to"
+                + " http://0.0.0.0:2379; specify an address of this machine");
   }
 
   @ParameterizedTest(name = "{0}")
   @ValueSource(strings = {"name=m1", "-", "--", "m1"})
   void aWordThatIsNoFlagIsRefused(String word) {
     assertThat(refused(word).exitCode()).isEqualTo(ConfigException.BAD_USAGE);
-    assertThat(refused(word).line()).startsWith("'" + word + "' is no flag");
+    assertThat(refused(word).line()).startsWith("'" + word + "' is not a flag");
   }
 
   @Test
@@ -134,7 +135,7 @@ class ServerCommandTest {
     var environment = Map.of("KEELSON_MAX_TXN_OPS", "many");
     var refused = (ServerCommand.Refused) ServerCommand.read(List.of(), environment, NO_FILES);
 
-    assertThat(refused.line()).startsWith("KEELSON_MAX_TXN_OPS=many: must be a whole number");
+    assertThat(refused.line()).startsWith("KEELSON_MAX_TXN_OPS=many: must be an integer");
   }
 
   @Test
@@ -145,7 +146,7 @@ class ServerCommandTest {
 
     assertThat(refused.exitCode()).isEqualTo(ConfigException.INVALID);
     assertThat(refused.line())
-        .isEqualTo("KEELSON_NAME is set, and so is --name: give only one of them");
+        .isEqualTo("both KEELSON_NAME and --name are set; specify only one of them");
   }
 
   @Test
@@ -174,8 +175,8 @@ class ServerCommandTest {
     assertThat(run.warnings())
         .containsExactly(
             "environment variable KEELSON_HELP has no effect",
-            "environment variable KEELSON_DISCOVERY has no effect: --discovery is etcd's"
-                + " and not available in this version",
+            "environment variable KEELSON_DISCOVERY has no effect: --discovery is an etcd"
+                + " flag that this version does not support",
             "unknown environment variable KEELSON_SERVICE_HOST");
   }
 
@@ -221,16 +222,17 @@ class ServerCommandTest {
       textBlock =
           """
           nmae: a | --config-file=m.yaml: unknown key 'nmae'; did you mean 'name'?
-          discovery: a | 'discovery' is etcd's and not available
+          discovery: a | 'discovery' is an etcd setting that this version of Keelson does \
+          not support
           config-file: b | 'config-file' cannot be set in the file
           stop-with-stdin: true | 'stop-with-stdin' cannot be set in the file
           name: {a: b} | 'name' must be a single value or a list
           name: [[a]] | 'name' must be a single value or a list
           - name | must be a mapping, one 'flag: value' on each line
           name | must be a mapping
-          a: "b | no valid YAML
-          a: *b | no valid YAML
-          max-txn-ops: many | m.yaml: max-txn-ops=many: must be a whole number
+          a: "b | invalid YAML
+          a: *b | invalid YAML
+          max-txn-ops: many | m.yaml: max-txn-ops=many: must be an integer
           ? [a] | unknown key '[a]'
           """)
   void aFileThatSaysNothingSensibleIsRefused(String text, String line) {
@@ -270,7 +272,7 @@ class ServerCommandTest {
                   throw new IOException("Input/output error");
                 });
 
-    assertThat(missing.line()).isEqualTo("--config-file=m.yaml: there is no such file");
+    assertThat(missing.line()).isEqualTo("--config-file=m.yaml: the file does not exist");
     assertThat(unreadable.line()).contains("cannot be read").contains("Input/output error");
   }
 

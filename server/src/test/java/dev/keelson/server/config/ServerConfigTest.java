@@ -20,7 +20,7 @@ class ServerConfigTest {
   private static final String REFUSALS =
       """
       --name=a b
-        => --name=a b: must be 1 to 255 characters without spaces, commas, '=' and slashes
+        => --name=a b: must be 1 to 255 characters without spaces, commas, '=' or slashes
       --name=../../etc
         => --name=../../etc: must be 1 to 255 characters
       --listen-client-urls=http://127.0.0.1:1
@@ -29,51 +29,52 @@ class ServerConfigTest {
         => --listen-peer-urls=127.0.0.1:2380: '127.0.0.1:2380' must have the form \
       http://host:port
       --listen-peer-urls=https://127.0.0.1:2380
-        => --listen-peer-urls=https://127.0.0.1:2380: https needs --peer-cert-file and \
+        => --listen-peer-urls=https://127.0.0.1:2380: https requires --peer-cert-file and \
       --peer-key-file, or --peer-auto-tls
       --listen-metrics-urls=https://127.0.0.1:2381
-        => --listen-metrics-urls=https://127.0.0.1:2381: https needs --cert-file and --key-file, \
-      or --auto-tls
+        => --listen-metrics-urls=https://127.0.0.1:2381: https requires --cert-file and \
+      --key-file, or --auto-tls
       --listen-metrics-urls=http://127.0.0.1:2380
         => http://127.0.0.1:2380 is also in --listen-peer-urls; use another port
       --listen-client-http-urls=https://localhost:2379
         => https://localhost:2379 is also in --listen-client-urls; use another port
       --listen-peer-urls=unix:///run/peers
-        => 'unix:///run/peers' is a file; only clients are served there
+        => 'unix:///run/peers' is a Unix socket, which is supported only for client URLs
       --advertise-client-urls=unix://
-        => 'unix://' has no path, must have the form unix:///path
+        => 'unix://' has no path; use unix:///path
       --cert-file=a.pem
-        => --cert-file=a.pem: needs --key-file as well
+        => --cert-file=a.pem: requires --key-file to be set
       --peer-client-key-file=a.pem
-        => --peer-client-key-file=a.pem: needs --peer-client-cert-file as well
+        => --peer-client-key-file=a.pem: requires --peer-client-cert-file to be set
       --tls-min-version=TLS1.1
         => --tls-min-version=TLS1.1: must be 'TLS1.2' or 'TLS1.3'
       --cipher-suites=TLS_RSA_WITH_AES_128
-        => 'TLS_RSA_WITH_AES_128' is no suite that etcd knows
+        => 'TLS_RSA_WITH_AES_128' is not a known cipher suite
       --cors=a.example
-        => --cors=a.example: 'a.example' is no origin: scheme://host:port or *
+        => --cors=a.example: 'a.example' is not a valid origin; use scheme://host:port, \
+      loopback or *
       --cors=http://a.example/page
-        => 'http://a.example/page' is no origin
+        => 'http://a.example/page' is not a valid origin
       --host-whitelist=a,,b
         => --host-whitelist=a,,b: has an empty element
       --listen-peer-urls=http://db.example:2380
-        => 'db.example' is a name; a listener needs an IP address or localhost
+        => 'db.example' is a host name; a listen URL needs an IP address or localhost
       --listen-peer-urls=http://127.0.0.256:2380
-        => '127.0.0.256' is a name; a listener needs an IP address
+        => '127.0.0.256' is a host name; a listen URL needs an IP address
       --listen-peer-urls=http://127.0.0.1
         => has no port
       --listen-peer-urls=http://[::1]
         => has no port
       --listen-peer-urls=http://::1:2380
-        => an IPv6 address must stand in brackets
+        => an IPv6 address must be enclosed in brackets
       --listen-peer-urls=http://[zz]:2380
-        => '[zz]' is no IPv6 address
+        => '[zz]' is not a valid IPv6 address
       --listen-peer-urls=http://127.0.0.1:65536
         => port '65536' is not a number from 0 to 65535
       --listen-peer-urls=http://127.0.0.1:x
         => port 'x' is not a number from 0 to 65535
       --listen-peer-urls=http://127.0.0.1:2380/a
-        => must have no path
+        => must not have a path
       --listen-peer-urls=http://127.0.0.1:2380,
         => '' must have the form http://host:port
       --listen-peer-urls=http://127.0.0.1:2379
@@ -81,11 +82,11 @@ class ServerConfigTest {
       --listen-peer-urls=http://0.0.0.0:2379
         => http://0.0.0.0:2379 is also in --listen-client-urls
       --advertise-client-urls=http://127.0.0.1:0
-        => has port 0, which nobody can connect to
+        => has port 0, which cannot be advertised
       --initial-cluster=b=http://127.0.0.1:2380
-        => does not hold this member, --name=default; known are b
+        => does not include this member (--name=default); it lists b
       --initial-cluster=default=http://127.0.0.1:3380
-        => gives member default the peer URLs [http://127.0.0.1:3380], \
+        => lists member default with the peer URLs [http://127.0.0.1:3380], \
       but --initial-advertise-peer-urls is [http://localhost:2380]
       --initial-cluster=default
         => 'default' must have the form name=http://host:port
@@ -94,9 +95,9 @@ class ServerConfigTest {
       --initial-cluster=default=http://localhost:2380,b=http://127.0.0.1:2380
         => http://127.0.0.1:2380 belongs to two members, default and b
       --initial-cluster=default=http://localhost:2380,default=http://localhost:2380
-        => http://localhost:2380 is there twice for member default
+        => http://localhost:2380 is listed twice for member default
       --discovery-endpoints=a:2379
-        => --discovery-endpoints=a:2379: needs --discovery-token as well
+        => --discovery-endpoints=a:2379: requires --discovery-token to be set
       --initial-cluster-state=old
         => --initial-cluster-state=old: must be 'new' or 'existing'
       --election-timeout=499
@@ -104,7 +105,7 @@ class ServerConfigTest {
       --election-timeout=50001
         => --election-timeout=50001: must be at most 50000
       --election-timeout=1s
-        => --election-timeout=1s: must be a whole number
+        => --election-timeout=1s: must be an integer
       --heartbeat-interval=0
         => --heartbeat-interval=0: must be from 1 to 50000
       --snapshot-count=0
@@ -122,7 +123,8 @@ class ServerConfigTest {
       --max-txn-ops=0
         => --max-txn-ops=0: must be from 1
       --watch-progress-notify-interval=99ms
-        => --watch-progress-notify-interval=99ms: must be a time such as 5s or 10m, at least 100ms
+        => --watch-progress-notify-interval=99ms: must be a duration such as 5s or 10m, \
+      at least 100ms
       --max-concurrent-streams=0
         => must be from 1 to 4294967295
       --quota-backend-bytes=lots

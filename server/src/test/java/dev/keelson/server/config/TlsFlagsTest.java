@@ -152,10 +152,10 @@ class TlsFlagsTest {
         .isPresent();
     assertThat(run.warnings())
         .containsExactly(
-            "--cert-file is given, but connections are not encrypted: --listen-client-urls has no"
-                + " https:// URL",
-            "--peer-cert-file is given, but connections are not encrypted: --listen-peer-urls has"
-                + " no https:// URL");
+            "--cert-file is set, but connections are not encrypted: --listen-client-urls"
+                + " has no https:// URL",
+            "--peer-cert-file is set, but connections are not encrypted:"
+                + " --listen-peer-urls has no https:// URL");
   }
 
   @ParameterizedTest(name = "{0} {1}")
@@ -191,8 +191,9 @@ class TlsFlagsTest {
       delimiter = '|',
       value = {
         "--tls-min-version=TLS1.3 | --tls-max-version=TLS1.2 | is below --tls-min-version",
-        "--tls-min-version=TLS1.3 | --cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA | leave them out",
-        "--peer-cert-allowed-cn=a | --peer-cert-allowed-hostname=b | give one of them",
+        "--tls-min-version=TLS1.3 | --cipher-suites=TLS_RSA_WITH_AES_128_CBC_SHA |"
+            + " remove one of the flags",
+        "--peer-cert-allowed-cn=a | --peer-cert-allowed-hostname=b | specify only one" + " of them",
         "--auto-tls | --self-signed-cert-validity=0 | must be from 1 to 1000"
       })
   void whatExcludesEachOtherIsRefused(String one, String other, String reason) {

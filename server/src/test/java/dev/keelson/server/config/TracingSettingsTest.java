@@ -14,7 +14,8 @@ class TracingSettingsTest {
       delimiter = '|',
       value = {
         "--distributed-tracing-sampling-rate=1000001 | must be from 0 to 1000000",
-        "--distributed-tracing-address=https://a:4317 | is spoken to without TLS",
+        "--distributed-tracing-address=https://a:4317 | TLS connections to the"
+            + " collector are not supported",
         "--distributed-tracing-address=a | a: has no port",
         "--distributed-tracing-service-name= | must not be empty"
       })

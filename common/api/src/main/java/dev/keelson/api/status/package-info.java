@@ -1,4 +1,4 @@
-/** All status codes and exact error texts of the protocol. */
+/** The gRPC status codes and exact error messages of the API. */
 @NullMarked
 package dev.keelson.api.status;
 

@@ -79,7 +79,8 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
   }
 
   public static ClientAccount accountOf(Channel channel) {
-    return requireNonNull(channel.attr(ACCOUNT).get(), "connection without an account");
+    return requireNonNull(
+        channel.attr(ACCOUNT).get(), "the connection has no client memory account");
   }
 
   @Override

@@ -39,7 +39,7 @@ public interface EncodedAnswer {
 
       @Override
       public A parse(InputStream stream) {
-        throw new UnsupportedOperationException("answers are only sent");
+        throw new UnsupportedOperationException("encoded responses can only be sent, not parsed");
       }
     };
   }

@@ -73,7 +73,7 @@ final class Eviction {
       if (admission.hasEvictedEnough()) {
         return;
       }
-      evict(candidate.account, "the budget is exhausted");
+      evict(candidate.account, "the client memory budget is exhausted");
     }
   }
 

@@ -35,7 +35,11 @@ public final class FailureLog {
     long now = clock.nanoTime();
     if (now - due >= 0 && nextNanos.compareAndSet(due, now + INTERVAL_NANOS)) {
       unreported.addAndGet(-count);
-      log.error("call failed method={} failed_since_last_line={}", method, count, cause);
+      log.error(
+          "request failed with an internal error method={} failed_since_last_line={}",
+          method,
+          count,
+          cause);
     }
   }
 }

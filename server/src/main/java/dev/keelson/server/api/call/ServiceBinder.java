@@ -115,10 +115,11 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
   }
 
   static ClientAccount accountOf(ServerCall<?, ?> call) {
-    return requireNonNull(call.getAttributes().get(ClientAccount.KEY), "call without an account");
+    return requireNonNull(
+        call.getAttributes().get(ClientAccount.KEY), "the call has no client memory account");
   }
 
   private static CallLane laneOf(ServerCall<?, ?> call) {
-    return requireNonNull(call.getAttributes().get(LANE), "connection without a lane");
+    return requireNonNull(call.getAttributes().get(LANE), "the connection has no call lane");
   }
 }

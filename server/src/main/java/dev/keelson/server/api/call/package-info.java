@@ -1,6 +1,6 @@
 /**
- * What every call has, whatever its method: admission, its caller and the caller's rights, the
- * thread that it goes on on, its answer and its measures.
+ * Behaviour shared by all RPCs: admission control, caller identity and permissions, threading,
+ * responses and measurements.
  */
 @NullMarked
 package dev.keelson.server.api.call;

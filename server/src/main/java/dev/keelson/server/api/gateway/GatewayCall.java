@@ -289,7 +289,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     if (exchange.loop().inEventLoop()) {
       exchange.loop().execute(() -> more(count)); // not from within what it would call
     } else {
-      throw new IllegalStateException("messages are asked for on the connection's thread");
+      throw new IllegalStateException("messages must be requested on the connection's thread");
     }
   }
 

@@ -100,9 +100,9 @@ final class JsonMessages {
       in.setNestingLimit(MAX_DEPTH);
       readMessage(in, into);
     } catch (CharacterCodingException e) {
-      throw new JsonException("the request is not UTF-8 text", e);
+      throw new JsonException("the request is not valid UTF-8", e);
     } catch (EOFException e) {
-      throw new JsonException("the JSON text ends before its object does", e);
+      throw new JsonException("the JSON object is incomplete", e);
     } catch (IOException | IllegalStateException | NumberFormatException e) {
       throw new JsonException("invalid JSON" + placeIn(e), e);
     }
@@ -119,8 +119,8 @@ final class JsonMessages {
     boolean utf16 = first == (byte) 0xff || first == (byte) 0xfe || first == 0 || first == '{';
     return new JsonException(
         utf16
-            ? "the request is UTF-16 text, JSON is sent as UTF-8"
-            : "a request is a JSON object: {...}");
+            ? "the request is encoded as UTF-16; send JSON as UTF-8"
+            : "the request must be a JSON object: {...}");
   }
 
   /** Gson knows where it stopped, to a letter; the rest of what it says is for programmers. */
@@ -175,7 +175,7 @@ final class JsonMessages {
       return;
     }
     if (in.peek() != JsonToken.BEGIN_ARRAY) {
-      throw new JsonException("field " + field.getName() + " takes an array");
+      throw new JsonException("field " + field.getName() + " must be an array");
     }
     in.beginArray();
     while (in.hasNext()) {
@@ -298,13 +298,13 @@ final class JsonMessages {
     var takes =
         switch (field.getJavaType()) {
           case MESSAGE -> "an object: {...}";
-          case STRING -> "text in quotes";
-          case BYTE_STRING -> "base64 in quotes, as \"Zm9v\" for foo";
+          case STRING -> "a string";
+          case BYTE_STRING -> "a base64 string, such as \"Zm9v\" for foo";
           case BOOLEAN -> "true or false, without quotes";
-          case INT, LONG -> "a whole number of its range";
-          case ENUM -> "a name in quotes or a number";
+          case INT, LONG -> "an integer within the range of its type";
+          case ENUM -> "an enum name in quotes or a number";
           case FLOAT, DOUBLE -> "a number";
         };
-    return "field " + field.getName() + " takes " + takes;
+    return "field " + field.getName() + " must be " + takes;
   }
 }

@@ -66,7 +66,7 @@ final class JsonSplitter {
 
   private void structure(byte next) throws JsonException {
     if (depth > 0 && !mayFollow(previous, next)) {
-      throw new JsonException("invalid JSON near byte " + object.size() + " of a request");
+      throw new JsonException("invalid JSON near byte " + object.size() + " of the request");
     }
     previous = next;
     switch (next) {

@@ -1,6 +1,6 @@
 /**
- * The API as JSON over HTTP/1.1 and WebSockets: reads and prints messages in the conventions of
- * etcd's gateway (GW2 to GW6), and makes the same calls as gRPC does.
+ * The JSON gateway over HTTP and WebSockets. It parses and prints messages as etcd's gateway does
+ * (GW2 to GW6), and calls the same services as gRPC.
  */
 @NullMarked
 package dev.keelson.server.api.gateway;

@@ -21,7 +21,8 @@ final class AnswerBytes {
     return switch (message) {
       case MessageLite protobuf -> protobuf.getSerializedSize(); // kept in the message
       case EncodedAnswer encoded -> encoded.size();
-      default -> throw new IllegalArgumentException("no answer: " + message.getClass());
+      default ->
+          throw new IllegalArgumentException("unsupported response type: " + message.getClass());
     };
   }
 
@@ -33,7 +34,8 @@ final class AnswerBytes {
     switch (message) {
       case MessageLite protobuf -> write(protobuf, CodedOutputStream.newInstance(room));
       case EncodedAnswer encoded -> encoded.writeTo(room);
-      default -> throw new IllegalArgumentException("no answer: " + message.getClass());
+      default ->
+          throw new IllegalArgumentException("unsupported response type: " + message.getClass());
     }
     target.writerIndex(start + size);
   }
@@ -43,7 +45,8 @@ final class AnswerBytes {
       message.writeTo(target);
       target.flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("a buffer of the message's own size is too small", e);
+      throw new UncheckedIOException(
+          "failed to serialize a response into a buffer of its computed size", e);
     }
   }
 

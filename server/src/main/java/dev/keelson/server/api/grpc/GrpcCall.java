@@ -198,7 +198,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
     try (var bytes = compressed ? decompressed(message) : new MessageBytes(message)) {
       listener.onMessage(bytes);
     } catch (IOException e) {
-      throw new UncheckedIOException("a message in memory cannot be closed", e);
+      throw new UncheckedIOException("failed to close an in-memory message", e);
     }
   }
 

@@ -149,7 +149,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   }
 
   ClientAccount account() {
-    return requireNonNull(account, "a frame came before the connection was ready");
+    return requireNonNull(account, "a frame arrived before the connection was ready");
   }
 
   int maxMessageBytes() {
@@ -230,7 +230,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
     if (!call.admit(GrpcHeaders.keptBytes(headers, metadata))) {
       call.end(call.outOfMemory());
     } else if (!GrpcHeaders.isPost(headers)) {
-      call.end(Status.INTERNAL.withDescription("gRPC calls are made with POST"));
+      call.end(Status.INTERNAL.withDescription("gRPC requests must use the POST method"));
     } else if (decompressor.isEmpty()) {
       call.end(GrpcHeaders.unknownEncoding(headers));
     } else {
@@ -315,7 +315,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
                 return true;
               });
     } catch (Http2Exception e) {
-      throw new IllegalStateException("no visit throws it", e);
+      throw new IllegalStateException("unexpected failure while iterating over HTTP/2 streams", e);
     }
   }
 
@@ -378,7 +378,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
           .incrementWindowSize(
               handler.connection().connectionStream(), -WholeAnswer.dataBytes(answer));
     } catch (Http2Exception e) {
-      throw new IllegalStateException("a window cannot overflow by getting smaller", e);
+      throw new IllegalStateException("failed to reduce the HTTP/2 flow-control window", e);
     }
     var sent = context.write(answer);
     sent.addListener(end);

@@ -1,5 +1,5 @@
 /**
- * gRPC on the client port: the messages, deadlines and answers of calls on an HTTP/2 connection.
+ * The gRPC transport of the client port: messages, deadlines and responses on HTTP/2 connections.
  */
 @NullMarked
 package dev.keelson.server.api.grpc;

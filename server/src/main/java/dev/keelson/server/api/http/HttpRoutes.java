@@ -138,9 +138,9 @@ public final class HttpRoutes {
     return HttpReply.plain(
         421,
         """
-        This member is not called "%s": the Host header is not in its --host-whitelist.
+        Request refused: the Host header "%s" is not listed in --host-whitelist.
 
-        Use a name that is listed there, or start the member with this one in the list:
+        Use a listed host name, or restart the member with this name added to the list:
           --host-whitelist "%s"
         """
             .formatted(host, host));

@@ -16,7 +16,7 @@ import java.util.Map;
 /** What each kind of listener serves over HTTP. */
 record PortRoutes(ClientPortConfig config, ServiceDependencies dependencies, HttpService gateway) {
   private static final String GRPC_ALONE =
-      "This port speaks gRPC alone: HTTP is served on --listen-client-http-urls.\n";
+      "This port serves only gRPC. HTTP is served on --listen-client-http-urls.\n";
 
   HttpRoutes of(Serves serves) {
     return switch (serves) {

@@ -173,7 +173,8 @@ final class PortServers {
     try {
       SocketFiles.remove(file);
     } catch (IOException e) {
-      log.warn("cannot remove the socket {}: the next start does", file, e);
+      log.warn(
+          "failed to remove the socket file {}; it will be removed at the next start", file, e);
     }
   }
 

@@ -23,10 +23,10 @@ final class SocketFiles {
     }
     var found = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     if (!found.isOther()) {
-      throw new IOException(path + " exists and is no socket");
+      throw new IOException(path + " exists and is not a socket");
     }
     if (answers(path)) {
-      throw new IOException("another process listens on " + path);
+      throw new IOException("another process is listening on " + path);
     }
     Files.delete(path);
   }

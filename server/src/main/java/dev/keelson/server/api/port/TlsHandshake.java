@@ -20,7 +20,7 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
       Content-Type: text/plain; charset=utf-8\r
       Connection: close\r
       \r
-      This port speaks TLS: use https://
+      This port requires TLS: use https://
       """
           .getBytes(US_ASCII);
 

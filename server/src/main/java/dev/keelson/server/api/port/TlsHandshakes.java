@@ -73,8 +73,8 @@ final class TlsHandshakes {
         .ifPresent(
             suppressed ->
                 log.warn(
-                    "more than {} unfinished TLS handshakes: ended the oldest remote={}"
-                        + " suppressed={}",
+                    "closed the oldest pending TLS handshake because more than {} are in progress"
+                        + " remote={} suppressed={}",
                     MAX_UNFINISHED,
                     channel.remoteAddress(),
                     suppressed));

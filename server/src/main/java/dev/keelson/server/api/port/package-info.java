@@ -1,6 +1,6 @@
 /**
- * Where clients connect: the sockets, what a connection speaks, and the limits that hold before
- * there is a call. Leads to {@code gateway} and to the services.
+ * The client port: listeners, TLS, protocol detection and connection limits. It routes requests to
+ * gRPC, the JSON gateway and the HTTP endpoints.
  */
 @NullMarked
 package dev.keelson.server.api.port;

@@ -101,7 +101,7 @@ public final class ClientServices {
   public ApiMethod<?, ?> method(String name) {
     var method = methods.get(name);
     if (method == null) {
-      throw new IllegalArgumentException("no service has a method " + name);
+      throw new IllegalArgumentException("unknown gRPC method " + name);
     }
     return method;
   }

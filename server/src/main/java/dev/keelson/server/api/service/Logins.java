@@ -139,7 +139,8 @@ final class Logins {
         case Outcome.Success<ApplyResult>(ApplyResult.LoginOutdated()) -> attempt(left - 1);
         case Outcome.Success<ApplyResult>(ApplyResult.Refused(var error)) -> answer.fail(error);
         case Outcome.Success<ApplyResult>(var other) ->
-            throw new IllegalStateException("a login came to " + other);
+            throw new IllegalStateException(
+                "unexpected result of an authentication request: " + other);
         case Outcome.Failure<ApplyResult>(var error) -> {
           if (isPassing(error)) {
             call.resumeAfter(PAUSE_MILLIS, () -> attempt(left - 1));

@@ -108,7 +108,7 @@ final class MemberChanges {
         case Outcome.Success<ApplyResult>(ApplyResult.MembersChanged(var table)) ->
             answer.success(response.apply(table));
         case Outcome.Success<ApplyResult>(var other) ->
-            answer.fail(StatusCode.INTERNAL, "a change of the members came to " + other);
+            answer.fail(StatusCode.INTERNAL, "unexpected result of a membership change: " + other);
         case Outcome.Failure<ApplyResult>(var error) when NOT_MADE.contains(error) -> retry();
         case Outcome.Failure<ApplyResult>(var error) -> fail(error);
       }

@@ -35,7 +35,8 @@ final class MigrationService {
     if (transactions.isEmpty()) {
       answer.success(RepeatResponse.getDefaultInstance());
     } else if (transactions.size() > MOST_TRANSACTIONS) {
-      answer.fail(StatusCode.INVALID_ARGUMENT, "more than 256 transactions");
+      answer.fail(
+          StatusCode.INVALID_ARGUMENT, "the migration request has more than 256 transactions");
     } else {
       var results = new Results(transactions.size(), answer);
       for (int i = 0; i < transactions.size(); i++) {

@@ -99,7 +99,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
         instanceof RangeOutcome.Found found) {
       return new Seen(view.revision(), found.kvs().stream().findFirst());
     }
-    throw new IllegalStateException("the newest revision can always be read");
+    throw new IllegalStateException("failed to read the current revision");
   }
 
   private void looked(Seen seen) {

@@ -84,7 +84,7 @@ final class QueueWaiter {
   private void look(ReadView view) {
     var query = WireKeyValues.queryOf(QueueKeys.justBefore(prefix, createRevision));
     if (!(view.range(query) instanceof RangeOutcome.Found found)) {
-      throw new IllegalStateException("the newest revision can always be read");
+      throw new IllegalStateException("failed to read the current revision");
     }
     long revision = view.revision();
     var older = found.kvs();

@@ -61,7 +61,8 @@ final class RangeAnswer implements EncodedAnswer {
         out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, range.count());
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("an array of the computed size is too small", e);
+      throw new UncheckedIOException(
+          "failed to serialize a range response into an array of its computed size", e);
     }
     return new RangeAnswer(before, range, after);
   }

@@ -30,7 +30,7 @@ record RangeStreamAnswer(RangeAnswer response) implements EncodedAnswer {
     try {
       return RangeStreamResponse.parseFrom(toArray());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("an answer of our own cannot be read", e);
+      throw new IllegalStateException("failed to parse an encoded range response", e);
     }
   }
 }

@@ -55,7 +55,7 @@ final class SnapshotBlobs extends OutputStream {
     int end = from + length;
     while (next < end) {
       if (remaining == 0) {
-        throw new IllegalStateException("the file is larger than it was measured");
+        throw new IllegalStateException("the snapshot is larger than its computed size");
       }
       int part = Math.min(end - next, blob.length - filled);
       System.arraycopy(source, next, blob, filled, part);
@@ -78,7 +78,7 @@ final class SnapshotBlobs extends OutputStream {
   /** Sends the digest, after all of the file. */
   void finish() throws IOException {
     if (remaining > 0) {
-      throw new IllegalStateException("the file is smaller than it was measured");
+      throw new IllegalStateException("the snapshot is smaller than its computed size");
     }
     send(digest.digest());
   }

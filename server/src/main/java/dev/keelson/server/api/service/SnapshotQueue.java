@@ -39,7 +39,7 @@ final class SnapshotQueue {
     private static final long serialVersionUID = 1L;
 
     private EndedException() {
-      super("the snapshot is not wanted any more");
+      super("the snapshot request was canceled");
     }
   }
 

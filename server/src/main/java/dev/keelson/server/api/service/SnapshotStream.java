@@ -80,13 +80,13 @@ final class SnapshotStream implements StreamHandler<SnapshotRequest, SnapshotRes
       long revision = view.revision();
       try {
         var image = EtcdImage.of(view.content(), this::pace);
-        log.info("snapshot for a client revision={} bytes={}", revision, image.bytes());
+        log.info("sending a snapshot to a client revision={} bytes={}", revision, image.bytes());
         var blobs = new SnapshotBlobs(image.bytes(), queue);
         image.write(blobs);
         blobs.finish();
         return true;
       } catch (SnapshotQueue.EndedException e) {
-        log.info("snapshot for a client was broken off revision={}", revision);
+        log.info("snapshot transfer to a client was aborted revision={}", revision);
         return false;
       } catch (IOException e) {
         throw new UncheckedIOException(e);

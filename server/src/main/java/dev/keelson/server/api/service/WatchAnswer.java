@@ -49,7 +49,7 @@ public final class WatchAnswer implements EncodedAnswer {
     try {
       return WatchResponse.parseFrom(toArray());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("an answer of our own cannot be read", e);
+      throw new IllegalStateException("failed to parse an encoded watch response", e);
     }
   }
 }

@@ -1,6 +1,6 @@
 /**
- * One class for each gRPC service: it checks a request, reads the store or proposes to the log, and
- * answers.
+ * The gRPC services. Each validates a request, reads the store or proposes a Raft entry, and sends
+ * the response.
  */
 @NullMarked
 package dev.keelson.server.api.service;

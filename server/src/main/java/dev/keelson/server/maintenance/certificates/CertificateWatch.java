@@ -57,16 +57,16 @@ public final class CertificateWatch implements Round, AutoCloseable {
 
     private void look() {
       if (contexts.refresh()) {
-        log.info("certificates were read anew for={}", name);
+        log.info("certificates reloaded for={}", name);
       }
       String now = problem().orElse("");
       // A pair of files may be seen while one of them is exchanged: only what lasts is reported.
       if (now.equals(seen) && !now.equals(told)) {
         told = now;
         if (now.isEmpty()) {
-          log.info("certificates are in order again for={}", name);
+          log.info("certificate problem resolved for={}", name);
         } else {
-          log.warn("certificates are not in order for={} reason=\"{}\"", name, now);
+          log.warn("certificate problem detected for={} reason=\"{}\"", name, now);
         }
       }
       seen = now;

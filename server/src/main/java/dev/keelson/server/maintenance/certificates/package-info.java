@@ -1,4 +1,4 @@
-/** Certificates of a running member: opened at its start, and followed while their files change. */
+/** Loads a member's certificates at startup and reloads them when their files change. */
 @NullMarked
 package dev.keelson.server.maintenance.certificates;
 

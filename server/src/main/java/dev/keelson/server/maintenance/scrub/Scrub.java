@@ -117,7 +117,7 @@ public final class Scrub implements Round, AutoCloseable {
       return Math.max(
           1, (long) ((double) read * NANOS_PER_SECOND / (double) pace.bytesPerSecond()));
     } catch (IOException e) {
-      throw new UncheckedIOException("the disk cannot be read", e);
+      throw new UncheckedIOException("scrub failed to read from disk", e);
     }
   }
 
@@ -138,7 +138,7 @@ public final class Scrub implements Round, AutoCloseable {
     passes.increment();
     dueNanos = beganNanos + pace.intervalNanos();
     log.info(
-        "scrub found no damage bytes={} seconds={}",
+        "scrub found no corruption bytes={} seconds={}",
         bytesOfPass,
         (clock.nanoTime() - beganNanos) / 1_000_000_000);
   }
@@ -165,7 +165,7 @@ public final class Scrub implements Round, AutoCloseable {
       try {
         endPass(open);
       } catch (IOException e) {
-        log.warn("cannot close what was read reason={}", e.toString());
+        log.warn("failed to close the files of a scrub reason={}", e.toString());
       }
     }
   }

@@ -1,4 +1,4 @@
-/** Reads what is on disk before it is needed. */
+/** Periodically reads the WAL and the store to detect corruption early. */
 @NullMarked
 package dev.keelson.server.maintenance.scrub;
 

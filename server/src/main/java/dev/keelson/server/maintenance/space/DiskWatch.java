@@ -80,11 +80,11 @@ public final class DiskWatch implements Round, AutoCloseable {
       var volumes = disk.volumes();
       boolean now = volumes.stream().anyMatch(this::isLow);
       if (now != low) {
-        log.warn("disk is {} {}", now ? "low" : "wide again", volumes);
+        log.warn("disk space is {} {}", now ? "low" : "sufficient again", volumes);
       }
       low = now;
     } catch (IOException e) {
-      log.warn("the disk does not tell its space reason={}", e.toString());
+      log.warn("failed to read the free disk space reason={}", e.toString());
     }
     guard.diskIs(low);
   }

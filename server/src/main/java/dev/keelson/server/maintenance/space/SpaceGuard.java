@@ -131,9 +131,11 @@ public final class SpaceGuard implements Quota {
     boolean before = isAside;
     isAside = others.standAside(aside);
     if (isAside && !before) {
-      log.warn("this member stands aside: its disk is low, and a majority of the others has room");
+      log.warn(
+          "replication suspended: this member is low on disk space, and a majority can"
+              + " continue without it");
     } else if (before && !isAside) {
-      log.info("this member takes part again");
+      log.info("replication resumed on this member");
     }
   }
 
@@ -147,7 +149,9 @@ public final class SpaceGuard implements Quota {
       long member = alarm.getMemberID();
       if (alarm.getAlarm() == AlarmType.NOSPACE
           && (member == memberId || others.speaksFor(member))) {
-        log.info("there is room again: ending alarm NOSPACE of={}", Long.toHexString(member));
+        log.info(
+            "space is available again: disarming alarm NOSPACE member={}",
+            Long.toHexString(member));
         propose(AlarmRequest.AlarmAction.DEACTIVATE, member, _ -> {});
       }
     }

@@ -1,4 +1,4 @@
-/** How much a member may store: the quota, and the disk under it. */
+/** Enforces the storage quota, monitors free disk space and reclaims space after compaction. */
 @NullMarked
 package dev.keelson.server.maintenance.space;
 

@@ -47,16 +47,16 @@ final class ReportedExporter implements SpanExporter {
     }
     if (failed) {
       log.warn(
-          "tracing: the collector at {} takes no spans, and they are dropped: {}",
+          "tracing: failed to export spans to the collector at {}; spans are being dropped: {}",
           address,
           reason(result.getFailureThrowable()));
     } else {
-      log.info("tracing: the collector at {} takes spans again", address);
+      log.info("tracing: the collector at {} accepts spans again", address);
     }
   }
 
   private static String reason(@Nullable Throwable failure) {
-    return failure == null ? "no answer in time" : String.valueOf(failure.getMessage());
+    return failure == null ? "the export timed out" : String.valueOf(failure.getMessage());
   }
 
   @Override

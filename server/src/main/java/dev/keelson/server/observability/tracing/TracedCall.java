@@ -77,7 +77,7 @@ final class TracedCall<R> extends SimpleForwardingServerCall<InputStream, R> {
     try {
       bytes = message.readAllBytes();
     } catch (IOException e) {
-      throw new UncheckedIOException("a message that was received whole", e);
+      throw new UncheckedIOException("failed to read a fully received message", e);
     }
     asked
         .attributes(bytes)

@@ -1,6 +1,6 @@
 /**
- * Calls as spans of OpenTelemetry, sent to a collector (OP42). The only package that knows that
- * library, whose classes are not loaded unless tracing is switched on.
+ * Exports requests as OpenTelemetry spans (OP42). Only this package uses that library, whose
+ * classes are loaded only if tracing is enabled.
  */
 @NullMarked
 package dev.keelson.server.observability.tracing;

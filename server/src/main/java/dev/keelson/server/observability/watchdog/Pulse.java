@@ -50,7 +50,7 @@ final class Pulse extends ForwardingRound {
   String place() {
     var thread = owner;
     return thread == null
-        ? "not begun"
+        ? "not started"
         : Arrays.stream(thread.getStackTrace())
             .limit(MAX_FRAMES)
             .map(frame -> frame.getClassName() + "." + frame.getMethodName())

@@ -23,7 +23,7 @@ public final class Watchdog implements Round, AutoCloseable {
   static final long LOOK_NANOS = 1_000_000_000;
 
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
-  private static final String SOCKETS = "the threads of the sockets";
+  private static final String SOCKETS = "network I/O";
 
   private final WatchedWorkers workers;
   private final ToIntFunction<Runnable> eventLoops;
@@ -91,7 +91,7 @@ public final class Watchdog implements Round, AutoCloseable {
   private Optional<Stall> lookAtSockets() {
     if (answered.get() >= asked) {
       if (silentLooks > patienceLooks) {
-        log.warn("{} go on again seconds={}", SOCKETS, silentLooks);
+        log.warn("{} has resumed seconds={}", SOCKETS, silentLooks);
       }
       silentLooks = 0;
       var next = new AtomicInteger();
@@ -104,7 +104,11 @@ public final class Watchdog implements Round, AutoCloseable {
       return Optional.empty();
     }
     if (silentLooks == patienceLooks + 1) {
-      log.error("{} do not answer count={} of={}", SOCKETS, asked - answered.get(), asked);
+      log.error(
+          "{} makes no progress stalled_threads={} threads={}",
+          SOCKETS,
+          asked - answered.get(),
+          asked);
     }
     return Optional.of(new Stall(SOCKETS, true, silentLooks));
   }

@@ -36,7 +36,7 @@ final class Watched {
     long beats = pulse.beats();
     if (beats != seenBeats) {
       if (said) {
-        log.warn("{} goes on again seconds={}", name, looks);
+        log.warn("{} has resumed seconds={}", name, looks);
       }
       seenBeats = beats;
       looks = 0;

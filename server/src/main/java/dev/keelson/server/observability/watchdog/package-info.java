@@ -1,4 +1,4 @@
-/** Detects workers and threads of sockets that are alive but make no progress. */
+/** Detects stalled worker threads and network I/O threads. */
 @NullMarked
 package dev.keelson.server.observability.watchdog;
 

@@ -145,7 +145,7 @@ public final class AlarmRegister {
     try {
       return List.copyOf(AlarmTableRecord.parseFrom(bytes.toArray()).getAlarmsList());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the stored alarms cannot be read", e);
+      throw new IllegalStateException("failed to parse the stored alarms", e);
     }
   }
 }

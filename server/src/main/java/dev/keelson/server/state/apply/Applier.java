@@ -88,7 +88,7 @@ final class Applier {
               : new ApplyResult.ClaimNoted();
       case MEMBER_CHANGE, OPERATION_NOT_SET ->
           throw new IllegalStateException(
-              "a committed command is of a kind that this version does not know");
+              "failed to apply a committed command: its type is unknown to this version");
     };
   }
 

@@ -196,7 +196,10 @@ public final class ApplyLoop implements AutoCloseable {
 
     void apply(Entry entry) {
       Invariant.check(
-          entry.index() == last.index() + 1, "apply of %d after %d", entry.index(), last.index());
+          entry.index() == last.index() + 1,
+          "cannot apply entry %d after entry %d",
+          entry.index(),
+          last.index());
       switch (entry.type()) {
         case COMMAND -> {
           var command = CommandCodec.decode(entry.payload());
@@ -245,7 +248,7 @@ public final class ApplyLoop implements AutoCloseable {
       if (result instanceof ApplyResult.Refused || quota.admits(Charge.of(command))) {
         return result;
       }
-      log.warn("answered NOSPACE to a write that is applied index={}", entry.index());
+      log.warn("returned NOSPACE for a write that was applied index={}", entry.index());
       return new ApplyResult.Refused(EtcdError.NO_SPACE);
     }
 

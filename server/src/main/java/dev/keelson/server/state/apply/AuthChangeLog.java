@@ -11,8 +11,8 @@ final class AuthChangeLog {
   static String of(AuthCommand command, AuthState next) {
     var what =
         switch (command.getChangeCase()) {
-          case ENABLE -> "authentication is on";
-          case DISABLE -> "authentication is off";
+          case ENABLE -> "authentication enabled";
+          case DISABLE -> "authentication disabled";
           case USER_ADD -> line("user added", command.getUserAdd().getName());
           case USER_DELETE -> line("user deleted", command.getUserDelete().getName());
           case USER_CHANGE_PASSWORD ->
@@ -21,14 +21,14 @@ final class AuthChangeLog {
               line("role granted", command.getUserGrantRole().getUser())
                   + role(command.getUserGrantRole().getRole());
           case USER_REVOKE_ROLE ->
-              line("role taken back", command.getUserRevokeRole().getName())
+              line("role revoked", command.getUserRevokeRole().getName())
                   + role(command.getUserRevokeRole().getRole());
           case ROLE_ADD -> "role added" + role(command.getRoleAdd().getName());
           case ROLE_DELETE -> "role deleted" + role(command.getRoleDelete().getRole());
           case ROLE_GRANT_PERMISSION ->
               "permission granted" + role(command.getRoleGrantPermission().getName());
           case ROLE_REVOKE_PERMISSION ->
-              "permission taken back" + role(command.getRoleRevokePermission().getRole());
+              "permission revoked" + role(command.getRoleRevokePermission().getRole());
           case LOGIN, CHANGE_NOT_SET -> "nothing changed";
         };
     return what + " auth_revision=" + Long.toUnsignedString(next.revision());

@@ -31,7 +31,7 @@ final class CommandCodec {
       input.setRecursionLimit(MAX_DEPTH);
       return Command.parseFrom(input);
     } catch (IOException e) {
-      throw new IllegalStateException("a committed command cannot be read", e);
+      throw new IllegalStateException("failed to parse a committed command", e);
     }
   }
 }

@@ -140,7 +140,7 @@ public final class MemberRegister {
       case RECOVERY -> table.alone(change.getRecovery().getMemberId());
       case CHANGE_NOT_SET ->
           throw new IllegalStateException(
-              "a committed change of the members is of a kind that this version does not know");
+              "failed to apply a membership change: its type is unknown to this version");
     };
   }
 
@@ -171,7 +171,7 @@ public final class MemberRegister {
           configuration,
           record.getPending());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the stored member table cannot be read", e);
+      throw new IllegalStateException("failed to parse the stored member table", e);
     }
   }
 

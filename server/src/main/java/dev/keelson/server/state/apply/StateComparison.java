@@ -167,7 +167,7 @@ public final class StateComparison {
       decided(index, round, right.get());
     } else if (claims == voters.size() && !round.undecided) {
       round.undecided = true;
-      log.error("members' states differ, and none is a majority's index={}", index);
+      log.error("state hashes differ between members and no majority agrees index={}", index);
       actions.undecided(index);
     }
   }
@@ -175,7 +175,7 @@ public final class StateComparison {
   private void decided(long index, Round round, StateHash right) {
     if (!round.own.equals(right)) {
       var reason =
-          "the state of member %x at index %d has the hash %x, that of the majority %x"
+          "the state of member %x at index %d has the hash %x, but the majority has %x"
               .formatted(self, index, round.own.value(), right.value());
       actions.diverged(reason);
       throw new DivergedException(reason);
@@ -183,8 +183,8 @@ public final class StateComparison {
     for (var claim : round.claims.entrySet()) {
       if (!claim.getValue().equals(right) && round.reported.add(claim.getKey())) {
         log.error(
-            "member has diverged and stops member={} index={}: remove it, delete its data"
-                + " directory, add it again",
+            "member has diverged and will stop member={} index={}: remove it, delete its data"
+                + " directory, and add it again",
             Long.toHexString(claim.getKey()),
             index);
       }

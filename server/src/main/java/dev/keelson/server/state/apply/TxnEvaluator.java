@@ -136,7 +136,8 @@ public final class TxnEvaluator {
                     .setResponseTxn(run(child).setHeader(ResponseHeader.getDefaultInstance()))
                     .build());
         case REQUEST_NOT_SET ->
-            throw new IllegalStateException("unset operation passed the checks");
+            throw new IllegalStateException(
+                "a transaction operation without a type passed validation");
       };
     }
 

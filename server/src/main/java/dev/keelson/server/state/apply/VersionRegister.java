@@ -71,10 +71,10 @@ public final class VersionRegister {
       return;
     }
     if (next.minor() != current.minor() && next.isDecided()) {
-      log.info("the cluster speaks version {}", ClusterVersion.text(next.minor()));
+      log.info("cluster version set to {}", ClusterVersion.text(next.minor()));
     }
     if (next.isDowngrading() && !current.isDowngrading()) {
-      log.info("a downgrade to {} is under way", ClusterVersion.text(next.target()));
+      log.info("a downgrade to {} is in progress", ClusterVersion.text(next.target()));
     }
     current = next;
     var record =
@@ -95,7 +95,7 @@ public final class VersionRegister {
       var record = ClusterVersionRecord.parseFrom(bytes.toArray());
       return new ClusterVersion(record.getMinor(), record.getTarget(), record.getDowngrade());
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the stored version of the cluster cannot be read", e);
+      throw new IllegalStateException("failed to parse the stored cluster version", e);
     }
   }
 }

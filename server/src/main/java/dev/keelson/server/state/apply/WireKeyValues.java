@@ -82,7 +82,7 @@ public final class WireKeyValues {
       case NONE -> SortOrder.NONE;
       case ASCEND -> SortOrder.ASCEND;
       case DESCEND -> SortOrder.DESCEND;
-      case UNRECOGNIZED -> throw new IllegalArgumentException("sort order was not checked");
+      case UNRECOGNIZED -> throw new IllegalArgumentException("sort order was not validated");
     };
   }
 
@@ -93,7 +93,7 @@ public final class WireKeyValues {
       case CREATE -> SortTarget.CREATE;
       case MOD -> SortTarget.MOD;
       case VALUE -> SortTarget.VALUE;
-      case UNRECOGNIZED -> throw new IllegalArgumentException("sort target was not checked");
+      case UNRECOGNIZED -> throw new IllegalArgumentException("sort target was not validated");
     };
   }
 }

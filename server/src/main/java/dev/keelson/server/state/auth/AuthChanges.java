@@ -64,7 +64,7 @@ public final class AuthChanges {
       case ROLE_REVOKE_PERMISSION -> revokePermission(command.getRoleRevokePermission());
       case LOGIN, CHANGE_NOT_SET ->
           throw new IllegalStateException(
-              "a committed command about users is of a kind that this version does not know");
+              "failed to apply an auth command: its type is unknown to this version");
     };
   }
 

@@ -43,7 +43,7 @@ public final class AuthCodec {
     try {
       return decode(AuthRecord.parseFrom(bytes.toArray()));
     } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the stored users and roles cannot be read", e);
+      throw new IllegalStateException("failed to parse the stored users and roles", e);
     }
   }
 

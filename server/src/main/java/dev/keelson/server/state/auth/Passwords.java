@@ -75,6 +75,9 @@ public final class Passwords {
   public void takeAsLong(String password) {
     byte[] bytes = isTooLong(password) ? new byte[0] : password.getBytes(UTF_8);
     var result = BCrypt.verifyer().verify(bytes, dummyHash);
-    Invariant.check(result.validFormat, "nobody's hash is none: %s", result.formatErrorMessage);
+    Invariant.check(
+        result.validFormat,
+        "the placeholder password hash is malformed: %s",
+        result.formatErrorMessage);
   }
 }

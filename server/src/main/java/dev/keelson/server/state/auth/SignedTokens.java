@@ -70,7 +70,7 @@ final class SignedTokens implements Tokens {
   private static JsonObject object(String base64) {
     var json = JsonParser.parseString(new String(Base64.getUrlDecoder().decode(base64), UTF_8));
     if (!json.isJsonObject()) {
-      throw new JsonParseException("no object");
+      throw new JsonParseException("not a JSON object");
     }
     return json.getAsJsonObject();
   }
@@ -109,7 +109,7 @@ final class SignedTokens implements Tokens {
       byte[] signature = method.sign(keys.signing().get(), signed.getBytes(UTF_8));
       return new Issue.Ready(signed + "." + base64(signature));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a key that was tried cannot sign", e);
+      throw new IllegalStateException("failed to sign a token with a validated key", e);
     }
   }
 

@@ -51,7 +51,7 @@ public record TokenSetting(
       case "" -> new NoTokens();
       case "simple" -> new SimpleTokens(TimeUnit.SECONDS.toNanos(simpleTtlSeconds), clock, random);
       case "jwt" -> signed(options(parts), epochSeconds);
-      default -> throw new InvalidException("unknown kind of token '" + parts[0] + "'");
+      default -> throw new InvalidException("unknown token type '" + parts[0] + "'");
     };
   }
 
@@ -64,7 +64,7 @@ public record TokenSetting(
       }
       var name = parts[i].substring(0, equals);
       if (options.put(name, parts[i].substring(equals + 1)) != null) {
-        throw new InvalidException("option '" + name + "' is there twice");
+        throw new InvalidException("option '" + name + "' is specified more than once");
       }
       if (!OPTIONS.contains(name)) {
         log.warn("--auth-token: unknown option {}", SafeName.of(name));
@@ -85,7 +85,7 @@ public record TokenSetting(
     var ttl = options.getOrDefault("ttl", DEFAULT_TTL);
     long nanos = durations.apply(ttl).orElse(0);
     if (nanos <= 0) {
-      throw new InvalidException("ttl '" + ttl + "' is no time such as 10m");
+      throw new InvalidException("ttl '" + ttl + "' is not a duration such as 10m");
     }
     return new SignedTokens(
         method,

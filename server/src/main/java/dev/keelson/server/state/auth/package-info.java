@@ -1,7 +1,7 @@
 /**
- * Authentication and permissions: users and roles as one immutable value that the log changes, and
- * the tokens of clients. Nothing here depends on gRPC. Checks are pure; clock and random numbers
- * are handed in.
+ * Authentication and authorization: users and roles as one immutable value that Raft entries
+ * update, and client tokens. Independent of gRPC. Checks are pure functions, and the clock and
+ * random source are injected.
  */
 @NullMarked
 package dev.keelson.server.state.auth;

@@ -106,7 +106,7 @@ final class RangeTree {
 
   private static @Nullable Node remove(@Nullable Node node, Bytes from, Bytes to, Watcher watcher) {
     if (node == null) {
-      throw new IllegalStateException("a watcher is missing in its index");
+      throw new IllegalStateException("a watcher is missing from its index");
     }
     int order = node.compareTo(from, to);
     if (order > 0) {

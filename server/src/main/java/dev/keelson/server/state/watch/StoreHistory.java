@@ -55,7 +55,8 @@ public record StoreHistory(LiveStore store) implements WatchHistory {
         case RangeOutcome.Found found -> found.kvs().stream().findFirst();
         case RangeOutcome.Compacted _ -> Optional.empty(); // W10: left out
         case RangeOutcome.Future future ->
-            throw new IllegalStateException("a change is newer than its store: " + future);
+            throw new IllegalStateException(
+                "a change is newer than the store's revision: " + future);
       };
     }
 

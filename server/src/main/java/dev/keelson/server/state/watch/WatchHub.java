@@ -328,7 +328,7 @@ public final class WatchHub implements ChangeListener {
 
     @Override
     public void evicted() {
-      throw new IllegalStateException("a listener takes its deliveries at once and cannot stall");
+      throw new IllegalStateException("an internal watch listener stalled unexpectedly");
     }
 
     private void send(Delivery delivery) {

@@ -42,7 +42,7 @@ final class WatcherIndex {
       case KeyRange.Single(var key) -> {
         var set = ofKeys.get(key);
         if (set == null) {
-          throw new IllegalStateException("a watcher is missing in its index");
+          throw new IllegalStateException("a watcher is missing from its index");
         }
         set.remove(watcher);
         if (set.isEmpty()) {

@@ -1,6 +1,6 @@
 /**
- * Watchers: events for clients, from changes as they are applied or from history. The hub is
- * confined to one thread and never blocks; another thread reads history.
+ * Watches: delivers events to clients from applied changes or from history. The hub is confined to
+ * one thread and never blocks. A separate thread reads history.
  */
 @NullMarked
 package dev.keelson.server.state.watch;

@@ -1,4 +1,4 @@
-/** Keeps the log readable while clients or peers misbehave. */
+/** Rate limiting for log lines that clients or peers can trigger. */
 @NullMarked
 package dev.keelson.server.support.log;
 

@@ -1,4 +1,4 @@
-/** Measurements that the stages keep, cheap to record and readable by any thread. */
+/** Low-overhead histograms that any thread can read. */
 @NullMarked
 package dev.keelson.server.support.measure;
 

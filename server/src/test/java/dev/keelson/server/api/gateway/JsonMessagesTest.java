@@ -123,7 +123,7 @@ class JsonMessagesTest {
 
     assertThatThrownBy(() -> json.read(text, RangeRequest.newBuilder()))
         .isInstanceOf(JsonException.class)
-        .hasMessage("the request is UTF-16 text, JSON is sent as UTF-8");
+        .hasMessage("the request is encoded as UTF-16; send JSON as UTF-8");
   }
 
   @ParameterizedTest
@@ -137,13 +137,13 @@ class JsonMessagesTest {
           {"key":Zm9v}               | invalid JSON near line 1, column 8
           {"key":"\\x"}              | invalid JSON near line 1, column 11
           {"limit":01}               | invalid JSON near line 1, column 10
-          {"key":"Zm9v"              | the JSON text ends before its object does
-          nonsense                   | a request is a JSON object: {...}
-          [{"key":"Zm9v"}]           | a request is a JSON object: {...}
-          {"key":"%"}                | field key takes base64 in quotes, as "Zm9v" for foo
-          {"key":1}                  | field key takes base64 in quotes, as "Zm9v" for foo
-          {"limit":"many"}           | field limit takes a whole number of its range
-          {"keys_only":"true"}       | field keys_only takes true or false, without quotes
+          {"key":"Zm9v"              | the JSON object is incomplete
+          nonsense                   | the request must be a JSON object: {...}
+          [{"key":"Zm9v"}]           | the request must be a JSON object: {...}
+          {"key":"%"}                | field key must be a base64 string, such as "Zm9v" for foo
+          {"key":1}                  | field key must be a base64 string, such as "Zm9v" for foo
+          {"limit":"many"}           | field limit must be an integer within the range of its type
+          {"keys_only":"true"}       | field keys_only must be true or false, without quotes
           """)
   void messagesTellTheCallerWhatIsWrong(String text, String message) {
     assertThatThrownBy(() -> range(text)).isInstanceOf(JsonException.class).hasMessage(message);

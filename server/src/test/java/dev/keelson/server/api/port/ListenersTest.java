@@ -98,7 +98,7 @@ class ListenersTest {
               () ->
                   TestPort.start(
                       List.of(listener), Optional.empty(), 10_000, TestAccess.dependencies()))
-          .hasMessageContaining("another process listens on " + path);
+          .hasMessageContaining("another process is listening on " + path);
     }
     assertThat(path).doesNotExist();
   }

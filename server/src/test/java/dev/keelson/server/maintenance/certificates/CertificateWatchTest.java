@@ -88,7 +88,7 @@ class CertificateWatchTest {
         .singleElement()
         .extracting(ILoggingEvent::getFormattedMessage)
         .isEqualTo(
-            "certificates are not in order for=clients reason=\""
+            "certificate problem detected for=clients reason=\""
                 + files.key()
                 + ": holds no private key\"");
 
@@ -98,7 +98,7 @@ class CertificateWatchTest {
     worker.run();
     assertThat(log.list).hasSize(2);
     assertThat(log.list.getLast().getFormattedMessage())
-        .isEqualTo("certificates are in order again for=clients");
+        .isEqualTo("certificate problem resolved for=clients");
   }
 
   @Test
@@ -110,7 +110,7 @@ class CertificateWatchTest {
 
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .containsExactly("certificates were read anew for=clients");
+        .containsExactly("certificates reloaded for=clients");
   }
 
   @Test

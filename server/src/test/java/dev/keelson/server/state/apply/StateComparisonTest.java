@@ -255,6 +255,6 @@ final class StateComparisonTest {
 
     assertThatThrownBy(() -> third.claimed(claim.toBuilder().setMemberId(2).build()))
         .isInstanceOf(DivergedException.class)
-        .hasMessageContaining("member 3 at index 1000 has the hash 2b, that of the majority 2a");
+        .hasMessageContaining("member 3 at index 1000 has the hash 2b, but the majority has 2a");
   }
 }

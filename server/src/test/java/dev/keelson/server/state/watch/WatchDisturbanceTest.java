@@ -264,9 +264,9 @@ class WatchDisturbanceTest {
     watch(DELIVERS);
     var malformed =
         Map.of(
-            "nonsense", "a request is a JSON object",
+            "nonsense", "the request must be a JSON object",
             "{\"create_request\":{\"key\":nonsense}}", "invalid JSON",
-            "{\"create_request\":", "ends before its object");
+            "{\"create_request\":", "the JSON object is incomplete");
     for (var text : malformed.entrySet()) {
       for (var protocol : List.of(Protocol.HTTP, Protocol.WEB_SOCKET)) {
         if (protocol == Protocol.WEB_SOCKET && text.getKey().endsWith(":")) {

@@ -53,10 +53,10 @@ class FullDiskTest {
     var few = Writers.start(cluster.endpoints(), 2, "few");
     try (few) {
       fill(disk, BELOW_THE_RESERVE);
-      awaitLog(cramped, "this member stands aside");
+      awaitLog(cramped, "replication suspended");
       few.awaitMore(100);
       empty(disk);
-      awaitLog(cramped, "this member takes part again");
+      awaitLog(cramped, "replication resumed on this member");
       cramped.awaitServing();
     }
     var many = Writers.start(cluster.endpoints(), 8, "many", 16 * 1024);
