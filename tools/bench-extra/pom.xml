@@ -8,8 +8,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>keelson-client-bench</artifactId>
-  <name>Keelson client benchmarks</name>
-  <description>The client and jetcd side by side, by JMH; apart from bench so that what serves does not bring jetcd</description>
+  <name>Keelson extra benchmarks</name>
+  <description>Benchmarks that need jetcd or Kubernetes; not part of the distribution</description>
 
   <properties>
     <java.module.name>dev.keelson.clientbench</java.module.name>
@@ -19,6 +19,22 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.keelson</groupId>
+      <artifactId>keelson-bench</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.keelson</groupId>
+      <artifactId>keelson-embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.keelson</groupId>
+      <artifactId>keelson-examples</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -36,11 +52,6 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.keelson</groupId>
-      <artifactId>keelson-embedded</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

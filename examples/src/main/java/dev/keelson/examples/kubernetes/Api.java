@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** The API of Kubernetes: objects as JSON over HTTP. Thread-safe. */
-final class Api implements AutoCloseable {
+public final class Api implements AutoCloseable {
   static final int NOT_FOUND = 404;
   static final int GONE = 410;
   private static final int OK = 200;
@@ -75,20 +75,20 @@ final class Api implements AutoCloseable {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new IOException("cannot set up TLS: " + e.getMessage(), e);
     }
   }
 
-  JsonObject get(String path) throws IOException, InterruptedException {
+  public JsonObject get(String path) throws IOException, InterruptedException {
     return call("GET", path, "application/json", "");
   }
 
-  void create(String path, String object) throws IOException, InterruptedException {
+  public void create(String path, String object) throws IOException, InterruptedException {
     call("POST", path, "application/json", object);
   }
 
   /** Changes some fields; lists are merged by the keys of their elements. */
-  void patch(String path, String change) throws IOException, InterruptedException {
+  public void patch(String path, String change) throws IOException, InterruptedException {
     call("PATCH", path, "application/strategic-merge-patch+json", change);
   }
 
@@ -120,6 +120,11 @@ final class Api implements AutoCloseable {
       }
     }
     return answer.body().map(line -> JsonParser.parseString(line).getAsJsonObject());
+  }
+
+  /** The server's metrics, in the text format of Prometheus. */
+  public String metrics() throws IOException, InterruptedException {
+    return client.send(request("/metrics").GET().build(), BodyHandlers.ofString()).body();
   }
 
   /** Whether the server has started. */

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * The API server, the controller manager and the scheduler of Kubernetes, with the flags that have
  * no default for them. They run in a {@link Scratch}, and end with it.
  */
-final class ControlPlane implements AutoCloseable {
+public final class ControlPlane implements AutoCloseable {
   /** The API server lists it for others, but nobody calls it: an address of the documentation. */
   private static final String ADVERTISED = "192.0.2.1";
 
@@ -22,7 +22,7 @@ final class ControlPlane implements AutoCloseable {
   private final Credentials credentials;
   private final Api api;
 
-  ControlPlane(Programs programs, Scratch scratch) throws IOException {
+  public ControlPlane(Programs programs, Scratch scratch) throws IOException {
     this.programs = programs;
     this.scratch = scratch;
     this.port = ReservedPort.any();
@@ -35,12 +35,12 @@ final class ControlPlane implements AutoCloseable {
   }
 
   /** The command line, for the administrator. */
-  Kubectl kubectl() {
+  public Kubectl kubectl() {
     return new Kubectl(
         programs.kubectl(), credentials.config(), scratch.directory().resolve("cache"));
   }
 
-  Api api() {
+  public Api api() {
     return api;
   }
 
@@ -55,7 +55,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   /** Starts the API server on these members, with more flags. */
-  void startApiServer(List<String> endpoints, List<String> more) throws IOException {
+  public void startApiServer(List<String> endpoints, List<String> more) throws IOException {
     start(
         programs.apiServer(),
         more,
@@ -79,7 +79,7 @@ final class ControlPlane implements AutoCloseable {
    *
    * @param more flags for both
    */
-  void startControllers(List<String> more) throws IOException {
+  public void startControllers(List<String> more) throws IOException {
     start(
         programs.controllerManager(),
         more,
@@ -96,7 +96,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   /** Whether the API server has started. Throws if it never will. */
-  boolean isReady() throws IOException, InterruptedException {
+  public boolean isReady() throws IOException, InterruptedException {
     requireAlive();
     return api.isReady();
   }
@@ -107,7 +107,7 @@ final class ControlPlane implements AutoCloseable {
   }
 
   /** How many pods of a deployment are ready. */
-  int readyPods(String deployment) throws IOException, InterruptedException {
+  public int readyPods(String deployment) throws IOException, InterruptedException {
     requireAlive();
     var status =
         api.get("/apis/apps/v1/namespaces/default/deployments/" + deployment)

@@ -12,13 +12,13 @@ import java.util.List;
  * @param config names the API server, and has the right to call it
  * @param cache a directory for what it remembers
  */
-record Kubectl(Path program, Path config, Path cache) {
+public record Kubectl(Path program, Path config, Path cache) {
   /**
    * Returns what the command prints.
    *
    * @throws IOException if it fails
    */
-  String run(List<String> arguments) throws IOException, InterruptedException {
+  public String run(List<String> arguments) throws IOException, InterruptedException {
     var builder = new ProcessBuilder(program.toString(), "--request-timeout=20s");
     builder.command().addAll(arguments);
     builder.environment().put("KUBECONFIG", config.toString());

@@ -34,7 +34,7 @@ public final class KubernetesExample {
    */
   public static int run(List<String> arguments, Path root) throws Exception {
     if (arguments.size() > 1 || !arguments.stream().allMatch(KubernetesExample::isFolder)) {
-      System.err.println("usage: ./" + COMMAND + " [FOLDER WITH kube-apiserver]");
+      System.err.println("usage: ./" + COMMAND + " [DIRECTORY WITH kube-apiserver]");
       return USAGE;
     }
     Optional<Programs> programs = Programs.in(folders(arguments, root));
@@ -95,7 +95,7 @@ public final class KubernetesExample {
                 .start();
         var plane = new ControlPlane(programs, scratch)) {
       var stage = new Stage(cluster, listener);
-      stage.say("three members serve at " + String.join(", ", cluster.endpoints()));
+      stage.say("three members are serving at " + String.join(", ", cluster.endpoints()));
       plane.startApiServer(cluster.endpoints(), cluster.clientCertificate().orElseThrow());
       stage.await("the API server is ready at " + plane.server(), plane::isReady);
       plane.startControllers(List.of());
@@ -107,10 +107,11 @@ public final class KubernetesExample {
   }
 
   private static void stayUp(Stage stage, ControlPlane plane) throws InterruptedException {
-    stage.say("\nTry, in another terminal");
+    stage.say("\nIn another terminal, try:");
     stage.say("  export KUBECONFIG=" + plane.kubectl().config());
     stage.say("  " + plane.kubectl().program() + " get pods --watch");
-    stage.say("The pods are only said to run. Ctrl-C removes all of it.");
+    stage.say(
+        "The nodes are simulated and run no containers. Ctrl-C stops and removes everything.");
     while (true) {
       plane.requireAlive();
       TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);

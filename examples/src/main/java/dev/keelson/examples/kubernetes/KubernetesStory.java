@@ -34,10 +34,11 @@ final class KubernetesStory implements Story {
       run(stage, "scale", "deployment", "web", "--replicas=" + MORE);
       stage.await(MORE + " pods are ready", () -> plane.readyPods("web") == MORE);
       stage.cluster().restore();
-      stage.say("the killed member is back");
+      stage.say("the killed member has restarted");
 
       stage.await(
-          "nothing was missed: a watch that began before has told the last change of each pod",
+          "nothing was missed: a watch opened before the failover reported the last change of each"
+              + " pod",
           () -> nodes.pods("default").equals(stored(client)));
       run(stage, "get", "nodes,deployments");
     }

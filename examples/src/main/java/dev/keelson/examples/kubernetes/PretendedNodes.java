@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * which the scheduler has given them. One watch of all pods is kept, from its first event to the
  * end.
  */
-final class PretendedNodes implements AutoCloseable {
+public final class PretendedNodes implements AutoCloseable {
   private static final Logger LOG = System.getLogger(PretendedNodes.class.getName());
   private static final int HEARTBEAT_SECONDS = 10;
   private static final int PAUSE_MILLIS = 200;
@@ -35,7 +35,7 @@ final class PretendedNodes implements AutoCloseable {
   private String seen = "";
 
   /** Begins to pretend. */
-  PretendedNodes(Api api, List<String> names) {
+  public PretendedNodes(Api api, List<String> names) {
     this.api = api;
     this.names = List.copyOf(names);
     Thread.ofVirtual().name("nodes").start(this::announce);
@@ -82,7 +82,7 @@ final class PretendedNodes implements AutoCloseable {
         api.create("/api/v1/nodes", node(name, status));
       }
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "{0} is announced again later: {1}", name, e.getMessage());
+      LOG.log(Level.DEBUG, "failed to update node {0}, will retry: {1}", name, e.getMessage());
     }
   }
 
@@ -116,7 +116,7 @@ final class PretendedNodes implements AutoCloseable {
         } catch (Api.Refused e) {
           startOverIf(e.status() == Api.GONE);
         } catch (IOException | UncheckedIOException e) {
-          LOG.log(Level.DEBUG, "the pods are watched again: {0}", e.getMessage());
+          LOG.log(Level.DEBUG, "pod watch failed, will retry: {0}", e.getMessage());
         }
       } while (!closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {

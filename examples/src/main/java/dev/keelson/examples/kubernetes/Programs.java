@@ -8,13 +8,13 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The programs of Kubernetes that the example runs. */
-record Programs(Path apiServer, Path controllerManager, Path scheduler, Path kubectl) {
+public record Programs(Path apiServer, Path controllerManager, Path scheduler, Path kubectl) {
   static final String RELEASE = "1.34.3";
 
   /**
    * Looks in these folders, and in the folder {@code bin} of each. Empty if one program is missing.
    */
-  static Optional<Programs> in(List<Path> folders) {
+  public static Optional<Programs> in(List<Path> folders) {
     return program(folders, "kube-apiserver")
         .flatMap(
             apiServer ->
@@ -40,7 +40,7 @@ record Programs(Path apiServer, Path controllerManager, Path scheduler, Path kub
   }
 
   /** The folders of the path, then what {@link #hint} has got before. */
-  static List<Path> usualFolders(String searchPath, Path root) {
+  public static List<Path> usualFolders(String searchPath, Path root) {
     return Stream.concat(
             Stream.of(searchPath.split(File.pathSeparator, -1))
                 .filter(entry -> !entry.isEmpty())
@@ -54,10 +54,10 @@ record Programs(Path apiServer, Path controllerManager, Path scheduler, Path kub
   }
 
   /** Tells what is missing, and the one line that gets it. */
-  static String hint(Path root) {
+  public static String hint(Path root) {
     return """
-    needs kube-apiserver, kube-controller-manager, kube-scheduler and kubectl, on the path or in \
-    a folder that you name; this gets them:
+    cannot find kube-apiserver, kube-controller-manager, kube-scheduler and kubectl. Add them to \
+    PATH, or install them with:
     micromamba create -y -p %s --override-channels -c conda-forge \
     kubernetes-server=%s kubernetes-client=%s\
     """

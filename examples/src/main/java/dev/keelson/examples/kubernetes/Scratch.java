@@ -17,7 +17,7 @@ import java.util.Optional;
  * ends, even if it is killed: a shell reads the programs' ids from a pipe whose other end only this
  * JVM has, and removes all that is left once that is closed. Thread-safe.
  */
-final class Scratch implements AutoCloseable {
+public final class Scratch implements AutoCloseable {
   // Ctrl-C reaches the shell as well, before it has done its work.
   private static final String SWEEPER =
       """
@@ -43,7 +43,7 @@ final class Scratch implements AutoCloseable {
     this.sweeper = sweeper;
   }
 
-  static Scratch create() throws IOException {
+  public static Scratch create() throws IOException {
     Path directory = Files.createTempDirectory("keelson-kubernetes");
     return new Scratch(
         directory,
@@ -58,16 +58,12 @@ final class Scratch implements AutoCloseable {
   }
 
   /** Starts a program, whose output goes into a file of the directory. */
-  void start(Path program, List<String> flags) throws IOException {
+  synchronized void start(Path program, List<String> flags) throws IOException {
+    String name = String.valueOf(program.getFileName());
     var process = new ProcessBuilder(program.toString()).directory(directory.toFile());
     process.command().addAll(flags);
-    var _ = start(String.valueOf(program.getFileName()), process);
-  }
-
-  /** The same under a name, in place of one of that name that has ended. */
-  synchronized Process start(String name, ProcessBuilder process) throws IOException {
     if (closed) {
-      throw new IllegalStateException("all has ended");
+      throw new IllegalStateException("the example has stopped");
     }
     var started =
         process
@@ -75,13 +71,7 @@ final class Scratch implements AutoCloseable {
             .redirectOutput(Redirect.appendTo(log(name).toFile()))
             .start();
     programs.put(name, started);
-    tell("none"); // the id of one that has ended may belong to another by now
-    for (var program : programs.values()) {
-      if (program.isAlive()) {
-        tell(Long.toString(program.pid()));
-      }
-    }
-    return started;
+    tell(Long.toString(started.pid()));
   }
 
   /** Throws if a program has ended by itself. */
@@ -97,7 +87,7 @@ final class Scratch implements AutoCloseable {
   synchronized Optional<String> ended() {
     return programs.entrySet().stream()
         .filter(program -> !closed && !program.getValue().isAlive())
-        .map(program -> program.getKey() + " has ended: " + lastWords(program.getKey()))
+        .map(program -> program.getKey() + " exited: " + lastWords(program.getKey()))
         .findFirst();
   }
 
@@ -105,7 +95,7 @@ final class Scratch implements AutoCloseable {
     try (var lines = Files.lines(log(program), UTF_8)) {
       return lines.filter(line -> !line.isBlank()).reduce("", (_, last) -> last);
     } catch (IOException | UncheckedIOException e) {
-      return "its log cannot be read, " + e.getMessage();
+      return "cannot read its log: " + e.getMessage();
     }
   }
 

@@ -36,7 +36,7 @@ class ScratchTest {
 
       await().until(() -> scratch.ended().isPresent());
 
-      assertThat(scratch.ended()).contains("sh has ended: the port is taken");
+      assertThat(scratch.ended()).contains("sh exited: the port is taken");
     }
   }
 }

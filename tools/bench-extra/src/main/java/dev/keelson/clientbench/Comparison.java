@@ -63,7 +63,7 @@ record Comparison(
     try {
       return new Runner(options).run().stream().map(result -> measured(client, result)).toList();
     } catch (RunnerException e) {
-      throw new IllegalStateException("%s cannot be measured".formatted(client), e);
+      throw new IllegalStateException("cannot measure %s".formatted(client), e);
     }
   }
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Option;
 /** {@code keelson bench-clients}: measures this client and jetcd in turn on a running cluster. */
 @Command(
     name = "bench-clients",
-    description = "Measures Keelson's Java client beside jetcd on one cluster, in turn.",
+    description = "Compare Keelson's Java client with jetcd on one cluster, in alternating rounds.",
     mixinStandardHelpOptions = true)
 public final class Main implements Callable<Integer> {
   @Option(
@@ -18,32 +18,32 @@ public final class Main implements Callable<Integer> {
       required = true,
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "the cluster, Keelson's or etcd's")
+      description = "Addresses of a Keelson or etcd cluster.")
   private List<String> endpoints = List.of();
 
   @Option(
       names = "--rounds",
       defaultValue = "3",
-      description = "how often each is measured (${DEFAULT-VALUE})")
+      description = "Number of rounds (default: ${DEFAULT-VALUE}).")
   private int rounds;
 
   @Option(
       names = "--warmup",
       defaultValue = "6",
-      description = "seconds before each measurement (${DEFAULT-VALUE})")
+      description = "Seconds of warm-up (default: ${DEFAULT-VALUE}).")
   private int warmup;
 
   @Option(
       names = "--seconds",
       defaultValue = "4",
-      description = "seconds of each measurement (${DEFAULT-VALUE})")
+      description = "Seconds of each measurement (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--only",
       defaultValue = Comparison.ALL,
       paramLabel = "REGEX",
-      description = "the benchmarks to run, as put$ (all)")
+      description = "Benchmarks to run, such as put$ (default: all).")
   private String only = Comparison.ALL;
 
   @Override

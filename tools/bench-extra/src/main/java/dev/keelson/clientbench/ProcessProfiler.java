@@ -33,7 +33,7 @@ public final class ProcessProfiler implements InternalProfiler {
 
   @Override
   public String getDescription() {
-    return "CPU an operation and threads of the client";
+    return "CPU time per operation and thread count of the client";
   }
 
   @Override

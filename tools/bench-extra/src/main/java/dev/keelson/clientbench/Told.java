@@ -25,7 +25,8 @@ final class Told {
       standing = events.tryAcquire(watchers, 1, TimeUnit.SECONDS);
     }
     if (!standing) {
-      throw new IllegalStateException("%d watchers do not stand".formatted(watchers));
+      throw new IllegalStateException(
+          "timed out waiting for %d watchers to start".formatted(watchers));
     }
     // One more put: once its events are here, none of the attempts are outstanding.
     subject.put(key, key);
@@ -41,7 +42,7 @@ final class Told {
   void await(int count) throws InterruptedException {
     if (!events.tryAcquire(count, LOST_AFTER_SECONDS, TimeUnit.SECONDS)) {
       throw new IllegalStateException(
-          "%d of %d events came".formatted(events.availablePermits(), count));
+          "received only %d of %d events".formatted(events.availablePermits(), count));
     }
   }
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
     name = "bench",
-    description = "Put load on an etcd v3 cluster and report rate, latency and CPU.",
+    description = "Benchmark an etcd v3 cluster and report throughput, latency and CPU time.",
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel =
         "(put | get | range | mixed | txn | lease-grant | lease-keepalive | watch | kubernetes |"
@@ -51,13 +51,13 @@ public final class BenchCommand implements Runnable {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "Say which load: put, get, range, mixed, txn, lease-grant, lease-keepalive, watch or"
-            + " kubernetes; or suite for the most important ones in turn.");
+        "Missing load: specify put, get, range, mixed, txn, lease-grant, lease-keepalive, watch or"
+            + " kubernetes, or suite to run a set of loads.");
   }
 
   @Command(
       name = "put",
-      description = "Puts to random keys.",
+      description = "Write random keys.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int put(
@@ -67,8 +67,7 @@ public final class BenchCommand implements Runnable {
               paramLabel = "N",
               defaultValue = "0",
               description =
-                  "Watchers of keys that nobody writes, open during the load (default:"
-                      + " ${DEFAULT-VALUE}).")
+                  "Idle watchers to keep open during the load (default:" + " ${DEFAULT-VALUE}).")
           int watchers,
       @Option(
               names = "--streams",
@@ -81,8 +80,8 @@ public final class BenchCommand implements Runnable {
               paramLabel = "N",
               defaultValue = "0",
               description =
-                  "Leases with a key each that nobody keeps alive, and that expire in the seconds"
-                      + " around the start of the measurement (default: ${DEFAULT-VALUE}).")
+                  "Leases, each with one key, that expire around the start of the measurement"
+                      + " (default: ${DEFAULT-VALUE}).")
           int expiringLeases) {
     return load(
         options, WorkloadKind.PUT, 0, new LoadOptions.Beside(watchers, streams, expiringLeases));
@@ -90,7 +89,7 @@ public final class BenchCommand implements Runnable {
 
   @Command(
       name = "get",
-      description = "Reads of single random keys, linearizable unless --serializable.",
+      description = "Read single random keys, linearizable unless --serializable.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int get(@Mixin LoadOptions options) {
@@ -99,19 +98,19 @@ public final class BenchCommand implements Runnable {
 
   @Command(
       name = "range",
-      description = "Reads of all --keys keys at once.",
+      description = "Read all --keys keys in one range request.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int range(
       @Mixin LoadOptions options,
-      @Option(names = "--range-stream", description = "By RangeStream, which etcd has from 3.7 on.")
+      @Option(names = "--range-stream", description = "Use RangeStream (etcd 3.7 or later).")
           boolean stream) {
     return load(options, stream ? WorkloadKind.RANGE_STREAM : WorkloadKind.RANGE, 1);
   }
 
   @Command(
       name = "mixed",
-      description = "Reads and puts of random keys.",
+      description = "Read and write random keys.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int mixed(
@@ -120,14 +119,14 @@ public final class BenchCommand implements Runnable {
               names = "--read-ratio",
               paramLabel = "0..1",
               defaultValue = "0.8",
-              description = "Share of reads (default: ${DEFAULT-VALUE}).")
+              description = "Fraction of reads (default: ${DEFAULT-VALUE}).")
           double readRatio) {
     return load(options, WorkloadKind.MIXED, readRatio);
   }
 
   @Command(
       name = "txn",
-      description = "Puts guarded by a comparison of the key's last revision.",
+      description = "Compare-and-swap random keys by their modification revision.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int txn(@Mixin LoadOptions options) {
@@ -136,7 +135,7 @@ public final class BenchCommand implements Runnable {
 
   @Command(
       name = "lease-grant",
-      description = "Grants leases of ten minutes, which nobody keeps alive.",
+      description = "Grant leases with a TTL of ten minutes.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int leaseGrant(@Mixin LoadOptions options) {
@@ -145,7 +144,7 @@ public final class BenchCommand implements Runnable {
 
   @Command(
       name = "lease-keepalive",
-      description = "Keeps random leases alive; --keys says how many there are.",
+      description = "Send keepalives for random leases; --keys sets the number of leases.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int leaseKeepAlive(@Mixin LoadOptions options) {
@@ -155,9 +154,8 @@ public final class BenchCommand implements Runnable {
   @Command(
       name = "watch",
       description =
-          "Puts to one key that many watchers follow: counts the events that they get, and how long"
-              + " after the sending of its put each comes. Without --rate the clients write as fast"
-              + " as puts are answered, faster than many watchers can be told.",
+          "Write one key that has many watchers, and measure the event rate and the time from each"
+              + " put to its events. Without --rate, the puts can outpace the delivery of events.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int watch(
@@ -182,9 +180,9 @@ public final class BenchCommand implements Runnable {
   @Command(
       name = "kubernetes",
       description =
-          "What the API servers of a Kubernetes cluster send for its nodes, at the rate of so many:"
-              + " leases renewed, statuses reported, pods replaced, events written. They first list"
-              + " all objects, and watch them then. --keys and sizes have no effect.",
+          "Simulate the API servers of a Kubernetes cluster with --nodes nodes: list and watch all"
+              + " objects, then renew leases, update statuses, replace pods and write events."
+              + " --keys and the size options are ignored.",
       mixinStandardHelpOptions = true,
       sortOptions = false)
   int kubernetes(

@@ -122,7 +122,7 @@ final class Connections implements AutoCloseable {
   private void connect(Endpoint endpoint) throws BenchException {
     var address = new InetSocketAddress(endpoint.host(), endpoint.port());
     if (address.isUnresolved()) {
-      throw new BenchException("no address is known for host " + endpoint.host());
+      throw new BenchException("cannot resolve host " + endpoint.host());
     }
     var builder =
         NettyChannelBuilder.forAddress(address)
@@ -155,7 +155,7 @@ final class Connections implements AutoCloseable {
         statuses.add(asked.get(i).get());
       } catch (ExecutionException e) {
         throw new BenchException(
-            "no answer from " + endpoints.get(i % endpoints.size()) + ": " + reason(e));
+            "no response from " + endpoints.get(i % endpoints.size()) + ": " + reason(e));
       }
     }
     return statuses;

@@ -18,7 +18,7 @@ record Endpoint(String host, int port) {
     for (String part : text.split(",", -1)) {
       var endpoint = parse(part.strip(), scheme);
       if (endpoints.contains(endpoint)) {
-        throw new IllegalArgumentException("endpoint " + endpoint + " is named twice");
+        throw new IllegalArgumentException("endpoint " + endpoint + " is listed twice");
       }
       endpoints.add(endpoint);
     }
@@ -33,7 +33,7 @@ record Endpoint(String host, int port) {
       String name = text.substring(0, end).toLowerCase(Locale.ROOT);
       if (!name.equals(scheme)) {
         throw new IllegalArgumentException(
-            "endpoint '%s': %s is spoken here, not %s; --cacert turns TLS on"
+            "endpoint '%s': the scheme must be %s, not %s; --cacert enables TLS"
                 .formatted(text, scheme, name));
       }
     }

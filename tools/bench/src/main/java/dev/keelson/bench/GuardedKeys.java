@@ -59,7 +59,8 @@ final class GuardedKeys {
   /** Learns the key's revision from the answer to its last change. */
   Workload.Outcome judge(int number, Message response) {
     if (!(response instanceof TxnResponse txn)) {
-      throw new IllegalStateException("a transaction was answered by " + response.getClass());
+      throw new IllegalStateException(
+          "unexpected response to a transaction: " + response.getClass());
     }
     if (txn.getSucceeded()) {
       boolean deleted = txn.getResponses(0).hasResponseDeleteRange();

@@ -27,7 +27,7 @@ enum KeyCounter implements MethodDescriptor.Marshaller<Message> {
       return Int32Value.of(this == OF_RANGE ? keys(in) : streamedKeys(in));
     } catch (IOException e) {
       throw Status.INTERNAL
-          .withDescription("the answer to a range cannot be read")
+          .withDescription("cannot parse the range response")
           .withCause(e)
           .asRuntimeException();
     }
@@ -60,6 +60,6 @@ enum KeyCounter implements MethodDescriptor.Marshaller<Message> {
 
   @Override
   public InputStream stream(Message answer) {
-    throw new IllegalStateException("a generator sends no answers");
+    throw new IllegalStateException("the load generator does not send responses");
   }
 }

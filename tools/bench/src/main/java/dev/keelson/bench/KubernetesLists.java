@@ -63,7 +63,7 @@ final class KubernetesLists implements Workload {
   public Outcome judge(int client, Message response) {
     var page = reading.remove(client);
     if (page == null || !(response instanceof RangeResponse range)) {
-      throw new IllegalStateException("a list was answered by " + response.getClass());
+      throw new IllegalStateException("unexpected response to a list: " + response.getClass());
     }
     long revision = page.revision() > 0 ? page.revision() : range.getHeader().getRevision();
     if (range.getKvsCount() > 0 && range.getKvsCount() < range.getCount()) {

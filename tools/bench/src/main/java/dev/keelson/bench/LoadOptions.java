@@ -80,7 +80,7 @@ final class LoadOptions {
 
   @Option(
       names = "--serializable",
-      description = "Read what the contacted member has, without asking the quorum.")
+      description = "Use serializable reads, which a member serves without a quorum.")
   private boolean serializable;
 
   @Option(
@@ -92,30 +92,29 @@ final class LoadOptions {
       names = "--warmup",
       paramLabel = "SECONDS",
       defaultValue = "10",
-      description = "Load before the measurement, not reported (default: ${DEFAULT-VALUE}).")
+      description = "Duration of the unmeasured warm-up (default: ${DEFAULT-VALUE}).")
   private int warmupSeconds;
 
   @Option(
       names = "--seconds",
       paramLabel = "SECONDS",
       defaultValue = "10",
-      description = "Length of the measurement (default: ${DEFAULT-VALUE}).")
+      description = "Duration of the measurement (default: ${DEFAULT-VALUE}).")
   private int seconds;
 
   @Option(
       names = "--rate",
       paramLabel = "OPS",
       description =
-          "Send so many operations a second over all clients, and count latency from the moment"
-              + " each should have been sent (default: as fast as answers come).")
+          "Operations per second, over all clients. Latency counts from the scheduled send time"
+              + " (default: unlimited).")
   private @Nullable Double rate;
 
   @Option(
       names = "--timeout",
       paramLabel = "MILLIS",
       defaultValue = "10000",
-      description =
-          "Give up a request that was not answered for so long (default: ${DEFAULT-VALUE}).")
+      description = "Request timeout (default: ${DEFAULT-VALUE}).")
   private int timeoutMillis;
 
   @Option(
@@ -283,7 +282,7 @@ final class LoadOptions {
       }
       long pid = Long.parseLong(digits);
       if (pids.contains(pid)) {
-        throw new IllegalArgumentException("--server-pids names process " + pid + " twice");
+        throw new IllegalArgumentException("--server-pids lists process " + pid + " twice");
       }
       pids.add(pid);
     }

@@ -74,7 +74,7 @@ final class LoadRun {
             ? "granting %d leases with a key each".formatted(plan.expiringLeases())
             : "writing %d keys".formatted(plan.keys()));
     for (var filling : workloads.fillings()) {
-      finish(filling, "the keys could not be written");
+      finish(filling, "cannot write the keys");
     }
   }
 
@@ -82,7 +82,7 @@ final class LoadRun {
   private void list() throws BenchException, InterruptedException {
     progress.accept("listing all objects, as API servers do when they start");
     long start = System.nanoTime();
-    finish(workloads::lists, "the objects could not be listed");
+    finish(workloads::lists, "cannot list the objects");
     progress.accept("listed after %.1f s".formatted((System.nanoTime() - start) / 1e9));
   }
 
@@ -201,9 +201,9 @@ final class LoadRun {
       try {
         sum.add(lane.get(last - System.nanoTime(), TimeUnit.NANOSECONDS));
       } catch (TimeoutException e) {
-        throw new BenchException("the load did not end in time");
+        throw new BenchException("timed out waiting for the last responses");
       } catch (ExecutionException e) {
-        throw new IllegalStateException("a client broke", e.getCause());
+        throw new IllegalStateException("a client failed", e.getCause());
       }
     }
     return sum;

@@ -44,7 +44,7 @@ record ProcessTable(Path root) {
       }
       return ticks * NANOS_PER_TICK;
     } catch (IOException | UncheckedIOException e) {
-      throw new BenchException("--server-pids needs Linux: " + e);
+      throw new BenchException("--server-pids requires Linux: " + e);
     }
   }
 
@@ -69,7 +69,7 @@ record ProcessTable(Path root) {
           residentBytes(directory.resolve("status")));
     } catch (IOException e) {
       if (!Files.isDirectory(root.resolve("self"))) {
-        throw new BenchException("--server-pids needs Linux: there is no " + root);
+        throw new BenchException("--server-pids requires Linux: there is no " + root);
       }
       throw new BenchException("no server process " + pid + " on this machine");
     }

@@ -37,16 +37,16 @@ final class ReportTable {
         plan.warmupSeconds(),
         plan.ratePerSecond().isPresent()
             ? "%.0f ops/s intended".formatted(plan.ratePerSecond().getAsDouble())
-            : "as fast as answered",
+            : "unlimited rate",
         plan.seed());
     if (plan.nodes() > 0) {
-      line("%d nodes of Kubernetes  %d watches of its API servers", plan.nodes(), plan.watchers());
+      line("%d Kubernetes nodes  %d API server watches", plan.nodes(), plan.watchers());
     } else if (plan.watchers() > 0) {
       line(
           "%d watchers on %d streams  of %s",
           plan.watchers(),
           plan.streams(),
-          plan.countsEvents() ? "the key that is written" : "keys that nobody writes");
+          plan.countsEvents() ? "the key that is written" : "keys that are not written");
     }
   }
 
@@ -97,9 +97,9 @@ final class ReportTable {
             (message, times) ->
                 line("%-12s %10d  %s", "", times, message.replaceAll("\\p{Cntrl}+", " ")));
     count("misses", report.misses(), "reads that found no key");
-    count("conflicts", report.conflicts(), "guards that did not hold");
+    count("conflicts", report.conflicts(), "failed comparisons");
     count("unfinished", report.unfinished(), "in flight at the end, not counted");
-    count("unsent", report.unsent(), "due at the asked rate, but no client was free");
+    count("unsent", report.unsent(), "scheduled by --rate, but no client was free");
   }
 
   private void count(String name, long times, String meaning) {
@@ -109,20 +109,20 @@ final class ReportTable {
   }
 
   private void costs() {
-    line("%-12s %10s us CPU an operation", "generator", perOperation(report.generatorCpuMicros()));
+    line("%-12s %10s us CPU per operation", "generator", perOperation(report.generatorCpuMicros()));
     if (report.servers().isEmpty()) {
       return;
     }
     line(
-        "%-12s %10s us CPU an operation %9.1f MiB resident",
+        "%-12s %10s us CPU per operation %9.1f MiB resident",
         "servers", perOperation(report.serverCpuMicros()), mib(report.serverResidentBytes()));
     for (var server : report.servers()) {
       line(
-          "  pid %-7d %9s us CPU an operation %9.1f MiB resident",
+          "  pid %-7d %9s us CPU per operation %9.1f MiB resident",
           server.pid(), perOperation(server.cpuMicros()), mib(server.residentBytes()));
     }
     line(
-        "%-12s %10.1f %% of the machine's CPU time went elsewhere",
+        "%-12s %10.1f %% of the machine's CPU time was used by other processes",
         "others", report.othersCpuShare() * 100);
   }
 

@@ -22,6 +22,7 @@ final class SuiteGenerator implements Generator {
             });
     var errors = new StringWriter();
     Main.commandLine(command)
+        .setOverwrittenOptionsAllowed(true)
         .setErr(new PrintWriter(errors))
         .execute(arguments.toArray(String[]::new));
     if (reports.isEmpty()) {
@@ -33,7 +34,7 @@ final class SuiteGenerator implements Generator {
   private static Measurement measurement(LoadReport report) throws SuiteException {
     var all = report.all();
     if (all.count() == 0) {
-      throw new SuiteException("nothing was answered: " + report.errors());
+      throw new SuiteException("no request succeeded: " + report.errors());
     }
     return new Measurement(
         report.operationsPerSecond(),

@@ -12,13 +12,13 @@ final class TlsOptions {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "Speak TLS, with servers whose certificates one of these authorities signed.")
+      description = "Use TLS, and verify servers with these CA certificates.")
   private @Nullable Path authorities;
 
   @Option(
       names = "--cert",
       paramLabel = "FILE",
-      description = "The generator's own certificate, where servers demand one.")
+      description = "Client certificate, for servers that require one.")
   private @Nullable Path certificate;
 
   @Option(names = "--key", paramLabel = "FILE", description = "The private key of --cert.")
@@ -31,11 +31,11 @@ final class TlsOptions {
    */
   Optional<TlsSettings> settings() {
     if ((certificate == null) != (key == null)) {
-      throw new IllegalArgumentException("--cert and --key need each other");
+      throw new IllegalArgumentException("--cert and --key must be given together");
     }
     if (authorities == null) {
       if (certificate != null) {
-        throw new IllegalArgumentException("--cert needs --cacert");
+        throw new IllegalArgumentException("--cert requires --cacert");
       }
       return Optional.empty();
     }

@@ -54,9 +54,10 @@ final class WatcherGroup {
       try {
         stream.opened.get(until - System.nanoTime(), TimeUnit.NANOSECONDS);
       } catch (ExecutionException e) {
-        throw new BenchException("the watchers could not be opened: " + e.getMessage());
+        throw new BenchException("cannot create the watchers: " + e.getMessage());
       } catch (TimeoutException e) {
-        throw new BenchException("the watchers were not open within %d s".formatted(OPEN_SECONDS));
+        throw new BenchException(
+            "the watchers were not created within %d s".formatted(OPEN_SECONDS));
       }
     }
   }
@@ -75,9 +76,9 @@ final class WatcherGroup {
       try {
         sum.add(stream.ended.get(until - System.nanoTime(), TimeUnit.NANOSECONDS));
       } catch (ExecutionException e) {
-        throw new IllegalStateException("a watcher broke", e.getCause());
+        throw new IllegalStateException("a watcher failed", e.getCause());
       } catch (TimeoutException e) {
-        throw new BenchException("the watchers did not end in time");
+        throw new BenchException("timed out closing the watchers");
       }
     }
     return sum;
@@ -130,7 +131,7 @@ final class WatcherGroup {
     @Override
     public void onMessage(Message message) {
       if (!(message instanceof WatchResponse response)) {
-        throw new IllegalStateException("a watch was answered by " + message.getClass());
+        throw new IllegalStateException("unexpected response to a watch: " + message.getClass());
       }
       if (response.getCanceled()) {
         failed("watcher cancelled: " + response.getCancelReason());

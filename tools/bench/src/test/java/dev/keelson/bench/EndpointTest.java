@@ -51,7 +51,7 @@ class EndpointTest {
     assertThat(Endpoint.parse("https://a:1", "https")).isEqualTo(new Endpoint("a", 1));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Endpoint.parse("http://a:1", "https"))
-        .withMessageContaining("https is spoken here, not http");
+        .withMessageContaining("the scheme must be https, not http");
   }
 
   @Test
@@ -64,7 +64,7 @@ class EndpointTest {
   void endpointNamedTwiceIsRefused() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Endpoint.parseAll("a:1,http://a:1", "http"))
-        .withMessage("endpoint a:1 is named twice");
+        .withMessage("endpoint a:1 is listed twice");
   }
 
   @Test

@@ -30,14 +30,14 @@ class LoadOptionsTest {
           mixed --read-ratio 1.5 | --read-ratio must be from 0 to 1, not 1.5
           txn --keys 100 | --keys 100 is less than --clients 256
           put --server-pids 1,x | must be process ids separated by commas
-          put --server-pids 5,5 | --server-pids names process 5 twice
+          put --server-pids 5,5 | --server-pids lists process 5 twice
           put --watchers -1 | --watchers must be from 0 to 10000000, not -1
           watch --watchers 0 | --watchers must be from 1 to 10000000, not 0
           watch --watchers 5 --streams 6 | --streams 6 is more than --watchers 5
           watch --value-size 7 | --value-size must be from 8 to 16777216, not 7
-          put --endpoints https://a:1 | http is spoken here, not https; --cacert turns TLS on
-          put --cert a.crt --cacert ca.crt | --cert and --key need each other
-          put --cert a.crt --key a.key | --cert needs --cacert
+          put --endpoints https://a:1 | the scheme must be http, not https; --cacert enables TLS
+          put --cert a.crt --cacert ca.crt | --cert and --key must be given together
+          put --cert a.crt --key a.key | --cert requires --cacert
           put --seconds soon | is not an int
           """)
   void wrongValueIsNamedWithItsBounds(String arguments, String message) {

@@ -215,7 +215,7 @@ class LoadRunTest {
       var result = Console.load("get", server);
 
       assertThat(result.exitCode()).isEqualTo(1);
-      assertThat(result.err()).contains("could not be written").contains("no space");
+      assertThat(result.err()).contains("cannot write the keys").contains("no space");
       assertThat(result.out()).isEmpty();
       assertThat(server.requests()).isLessThanOrEqualTo(20);
     }
@@ -372,7 +372,7 @@ class LoadRunTest {
 
       assertThat(result.exitCode()).isEqualTo(1);
       assertThat(result.err())
-          .contains("no answer from " + endpoint + ": UNAVAILABLE")
+          .contains("no response from " + endpoint + ": UNAVAILABLE")
           .contains("Connection refused");
     }
   }

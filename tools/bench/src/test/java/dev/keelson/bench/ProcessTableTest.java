@@ -53,7 +53,7 @@ class ProcessTableTest {
   void systemWithoutProcessFilesIsNamed(@TempDir Path proc) {
     assertThatExceptionOfType(BenchException.class)
         .isThrownBy(() -> new ProcessTable(proc).sample(77))
-        .withMessageContaining("--server-pids needs Linux");
+        .withMessageContaining("--server-pids requires Linux");
   }
 
   private static void write(Path proc, String stat, String status) throws IOException {

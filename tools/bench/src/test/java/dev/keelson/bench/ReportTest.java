@@ -134,7 +134,7 @@ class ReportTest {
         .isEqualTo(
             """
             mixed  256 clients on 64 connections to 2 endpoints  10000 keys of 32 B, values of 256 B
-            10 s after 3 s of warm-up  as fast as answered  seed 42
+            10 s after 3 s of warm-up  unlimited rate  seed 42
 
             latency, ms       ops/s      mean       p50       p90       p99     p99.9       max
             all                1000     1.500     1.000     2.000     3.000     4.000     5.000
@@ -144,14 +144,14 @@ class ReportTest {
             errors                7
                                   7  UNAVAILABLE: "gone" \\
             misses                1  reads that found no key
-            conflicts             2  guards that did not hold
+            conflicts             2  failed comparisons
             unfinished            3  in flight at the end, not counted
-            unsent                4  due at the asked rate, but no client was free
-            generator          13.0 us CPU an operation
-            servers           150.0 us CPU an operation      96.0 MiB resident
-              pid 11          100.0 us CPU an operation      64.0 MiB resident
-              pid 12           50.0 us CPU an operation      32.0 MiB resident
-            others             12.5 % of the machine's CPU time went elsewhere
+            unsent                4  scheduled by --rate, but no client was free
+            generator          13.0 us CPU per operation
+            servers           150.0 us CPU per operation      96.0 MiB resident
+              pid 11          100.0 us CPU per operation      64.0 MiB resident
+              pid 12           50.0 us CPU per operation      32.0 MiB resident
+            others             12.5 % of the machine's CPU time was used by other processes
             """);
   }
 
@@ -159,6 +159,6 @@ class ReportTest {
   void tableOfALoadInWhichNothingSucceededHasNoFigures() {
     assertThat(ReportTable.of(report(0, SERVERS)))
         .contains("all                   0         -         -")
-        .contains("generator             - us CPU an operation");
+        .contains("generator             - us CPU per operation");
   }
 }

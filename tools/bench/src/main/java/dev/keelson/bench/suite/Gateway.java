@@ -8,8 +8,27 @@ import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /** Single requests to a member on loopback, over HTTP. Thread-safe. */
-record Gateway(int port) {
+public record Gateway(int port) {
   private static final Pattern REVISION = Pattern.compile("\"revision\": ?\"([0-9]{1,18})\"");
+
+  /** The member's id in hexadecimal, as commands take it. */
+  String memberId() throws SuiteException {
+    return Long.toHexString(status("member_id"));
+  }
+
+  long revision() throws SuiteException {
+    return status("revision");
+  }
+
+  private long status(String field) throws SuiteException {
+    var value =
+        Pattern.compile("\"" + field + "\": ?\"([0-9]+)\"")
+            .matcher(ask("v3/maintenance/status", "{}"));
+    if (!value.find()) {
+      throw new SuiteException("cannot read the status of the member on port " + port);
+    }
+    return Long.parseUnsignedLong(value.group(1));
+  }
 
   /** A health check is a linearizable read. */
   boolean serves() {
@@ -22,7 +41,13 @@ record Gateway(int port) {
 
   /** Writes a key that no load has; its revision, if that was acknowledged. */
   OptionalLong put() {
-    var revision = REVISION.matcher(ask("v3/kv/put", "{\"key\":\"cHJvYmU=\"}"));
+    return put("");
+  }
+
+  /** The same with a value in Base64. */
+  OptionalLong put(String value) {
+    var revision =
+        REVISION.matcher(ask("v3/kv/put", "{\"key\":\"cHJvYmU=\",\"value\":\"" + value + "\"}"));
     return revision.find()
         ? OptionalLong.of(Long.parseLong(revision.group(1)))
         : OptionalLong.empty();
@@ -36,7 +61,7 @@ record Gateway(int port) {
   }
 
   /** What the member answers at this path; empty if it refuses. Without a body it is a GET. */
-  private String ask(String path, String body) {
+  public String ask(String path, String body) {
     try {
       var address = URI.create("http://127.0.0.1:" + port + "/" + path).toURL();
       var connection = address.openConnection(Proxy.NO_PROXY);

@@ -39,9 +39,28 @@ enum Load {
       "a put a second to 172,000 watchers",
       false,
       "watch --watchers 172000 --streams 172 --conns 20 --clients 20 --rate 1"),
-  LEADER_KILLED("leaders are killed"),
+  PUT_2000("2,000 puts/s", false, "put --rate 2000"),
+  PUT_2000_WATCHERS(
+      "2,000 puts/s, 100,000 idle watchers",
+      false,
+      "put --rate 2000 --watchers 100000 --streams 100"),
+  PUT_TLS("puts over mutual TLS", true, "put"),
+  GET_TLS("gets over mutual TLS", false, "get"),
+  NODES_10000("10,000 Kubernetes nodes", true, "kubernetes --nodes 10000"),
+  NODES_15000("15,000 Kubernetes nodes", true, "kubernetes --nodes 15000"),
+  NODES_25000("25,000 Kubernetes nodes", true, "kubernetes --nodes 25000"),
+  NODES_50000("50,000 Kubernetes nodes", true, "kubernetes --nodes 50000"),
+  LEADER_KILLED("failover after leader crashes"),
   MILLION("one member with 1,000,000 keys"),
-  LARGE("one member with 20 GB");
+  LARGE("one member with 20 GB"),
+  FAULTS("kills, restarts and pauses"),
+  DISK_LOST("the leader loses its disk"),
+  QUORUM_LOST("two members lose their disks"),
+  DISK_FULL("the leader runs out of space"),
+  SNAPSHOTS("snapshot save and restore"),
+  SNAPSHOTS_PACED("snapshots limited to 50 MB/s"),
+  COMMANDS("client commands"),
+  UP("startup of keelson up");
 
   private final String title;
   private final boolean fromStart;
@@ -53,7 +72,7 @@ enum Load {
     this.arguments = arguments;
   }
 
-  /** One of {@link Drills}. */
+  /** One of {@link Scenarios}. */
   Load(String title) {
     this(title, false, "");
   }
@@ -72,14 +91,22 @@ enum Load {
     return arguments;
   }
 
-  /** Whether it is one of {@link Drills}, which have members of their own. */
-  boolean isDrill() {
+  /** Whether it is one of {@link Scenarios}, which have members of their own. */
+  boolean isScenario() {
     return arguments.isEmpty();
+  }
+
+  boolean usesTls() {
+    return this == PUT_TLS || this == GET_TLS;
+  }
+
+  boolean isKubernetes() {
+    return arguments.startsWith("kubernetes");
   }
 
   /** Whether its rate and latency tell something; the others have figures of their own. */
   boolean isRow() {
-    return this != IDLE && !isDrill();
+    return this != IDLE && !isScenario();
   }
 
   /** The name on the command line. */
@@ -103,6 +130,7 @@ enum Load {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "--loads: there is no '%s', only %s".formatted(label, labels())));
+                    "--loads: unknown load '%s'; choose from %s, or all"
+                        .formatted(label, labels())));
   }
 }

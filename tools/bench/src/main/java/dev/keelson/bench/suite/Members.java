@@ -4,17 +4,25 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Running members of a store, on loopback. They are numbered from 0. */
-final class Members {
-  private static final long START_NANOS = TimeUnit.SECONDS.toNanos(60);
+/**
+ * The members of one cluster, as processes on loopback, numbered from 0. Every benchmark starts its
+ * clusters with this class. The processes and their files belong to the {@link Workspace}.
+ */
+public final class Members {
+  private static final int WAIT_SECONDS = 120;
   private static final int LINES_TOLD = 3;
 
   // What a shell says of a command that it cannot run.
@@ -27,53 +35,64 @@ final class Members {
   /** The line of etcd or Keelson that tells it. */
   private static final Pattern COMMIT = Pattern.compile("(Git SHA:|commit) [0-9a-f]{7}.*");
 
-  private record Member(int port, List<String> command, Process process, Path log) {}
+  /** A condition that can fail permanently. */
+  @FunctionalInterface
+  public interface Condition {
+    boolean holds() throws SuiteException;
+  }
 
   private final Store store;
   private final Workspace workspace;
-  private final List<Member> members;
-  private final double startMillis;
+  private final Layout layout;
+  private final List<String> flags;
+  private final Map<Integer, Process> running = new LinkedHashMap<>();
+  private double startMillis = Double.NaN;
 
-  private Members(Store store, Workspace workspace, List<Member> members, double startMillis) {
+  /** Members that are not started yet, so that their data directories can be prepared. */
+  Members(Store store, Workspace workspace, int count, boolean tls, List<String> flags)
+      throws SuiteException {
     this.store = store;
     this.workspace = workspace;
-    this.members = members;
-    this.startMillis = startMillis;
+    this.layout = new Layout(workspace.directory("members"), Ports.free(3 * count), count, tls);
+    this.flags = Stream.concat(layout.createCertificates().stream(), flags.stream()).toList();
   }
 
-  /** Starts new members without data, and returns when all of them serve. */
-  static Members start(Store store, Workspace workspace, int count) throws SuiteException {
-    Path directory = workspace.directory("members");
-    int port = Ports.free(2 * count);
+  /** Starts new members with these additional flags, and returns when all serve reads. */
+  public static Members start(Store store, Workspace workspace, int count, String... flags)
+      throws SuiteException {
+    return new Members(store, workspace, count, false, List.of(flags)).startAll();
+  }
+
+  Members startAll() throws SuiteException {
     long began = System.nanoTime();
-    var members = new ArrayList<Member>();
-    for (int number = 0; number < count; number++) {
-      Path log = directory.resolve("m" + number + ".log");
-      var command = command(store, port, number, count, directory);
-      members.add(new Member(port + 2 * number, command, workspace.start(command, log), log));
+    for (int number = 0; number < layout.count(); number++) {
+      launch(number);
     }
-    awaitRead(store, members.getFirst(), began);
-    double millis = (System.nanoTime() - began) / 1e6;
-    for (var member : members) {
-      awaitRead(store, member, began);
-    }
-    return new Members(store, workspace, members, millis);
+    awaitRead(0);
+    startMillis = (System.nanoTime() - began) / 1e6;
+    awaitAll();
+    return this;
+  }
+
+  /** Starts a member that is not running, with the data that it has. Does not wait for it. */
+  void launch(int number, String... more) throws SuiteException {
+    launchBehind(List.of(), number, more);
+  }
+
+  /** The same through a wrapper program that executes its remaining arguments. */
+  void launchBehind(List<String> wrapper, int number, String... more) throws SuiteException {
+    var command = new ArrayList<>(wrapper);
+    command.addAll(command(store, layout, number));
+    command.addAll(flags);
+    command.addAll(List.of(more));
+    running.put(number, workspace.startLimited(command, layout.log(number)));
   }
 
   /** The shell reads the command as it was typed, and adds the flags to it. */
-  static List<String> command(Store store, int port, int number, int count, Path directory) {
-    String client = "http://127.0.0.1:" + (port + 2 * number);
-    String peer = "http://127.0.0.1:" + (port + 2 * number + 1);
-    String cluster =
-        IntStream.range(0, count)
-            .mapToObj(i -> "m%d=http://127.0.0.1:%d".formatted(i, port + 2 * i + 1))
-            .collect(Collectors.joining(","));
-    var command = new ArrayList<>(shell(store));
-    command.addAll(List.of("--name", "m" + number));
-    command.addAll(List.of("--data-dir", directory.resolve("m" + number).toString()));
-    command.addAll(List.of("--listen-client-urls", client, "--advertise-client-urls", client));
-    command.addAll(List.of("--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer));
-    command.addAll(List.of("--initial-cluster", cluster));
+  static List<String> command(Store store, Layout layout, int number) {
+    var command = new ArrayList<>(Store.shell(store.command()));
+    command.addAll(layout.identityFlags(number));
+    command.addAll(layout.listenFlags(number));
     if (!store.command().contains(QUOTA)) {
       command.addAll(List.of(QUOTA, "34359738368"));
     }
@@ -83,10 +102,6 @@ final class Members {
     return command;
   }
 
-  private static List<String> shell(Store store) {
-    return List.of("sh", "-c", store.command() + " \"$@\"", "sh");
-  }
-
   /**
    * The first line that the store tells about its version, and its commit; empty if it tells none.
    *
@@ -94,7 +109,7 @@ final class Members {
    */
   static String version(Store store, Workspace workspace) throws SuiteException {
     Path log = workspace.directory("version").resolve(store.name() + ".log");
-    var command = new ArrayList<>(shell(store));
+    var command = new ArrayList<>(Store.shell(store.command()));
     command.add("--version");
     var process = workspace.start(command, log);
     try {
@@ -114,22 +129,40 @@ final class Members {
             .collect(Collectors.joining(", "));
       }
       case NOT_EXECUTABLE, NOT_FOUND ->
-          throw new SuiteException("'%s' does not run: %s".formatted(store.command(), end(log)));
+          throw new SuiteException("cannot run '%s': %s".formatted(store.command(), end(log)));
       default -> "";
     };
   }
 
-  private static void awaitRead(Store store, Member member, long began) throws SuiteException {
-    while (!new Gateway(member.port()).serves()) {
-      if (!member.process().isAlive()) {
+  void awaitAll() throws SuiteException {
+    for (int number = 0; number < layout.count(); number++) {
+      awaitRead(number);
+    }
+  }
+
+  void awaitRead(int number) throws SuiteException {
+    await(
+        "member m%d of %s to serve reads".formatted(number, store.name()),
+        5,
+        () -> {
+          if (!process(number).isAlive()) {
+            throw new SuiteException(
+                "%s exited during startup: %s".formatted(store.name(), end(layout.log(number))));
+          }
+          return gateway(number).serves();
+        });
+  }
+
+  /** Polls a condition for up to two minutes. */
+  public static void await(String what, int pauseMillis, Condition condition)
+      throws SuiteException {
+    long began = System.nanoTime();
+    while (!condition.holds()) {
+      if (System.nanoTime() - began > TimeUnit.SECONDS.toNanos(WAIT_SECONDS)) {
         throw new SuiteException(
-            "%s ended while it started: %s".formatted(store.name(), end(member.log())));
+            "timed out after %d s waiting for %s".formatted(WAIT_SECONDS, what));
       }
-      if (System.nanoTime() - began > START_NANOS) {
-        throw new SuiteException(
-            "%s does not serve after a minute: %s".formatted(store.name(), end(member.log())));
-      }
-      pause(5);
+      pause(pauseMillis);
     }
   }
 
@@ -147,75 +180,109 @@ final class Members {
     return startMillis;
   }
 
-  /** Joined by commas. */
-  private String endpoints() {
-    return members.stream()
-        .map(member -> "127.0.0.1:" + member.port())
-        .collect(Collectors.joining(","));
+  Layout layout() {
+    return layout;
   }
 
-  /** The processes of all members, joined by commas; a shell may stand in front of each. */
-  private String processes() {
-    return members.stream()
-        .flatMap(
-            member ->
-                Stream.concat(
-                    Stream.of(member.process().toHandle()), member.process().descendants()))
-        .map(process -> Long.toString(process.pid()))
-        .collect(Collectors.joining(","));
+  /** The client URLs. */
+  public List<String> endpoints() {
+    return IntStream.range(0, layout.count()).mapToObj(layout::clientUrl).toList();
+  }
+
+  Process process(int number) {
+    return Objects.requireNonNull(running.get(number), "the member was never started");
+  }
+
+  /** The processes of all members; a shell may stand in front of each. */
+  List<ProcessHandle> processes() {
+    return running.values().stream()
+        .filter(Process::isAlive)
+        .flatMap(process -> Stream.concat(Stream.of(process.toHandle()), process.descendants()))
+        .toList();
+  }
+
+  /** The CPU time of the running members since their start. */
+  public Duration cpuTime() {
+    return processes().stream()
+        .flatMap(process -> process.info().totalCpuDuration().stream())
+        .reduce(Duration.ZERO, Duration::plus);
   }
 
   /** The arguments of {@code keelson bench} for a load on these members. */
   List<String> arguments(String load, int warmupSeconds, int seconds, int seed) {
     var arguments = new ArrayList<>(List.of(load.split(" ", -1)));
-    arguments.addAll(List.of("--endpoints", endpoints()));
+    arguments.addAll(List.of("--endpoints", String.join(",", endpoints())));
     arguments.addAll(List.of("--warmup", Integer.toString(warmupSeconds)));
     arguments.addAll(List.of("--seconds", Integer.toString(seconds)));
     arguments.addAll(List.of("--seed", Integer.toString(seed)));
-    arguments.addAll(List.of("--server-pids", processes()));
+    var pids = processes().stream().map(process -> Long.toString(process.pid())).toList();
+    arguments.addAll(List.of("--server-pids", String.join(",", pids)));
+    arguments.addAll(layout.clientFlags());
     return arguments;
   }
 
-  Gateway gateway(int number) {
-    return new Gateway(members.get(number).port());
+  public Gateway gateway(int number) {
+    return new Gateway(layout.httpPort(number));
   }
 
+  /** Waits until a member is the leader, and returns its number. */
   int leader() throws SuiteException {
-    return IntStream.range(0, members.size())
-        .filter(number -> gateway(number).leads())
-        .findFirst()
-        .orElseThrow(() -> new SuiteException("no member of " + store.name() + " leads"));
+    var leader = new AtomicInteger();
+    await(
+        store.name() + " to elect a leader",
+        20,
+        () -> gateway(leader.updateAndGet(last -> (last + 1) % layout.count())).leads());
+    return leader.get();
   }
 
-  /** As {@code kill -9}; does not wait for the end. A shell in front of it ends by itself then. */
+  /** The server itself. A shell in front of it exits when the server does. */
+  private List<ProcessHandle> server(int number) {
+    var inside = process(number).descendants().toList();
+    return inside.isEmpty() ? List.of(process(number).toHandle()) : inside;
+  }
+
+  /** Sends SIGKILL, and does not wait for the exit. */
   void kill(int number) {
-    var process = members.get(number).process();
-    var inside = process.descendants().toList();
-    (inside.isEmpty() ? List.of(process.toHandle()) : inside)
-        .forEach(ProcessHandle::destroyForcibly);
+    server(number).forEach(ProcessHandle::destroyForcibly);
   }
 
-  /** Starts a killed member with its data; the milliseconds until it has answered a read. */
-  double restart(int number) throws SuiteException {
-    var old = members.get(number);
-    Workspace.await(old.process().toHandle()); // it holds the lock of the directory until then
+  /** Sends a signal, named as for the program {@code kill}. */
+  void signal(int number, String name) throws SuiteException {
+    var pids = server(number).stream().map(process -> Long.toString(process.pid())).toList();
+    workspace.run("kill -" + name, pids);
+  }
+
+  /** A member holds the lock of its data directory until it has exited. */
+  void awaitExit(int number) throws SuiteException {
+    Workspace.await(process(number).toHandle());
+  }
+
+  /** Starts a stopped member with its data; returns the milliseconds until it serves a read. */
+  double restart(int number, String... more) throws SuiteException {
+    awaitExit(number);
     long began = System.nanoTime();
-    var process = workspace.start(old.command(), old.log());
-    members.set(number, new Member(old.port(), old.command(), process, old.log()));
-    awaitRead(store, members.get(number), began);
+    launch(number, more);
+    awaitRead(number);
     return (System.nanoTime() - began) / 1e6;
   }
 
-  /** Why a load may have failed: the last lines of members that have ended; empty if none has. */
+  /** Kills a member and deletes its data, as a failed disk does. */
+  void destroy(int number) throws SuiteException {
+    kill(number);
+    awaitExit(number);
+    Workspace.delete(layout.data(number));
+  }
+
+  /** Why a load may have failed: the last lines of members that have exited; empty if none has. */
   String endings() {
-    return members.stream()
-        .filter(member -> !member.process().isAlive())
-        .map(member -> "; a member ended: " + end(member.log()))
+    return running.keySet().stream()
+        .filter(number -> !process(number).isAlive())
+        .map(number -> "; member m%d exited: %s".formatted(number, end(layout.log(number))))
         .collect(Collectors.joining());
   }
 
   /** The last lines, and the first ones: a usage text may follow what was wrong. */
-  private static String end(Path log) {
+  static String end(Path log) {
     var lines = lines(log);
     if (lines.size() > 2 * LINES_TOLD) {
       var told = new ArrayList<>(lines.subList(0, LINES_TOLD));
@@ -223,7 +290,7 @@ final class Members {
       told.addAll(lines.subList(lines.size() - LINES_TOLD, lines.size()));
       lines = told;
     }
-    return lines.isEmpty() ? "without a word" : String.join("\n  ", lines);
+    return lines.isEmpty() ? "(no output)" : String.join("\n  ", lines);
   }
 
   /** Without what a terminal would obey. */

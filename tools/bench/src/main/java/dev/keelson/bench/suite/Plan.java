@@ -1,5 +1,6 @@
 package dev.keelson.bench.suite;
 
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,14 +17,17 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
 
   static final int QUICK_SECONDS = 2;
 
-  /** All but the one that takes much disk. */
+  /** The loads that run by default: none of them needs much disk space or another program. */
   static final List<Load> USUAL =
-      Stream.of(Load.values()).filter(load -> load != Load.LARGE).toList();
+      Stream.concat(
+              EnumSet.range(Load.IDLE, Load.FAN_OUT).stream(),
+              Stream.of(Load.LEADER_KILLED, Load.MILLION))
+          .toList();
 
   /** An election, and the start of the killed member. */
   private static final double KILL_SECONDS = 1.7;
 
-  // About how long it takes to write the keys of these drills.
+  // About how long it takes to write the keys of these scenarios.
   private static final double MILLION_SECONDS = 45;
   private static final double LARGE_SECONDS = 400;
 
@@ -48,7 +52,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
     var shortest = new Plan(loads, stores, rounds, 1);
     if (shortest.totalSeconds() > minutes * 60.0) {
       throw new IllegalArgumentException(
-          "--minutes %d is too short for %d rounds of these loads, which take at least %d"
+          "--minutes %d is too short for %d rounds of these loads, which need at least %d"
               .formatted(minutes, rounds, (int) Math.ceil(shortest.totalSeconds() / 60)));
     }
     var plan = shortest;
@@ -69,8 +73,9 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
   int warmupSeconds(Load load) {
     return switch (load) {
       case IDLE, PUT_1000_START -> 0;
-      case GET -> 3 * seconds;
-      default -> seconds;
+      case GET, GET_TLS -> 3 * seconds;
+      case PUT_TLS -> 10 * seconds;
+      default -> load.isKubernetes() ? 3 * seconds : seconds;
     };
   }
 
@@ -100,6 +105,9 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case LEADER_KILLED -> START_SECONDS + kills() * KILL_SECONDS;
       case MILLION -> MILLION_SECONDS + 3 * measuredSeconds(load);
       case LARGE -> LARGE_SECONDS;
+      case FAULTS -> 40;
+      case DISK_LOST, QUORUM_LOST, DISK_FULL, COMMANDS, UP -> 15;
+      case SNAPSHOTS, SNAPSHOTS_PACED -> MILLION_SECONDS + 4 * seconds;
       default ->
           warmupSeconds(load)
               + measuredSeconds(load)
@@ -111,10 +119,5 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
   double totalSeconds() {
     double trial = loads.stream().mapToDouble(this::secondsOf).sum();
     return START_SECONDS + rehearsalSeconds() + rounds * stores * trial;
-  }
-
-  /** The stores in the order of a round: each is the first one as often as the others. */
-  static List<Store> order(List<Store> stores, int round) {
-    return round % 2 == 1 ? stores : stores.reversed();
   }
 }

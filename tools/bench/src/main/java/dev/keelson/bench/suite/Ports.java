@@ -23,7 +23,8 @@ final class Ports {
         .orElseThrow(
             () ->
                 new SuiteException(
-                    "no %d free ports in a row from %d to %d".formatted(count, FIRST, END)));
+                    "cannot find %d consecutive free ports from %d to %d"
+                        .formatted(count, FIRST, END)));
   }
 
   private static boolean isFree(int port) {

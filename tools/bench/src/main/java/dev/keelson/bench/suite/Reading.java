@@ -1,25 +1,65 @@
 package dev.keelson.bench.suite;
 
-/** A figure that is no load's, in milliseconds. A round may take it many times. */
-enum Reading {
-  START("start of three members to the first read"),
-  START_ALONE("start of one empty member to the first read"),
-  FAILOVER("from kill -9 of the leader to the next write"),
-  RESTART("start of a member with 1,000,000 keys after kill -9"),
-  P99_BEFORE_COMPACTION("p99 of 2,000 puts/s on 1,000,000 keys"),
-  P99_COMPACTING("the same while 1,000,000 versions are compacted"),
-  PAUSE_COMPACTING("the longest pause meanwhile"),
-  P99_EMPTY("p99 of 2,000 puts/s on an empty store"),
-  P99_LARGE("the same on 20 GB"),
-  PAUSE_LARGE("the longest pause on 20 GB");
+import java.util.List;
 
-  private final String title;
+/**
+ * A figure that a scenario reports. Lower is better. A round may report it many times.
+ *
+ * @param key its {@code title} in the JSON, by which programs find it
+ */
+record Reading(Section section, String description, String unit, String key) {
+  /** The sections of the results page that have measurements, in their order. */
+  enum Section {
+    THROUGHPUT("Throughput and latency"),
+    FAILOVER("Failover"),
+    RESOURCES("Resources"),
+    KUBERNETES("Kubernetes");
 
-  Reading(String title) {
-    this.title = title;
+    private final String title;
+
+    Section(String title) {
+      this.title = title;
+    }
+
+    String title() {
+      return title;
+    }
+  }
+
+  static final Reading IDLE_MEMORY = of(Section.RESOURCES, "memory of three idle members", "MiB");
+  static final Reading START = millis("start of three members to the first read");
+  static final Reading START_ALONE = millis("start of one empty member to the first read");
+  static final Reading FAILOVER =
+      of(Section.FAILOVER, "from kill -9 of the leader to the next write", "ms");
+  static final Reading RESTART = millis("start of a member with 1,000,000 keys after kill -9");
+  static final Reading P99_BEFORE_COMPACTION = millis("p99 of 2,000 puts/s on 1,000,000 keys");
+  static final Reading P99_COMPACTING =
+      millis("p99 of 2,000 puts/s while 1,000,000 versions are compacted")
+          .keyed("the same while 1,000,000 versions are compacted, ms");
+  static final Reading PAUSE_COMPACTING =
+      millis("longest pause during the compaction").keyed("the longest pause meanwhile, ms");
+  static final Reading P99_EMPTY = millis("p99 of 2,000 puts/s on an empty store");
+  static final Reading P99_LARGE =
+      millis("p99 of 2,000 puts/s on 20 GB").keyed("the same on 20 GB, ms");
+  static final Reading PAUSE_LARGE = millis("the longest pause on 20 GB");
+
+  /** These come first in a report; the others follow in the order in which they were measured. */
+  static final List<Reading> FIRST = List.of(START, START_ALONE, FAILOVER);
+
+  static Reading of(Section section, String description, String unit) {
+    return new Reading(section, description, unit, description + ", " + unit);
+  }
+
+  /** A time in the section on resources. */
+  static Reading millis(String description) {
+    return of(Section.RESOURCES, description, "ms");
+  }
+
+  Reading keyed(String released) {
+    return new Reading(section, description, unit, released);
   }
 
   String title() {
-    return title;
+    return description + ", " + unit;
   }
 }

@@ -3,6 +3,7 @@ package dev.keelson.bench.suite;
 import dev.keelson.bench.report.Course;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
@@ -37,10 +38,29 @@ record Result(
   record Trial(Load load, String store, int round, double loopMicros, Measurement measured) {}
 
   /** One value of a reading. */
-  record Sample(Reading reading, String store, double millis) {}
+  record Sample(Reading reading, String store, double value) {}
 
   /** A figure that is no load's, with a value for each store. */
-  record Single(String title, List<Double> values) {}
+  record Single(Reading reading, List<Spread> spreads) {
+    String title() {
+      return reading.title();
+    }
+
+    List<Double> values() {
+      return spreads.stream().map(Spread::median).toList();
+    }
+  }
+
+  /** The median and the range of repeated measurements; not numbers if there are none. */
+  record Spread(double median, double min, double max) {
+    static Spread of(DoubleStream values) {
+      double[] sorted = values.filter(Double::isFinite).sorted().toArray();
+      return sorted.length == 0
+          ? new Spread(Double.NaN, Double.NaN, Double.NaN)
+          : new Spread(
+              Result.median(DoubleStream.of(sorted)), sorted[0], sorted[sorted.length - 1]);
+    }
+  }
 
   Result {
     stores = List.copyOf(stores);
@@ -63,6 +83,10 @@ record Result(
 
   double median(Load load, String store, Figure figure) {
     return median(load, store, figure::of);
+  }
+
+  Spread spread(Load load, String store, Figure figure) {
+    return Spread.of(of(load, store).mapToDouble(figure::of));
   }
 
   /** Keelson's median in units of the other store's; not a number without both. */
@@ -117,25 +141,26 @@ record Result(
   List<Single> singles() {
     var all = new ArrayList<Single>();
     all.add(
-        single(
-            "memory of three idle members, MiB", store -> median(Load.IDLE, store, Figure.MEMORY)));
-    for (var reading : Reading.values()) {
-      all.add(single(reading.title() + ", ms", store -> median(millis(reading, store))));
-      if (reading == Reading.FAILOVER) {
-        long kills = millis(reading, stores.getLast().name()).count();
-        all.add(
-            single(
-                "the same, p99 of " + kills + " kills, ms", store -> p99(millis(reading, store))));
+        single(Reading.IDLE_MEMORY, store -> of(Load.IDLE, store).mapToDouble(Figure.MEMORY::of)));
+    var readings = Stream.concat(Reading.FIRST.stream(), samples.stream().map(Sample::reading));
+    for (var reading : readings.distinct().toList()) {
+      all.add(single(reading, store -> values(reading, store)));
+      if (reading.equals(Reading.FAILOVER)) {
+        long kills = values(reading, stores.getLast().name()).count();
+        var tail =
+            Reading.of(reading.section(), "failover time, p99 of " + kills + " kills", "ms")
+                .keyed("the same, p99 of " + kills + " kills, ms");
+        all.add(single(tail, store -> DoubleStream.of(p99(values(reading, store)))));
       }
     }
     all.removeIf(single -> single.values().stream().allMatch(value -> value.isNaN()));
     return all;
   }
 
-  private DoubleStream millis(Reading reading, String store) {
+  private DoubleStream values(Reading reading, String store) {
     return samples.stream()
-        .filter(sample -> sample.reading() == reading && sample.store().equals(store))
-        .mapToDouble(Sample::millis);
+        .filter(sample -> sample.reading().equals(reading) && sample.store().equals(store))
+        .mapToDouble(Sample::value);
   }
 
   /** The least value that 99 of 100 do not exceed; not a number if there is none. */
@@ -144,9 +169,9 @@ record Result(
     return sorted.length == 0 ? Double.NaN : sorted[Math.ceilDiv(99 * sorted.length, 100) - 1];
   }
 
-  private Single single(String title, ToDoubleFunction<String> value) {
+  private Single single(Reading reading, Function<String, DoubleStream> values) {
     return new Single(
-        title, stores.stream().map(store -> value.applyAsDouble(store.name())).toList());
+        reading, stores.stream().map(store -> Spread.of(values.apply(store.name()))).toList());
   }
 
   /** What a reader must know before he believes the figures. */
@@ -160,11 +185,11 @@ record Result(
             .orElse(0);
     if (others > 0.1) {
       all.add(
-          "The machine was not quiet: other processes took up to %.0f %% of it."
+          "The machine was not quiet: other processes took up to %.0f%% of its CPU time."
               .formatted(others * 100));
     }
     if (plan.rounds() < 3) {
-      all.add("Fewer than three rounds: this shows that it runs, not how fast.");
+      all.add("Fewer than three rounds: treat this run as a smoke test, not as a measurement.");
     }
     all.addAll(setting.notes());
     all.addAll(failures);

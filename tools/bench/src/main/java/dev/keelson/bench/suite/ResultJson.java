@@ -2,6 +2,7 @@ package dev.keelson.bench.suite;
 
 import dev.keelson.bench.report.JsonLine;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** All that was found, for programs: the medians, then each single run. */
 final class ResultJson {
@@ -39,7 +40,11 @@ final class ResultJson {
         row -> {
           row.field("load", load.label())
               .field("title", load.title())
-              .field("arguments", load.arguments());
+              .field("arguments", load.arguments())
+              .field(
+                  "section",
+                  (load.isKubernetes() ? Reading.Section.KUBERNETES : Reading.Section.THROUGHPUT)
+                      .name());
           for (var store : result.stores()) {
             row.object(store.name(), figures -> figures(figures, result, load, store.name()));
           }
@@ -53,16 +58,31 @@ final class ResultJson {
         .field("p999Millis", result.median(load, store, one -> one.measured().p999Micros() / 1e3))
         .field("cpuMicrosPerOp", result.median(load, store, Figure.CPU))
         .field("loopsPerOp", result.median(load, store, Figure.LOOPS))
-        .field("memoryMiB", result.median(load, store, Figure.MEMORY));
+        .field("memoryMiB", result.median(load, store, Figure.MEMORY))
+        .object("opsPerSecondRange", range(result.spread(load, store, Figure.OPS)))
+        .object("p99MillisRange", range(result.spread(load, store, Figure.P99)));
+  }
+
+  private static Consumer<JsonLine> range(Result.Spread spread) {
+    return line -> line.field("min", spread.min()).field("max", spread.max());
   }
 
   private static String single(Result result, Result.Single single) {
     return JsonLine.object(
         one -> {
-          one.field("title", single.title());
+          one.field("title", single.reading().key());
           for (int i = 0; i < result.stores().size(); i++) {
             one.field(result.stores().get(i).name(), single.values().get(i));
           }
+          one.field("description", single.title())
+              .field("section", single.reading().section().name());
+          one.object(
+              "ranges",
+              ranges -> {
+                for (int i = 0; i < result.stores().size(); i++) {
+                  ranges.object(result.stores().get(i).name(), range(single.spreads().get(i)));
+                }
+              });
         });
   }
 

@@ -45,7 +45,7 @@ final class ResultPage {
   private String title() {
     return result.stores().reversed().stream()
         .map(Result.Tested::name)
-        .collect(Collectors.joining(" beside "));
+        .collect(Collectors.joining(" compared with "));
   }
 
   private void head() {
@@ -78,7 +78,7 @@ final class ResultPage {
   /** Bars. Operations of different loads differ a thousandfold, so each has its own scale. */
   private void costs() {
     text.append("<h2>CPU time of an operation, µs</h2>\n");
-    text.append("<p>Of all members together; each load has a scale of its own.</p>\n");
+    text.append("<p>Sum over all members. Each load has its own scale.</p>\n");
     text.append("<div class=\"bars\">\n");
     for (var load : result.rows()) {
       add("<div class=\"load\">%s</div>", load.title());
@@ -104,7 +104,7 @@ final class ResultPage {
   private void memory() {
     var marks = new ArrayList<Mark>();
     var loads = new ArrayList<>(result.plan().loads());
-    loads.removeIf(Load::isDrill);
+    loads.removeIf(Load::isScenario);
     int end = 0;
     for (var load : loads) {
       marks.add(new Mark(end, load.title()));
@@ -128,8 +128,9 @@ final class ResultPage {
     }
     text.append("<h2>Memory over time</h2>\n");
     text.append(
-        "<p>Of three members, in the measured seconds of all loads. The first one, and those named"
-            + " after the start, have new members.</p>\n<div class=\"wide\">\n");
+        "<p>Sum over three members during the measured seconds of each load. A gap in the line"
+            + " marks new members.</p>\n"
+            + "<div class=\"wide\">\n");
     text.append(
         new Plot(
                 "Memory of three members",
@@ -242,18 +243,18 @@ final class ResultPage {
         .ifPresent(
             micros ->
                 add(
-                    "<p>loops/op is the CPU time of an operation in runs of a fixed calculation,"
-                        + " which takes %.0f µs here: it compares machines of different speed.</p>",
+                    "<p>loops/op is the CPU time of an operation in units of a reference loop,"
+                        + " which takes %.0f µs here. Use it to compare different machines.</p>",
                     micros));
   }
 
   private void repeat() {
-    text.append("<h2>Repeat it</h2>\n");
+    text.append("<h2>Reproduce</h2>\n");
     add("<pre>%s</pre>", result.setting().command());
     text.append(
-        "<p><code>results.json</code>, beside this page, has every single run. Each load had"
-            + " connections to all three members, 64 with 256 clients if its command names no"
-            + " others, and values of 256 bytes.</p>\n");
+        "<p><code>results.json</code> in the same directory contains every run. Unless its command"
+            + " says otherwise, each load used 256 clients on 64 connections to all three members,"
+            + " and values of 256 bytes.</p>\n");
   }
 
   /** Texts among the values are escaped. */

@@ -44,7 +44,7 @@ final class ResultText {
           .ifPresent(
               micros ->
                   text.append(
-                      "loops/op: CPU time in runs of a fixed calculation, which takes %.0f µs\n"
+                      "loops/op: CPU time in units of a reference loop, which takes %.0f µs\n"
                           .formatted(micros)));
     }
     result.warnings().forEach(warning -> text.append(warning).append('\n'));
@@ -73,41 +73,5 @@ final class ResultText {
 
   static String whole(double value) {
     return Double.isFinite(value) ? String.format(Locale.ROOT, "%,.0f", value) : "–";
-  }
-
-  /** A table of loads, whose cells have the figure of each store, and one of the other figures. */
-  static String markdown(Result result) {
-    var text = new StringBuilder();
-    text.append("| load | ops/s | ratio | p50 ms | p99 ms | server CPU µs/op | memory MiB |\n");
-    text.append("|---|---|---|---|---|---|---|\n");
-    for (var load : result.rows()) {
-      var cells =
-          Stream.of(
-              load.title(),
-              cell(result, load, Figure.OPS),
-              ratio(result.ratio(load, Figure.OPS)),
-              cell(result, load, Figure.P50),
-              cell(result, load, Figure.P99),
-              cell(result, load, Figure.CPU),
-              cell(result, load, Figure.MEMORY));
-      text.append(cells.collect(Collectors.joining(" | ", "| ", " |\n")));
-    }
-    text.append('\n');
-    var names = result.stores().stream().map(Result.Tested::name);
-    text.append(names.collect(Collectors.joining(" | ", "| | ", " |\n")));
-    text.append("|---".repeat(1 + result.stores().size())).append("|\n");
-    for (var single : result.singles()) {
-      var values = single.values().stream().map(ResultText::whole);
-      text.append("| ")
-          .append(single.title())
-          .append(values.collect(Collectors.joining(" | ", " | ", " |\n")));
-    }
-    return text.toString();
-  }
-
-  private static String cell(Result result, Load load, Figure figure) {
-    return result.stores().stream()
-        .map(store -> figure.text(result.median(load, store.name(), figure)))
-        .collect(Collectors.joining(" / "));
   }
 }

@@ -22,7 +22,8 @@ record Setting(Instant startedAt, String command, String machine, List<String> n
     notes = List.copyOf(notes);
   }
 
-  static Setting ofThisMachine(Instant now, String command, Path data) throws SuiteException {
+  static Setting ofThisMachine(Instant now, String command, Path data, List<String> more)
+      throws SuiteException {
     String fileSystem;
     try {
       fileSystem = Files.getFileStore(data).type();
@@ -39,13 +40,14 @@ record Setting(Instant startedAt, String command, String machine, List<String> n
             System.getProperty("os.name"),
             System.getProperty("os.version"),
             fileSystem);
-    var notes = new ArrayList<String>();
+    var notes = new ArrayList<>(more);
     if (fileSystem.matches("tmpfs|ramfs")) {
-      notes.add("The data was in memory, where a sync costs nothing: --data-dir names a disk.");
+      notes.add(
+          "The data was on a memory file system, where fsync is free. Set --data-dir to a disk.");
     }
     String home = System.getProperty("keelson.home", "");
     if (!home.isEmpty() && Files.notExists(Path.of(home, "keelson.aot"))) {
-      notes.add("Keelson started without its caches of classes, which './keelson prepare' makes.");
+      notes.add("Keelson started without its AOT caches. Run './keelson prepare' to create them.");
     }
     return new Setting(now, command, machine, notes);
   }
@@ -54,13 +56,13 @@ record Setting(Instant startedAt, String command, String machine, List<String> n
     return text.isEmpty() ? "" : prefix + text;
   }
 
-  private static double kilobytes(String text) {
+  static double kilobytes(String text) {
     String digits = text.replaceAll("[^0-9]", "");
     return digits.isEmpty() ? 0 : Double.parseDouble(digits);
   }
 
   /** The first field of this name in a file of the kernel's; empty without one. */
-  private static String field(String file, String name) {
+  static String field(String file, String name) {
     List<String> lines;
     try {
       lines = Files.readAllLines(Path.of(file), StandardCharsets.UTF_8);

@@ -2,6 +2,7 @@ package dev.keelson.bench.suite;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,15 +12,16 @@ import java.util.regex.Pattern;
  * @param name for people
  * @param command of a shell, which starts a member once etcd's flags are added to it
  */
-record Store(String name, String command) {
+public record Store(String name, String command) {
   static final String KEELSON = "Keelson";
+  private static final String OTHER_KEELSON = "other Keelson";
 
   /** The program in a command: the first word that sets no variable, without quotes and folders. */
   private static final Pattern PROGRAM =
       Pattern.compile("^\\s*(?:\\w+=\\S*\\s+)*(\"[^\"]*\"|'[^']*'|\\S+)");
 
   /** The Keelson of this process, or what starts the one that is meant. */
-  static Store keelson(String command) {
+  public static Store keelson(String command) {
     return new Store(KEELSON, command.isBlank() ? ownCommand() : command);
   }
 
@@ -28,14 +30,36 @@ record Store(String name, String command) {
    *
    * @throws IllegalArgumentException if the command is empty
    */
-  static Store peer(String command) {
+  public static Store peer(String command) {
     Matcher program = PROGRAM.matcher(command);
     if (!program.find()) {
       throw new IllegalArgumentException("--peer must be a command, such as 'etcd'");
     }
     String path = program.group(1).replaceAll("[\"']", "");
     String name = path.substring(path.lastIndexOf('/') + 1);
-    return new Store(name.equalsIgnoreCase(KEELSON) ? "other Keelson" : name, command);
+    return new Store(name.equalsIgnoreCase(KEELSON) ? OTHER_KEELSON : name, command);
+  }
+
+  /** The stores in the order of a round: each is the first one as often as the others. */
+  public static List<Store> order(List<Store> stores, int round) {
+    return round % 2 == 1 ? stores : stores.reversed();
+  }
+
+  boolean isKeelson() {
+    return name.equals(KEELSON) || name.equals(OTHER_KEELSON);
+  }
+
+  /** The command for client and offline operations: Keelson's own program, or else etcd's tool. */
+  String tool(String ofEtcd) {
+    var server = Pattern.compile("\\sserver(\\s|$)");
+    return isKeelson()
+        ? server.split(server.matcher(command).find() ? command : ownCommand(), 2)[0]
+        : ofEtcd;
+  }
+
+  /** A shell that runs a command as it was typed, with the words that follow as its arguments. */
+  static List<String> shell(String command) {
+    return List.of("sh", "-c", command + " \"$@\"", "sh");
   }
 
   private static String ownCommand() {
@@ -48,7 +72,7 @@ record Store(String name, String command) {
   }
 
   /** The word as a shell reads it. */
-  static String quoted(String word) {
+  public static String quoted(String word) {
     return word.matches("[\\w.,/:=@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

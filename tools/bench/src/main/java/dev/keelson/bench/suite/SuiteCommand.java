@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -32,14 +33,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "suite",
     description = {
-      "Run the most important loads on three new members of Keelson and, by turns, another store.",
+      "Benchmark new Keelson clusters and, in alternating rounds, another store such as etcd.",
       "Prints the medians, and writes results.html with plots, results.json and results.md."
     },
     footer = {
       "",
-      "For example, beside an etcd with a flag of its own:",
+      "For example, to compare with an etcd that has a flag of its own:",
       "  keelson bench suite --peer '/opt/etcd/etcd --snapshot-count=10000'",
-      "Needs Linux, a quiet machine and 4 GiB of disk."
+      "Requires Linux, an otherwise idle machine and 4 GiB of disk space."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -59,36 +60,38 @@ public final class SuiteCommand implements Callable<Integer> {
       names = "--peer",
       paramLabel = "COMMAND",
       description =
-          "What starts the other store, as typed in a shell: etcd, or anything else that takes"
-              + " its flags for names, URLs and directories. These are added.")
+          "Shell command that starts a member of the other store. The suite appends etcd's flags"
+              + " for names, URLs and directories.")
   private @Nullable String peer;
 
   @Option(
       names = "--keelson",
       paramLabel = "COMMAND",
       defaultValue = "",
-      description = "Likewise the Keelson to measure, for instance with flags (default: this one).")
+      description = "Shell command that starts a Keelson member (default: this program's server).")
   private String keelson = "";
 
   @Option(
       names = "--minutes",
       paramLabel = "N",
-      description = "About how long all of it takes (default: 20 for each store).")
+      description = "Approximate total duration (default: 20 for each store).")
   private @Nullable Integer minutes;
 
   @Option(
       names = "--quick",
-      description = "One short round of a few loads, a minute for each store: shows that it runs.")
+      description = "Smoke test: one short round of a few loads, about a minute for each store.")
   private boolean quick;
 
   @Option(
       names = "--rounds",
       paramLabel = "N",
-      description = "Rounds, of which the medians are taken (default: 3).")
+      description = "Number of rounds; medians are reported (default: 3).")
   private @Nullable Integer rounds;
 
-  /** For tests: no whole number of minutes is short enough for them. */
-  @Option(names = "--seconds", hidden = true)
+  @Option(
+      names = "--seconds",
+      paramLabel = "N",
+      description = "Measure most loads for N seconds, instead of fitting them into --minutes.")
   private @Nullable Integer seconds;
 
   @Option(
@@ -96,23 +99,31 @@ public final class SuiteCommand implements Callable<Integer> {
       paramLabel = "LOAD,...",
       split = ",",
       description =
-          "Some of them only: ${COMPLETION-CANDIDATES}. The last one takes 25 GB of"
-              + " disk, and runs only if it is named.",
+          "Loads to run, or all: ${COMPLETION-CANDIDATES}. The default is idle to fan-out,"
+              + " leader-killed and million. The load large needs 25 GB of disk space.",
       completionCandidates = LoadNames.class)
   private List<String> loads = List.of();
 
   @Option(
       names = "--out",
       paramLabel = "DIR",
-      description = "Where the results are written (default: bench-suite-TIME).")
+      description = "Directory for the results (default: bench-suite-TIME).")
   private @Nullable Path out;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
       defaultValue = "/var/tmp",
-      description = "Where the members' data is while they run (default: ${DEFAULT-VALUE}).")
+      description = "Directory for the members' temporary data (default: ${DEFAULT-VALUE}).")
   private Path data = Path.of("/var/tmp");
+
+  @Mixin private Conditions conditions = new Conditions();
+
+  @Option(
+      names = "--render",
+      paramLabel = "FILE",
+      description = "Print the Markdown page for this results.json, and measure nothing.")
+  private @Nullable Path render;
 
   /** The loads in the help. */
   static final class LoadNames implements Iterable<String> {
@@ -131,6 +142,7 @@ public final class SuiteCommand implements Callable<Integer> {
     Plan plan;
     List<Store> stores;
     try {
+      conditions.validate();
       stores = stores();
       plan = plan(stores.size());
     } catch (IllegalArgumentException e) {
@@ -138,11 +150,24 @@ public final class SuiteCommand implements Callable<Integer> {
     }
     var err = spec.commandLine().getErr();
     try {
-      return measure(plan, stores, err);
+      return render == null ? measure(plan, stores, err) : render(render);
     } catch (SuiteException e) {
       err.println("keelson bench suite: " + e.getMessage());
       err.flush();
       return ExitCode.SOFTWARE;
+    }
+  }
+
+  private int render(Path json) throws SuiteException {
+    try {
+      spec.commandLine().getOut().append(ResultMarkdown.of(Files.readString(json))).flush();
+      return ExitCode.OK;
+    } catch (IOException e) {
+      throw new SuiteException("cannot read " + json + ": " + e);
+    } catch (RuntimeException e) {
+      // Gson has no common exception for bad syntax, a missing field and a wrong type.
+      throw new SuiteException(
+          "cannot render " + json + ": it is not a results.json of this command");
     }
   }
 
@@ -157,32 +182,31 @@ public final class SuiteCommand implements Callable<Integer> {
 
   private Plan plan(int stores) {
     int wanted = rounds == null ? (quick ? 1 : 3) : rounds;
-    if (wanted < 1 || wanted > 100) {
-      throw new IllegalArgumentException("--rounds must be from 1 to 100, not " + wanted);
-    }
+    Conditions.within("--rounds", wanted, 1, 100);
     List<Load> chosen = quick ? Plan.QUICK : Plan.USUAL;
-    if (!loads.isEmpty()) {
+    if (loads.equals(List.of("all"))) {
+      chosen = List.of(Load.values());
+    } else if (!loads.isEmpty()) {
       var named = loads.stream().map(name -> Load.of(name.strip())).toList();
       chosen = Stream.of(Load.values()).filter(named::contains).toList();
     }
     if (seconds != null) {
+      Conditions.within("--seconds", seconds, 1, 360);
       return new Plan(chosen, stores, wanted, seconds);
     }
     if (quick && minutes == null) {
       return new Plan(chosen, stores, wanted, Plan.QUICK_SECONDS);
     }
     int most = minutes == null ? MINUTES_EACH * stores : minutes;
-    if (most < 1 || most > 10_000) {
-      throw new IllegalArgumentException("--minutes must be from 1 to 10000, not " + most);
-    }
+    Conditions.within("--minutes", most, 1, 10_000);
     return Plan.lasting(most, chosen, stores, wanted);
   }
 
   private int measure(Plan plan, List<Store> stores, PrintWriter err) throws SuiteException {
     requireMachine();
     Path results = results();
-    var setting = Setting.ofThisMachine(Instant.now(), repeating(), data);
-    var workspace = Workspace.under(data);
+    var setting = Setting.ofThisMachine(Instant.now(), repeating(), data, conditions.notes());
+    var workspace = Workspace.under(data, conditions.memoryMiB);
     boolean terminal =
         Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     var progress = new Progress(err, terminal, System::nanoTime);
@@ -194,7 +218,7 @@ public final class SuiteCommand implements Callable<Integer> {
             },
             "keelson-suite-exit");
     Runtime.getRuntime().addShutdownHook(atExit);
-    var run = new SuiteRun(plan, stores, workspace, generator, progress);
+    var run = new SuiteRun(plan, stores, workspace, generator, conditions, progress);
     var tested = new ArrayList<Result.Tested>();
     Optional<SuiteException> end = Optional.empty();
     try (workspace;
@@ -220,7 +244,7 @@ public final class SuiteCommand implements Callable<Integer> {
       throw end.get();
     }
     var failures = new ArrayList<>(run.failures());
-    end.ifPresent(e -> failures.add("It ended early: " + e.getMessage()));
+    end.ifPresent(e -> failures.add("The suite stopped early: " + e.getMessage()));
     write(results, new Result(setting, plan, tested, run.trials(), run.samples(), failures));
     return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
@@ -254,17 +278,18 @@ public final class SuiteCommand implements Callable<Integer> {
 
   private void requireMachine() throws SuiteException {
     if (Files.notExists(Path.of("/proc/self/stat"))) {
-      throw new SuiteException("needs Linux, whose /proc tells what the members use");
+      throw new SuiteException(
+          "Linux is required: the members' CPU time and memory are read from /proc");
     }
     try {
       long free = Files.getFileStore(data).getUsableSpace();
       if (free < LEAST_FREE_BYTES) {
         throw new SuiteException(
-            "%s has %d MiB free, and 4096 are needed; --data-dir names another directory"
+            "%s has %d MiB free, but 4096 MiB are required; choose another --data-dir"
                 .formatted(data, free >> 20));
       }
     } catch (IOException e) {
-      throw new SuiteException("there is no directory " + data);
+      throw new SuiteException("cannot use --data-dir: no such directory: " + data);
     }
   }
 
@@ -277,7 +302,7 @@ public final class SuiteCommand implements Callable<Integer> {
                 .format(Instant.now());
     Path directory = out == null ? Path.of(name) : out;
     if (Files.exists(directory.resolve("results.json"))) {
-      throw new SuiteException(directory + " has results already; --out names another directory");
+      throw new SuiteException(directory + " already contains results; choose another --out");
     }
     try {
       return Files.createDirectories(directory);
@@ -304,10 +329,12 @@ public final class SuiteCommand implements Callable<Integer> {
       Files.writeString(
           directory.resolve("results.json"), ResultJson.of(result), StandardCharsets.UTF_8);
       Files.writeString(
-          directory.resolve("results.md"), ResultText.markdown(result), StandardCharsets.UTF_8);
+          directory.resolve("results.md"),
+          ResultMarkdown.of(ResultJson.of(result)),
+          StandardCharsets.UTF_8);
       Path page = directory.resolve("results.html");
       Files.writeString(page, ResultPage.of(result), StandardCharsets.UTF_8);
-      console.println("with plots: " + page);
+      console.println("Report with plots: " + page);
       console.flush();
     } catch (IOException e) {
       throw new SuiteException("cannot write the results: " + e);

@@ -1,5 +1,6 @@
 package dev.keelson.bench.suite;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -11,6 +12,7 @@ final class SuiteRun {
   private final List<Store> stores;
   private final Workspace workspace;
   private final Generator generator;
+  private final Conditions conditions;
   private final Progress progress;
   private final Calibration calibration = new Calibration();
   private final List<Result.Trial> trials = new ArrayList<>();
@@ -19,7 +21,13 @@ final class SuiteRun {
   private double secondsLeft;
 
   SuiteRun(
-      Plan plan, List<Store> stores, Workspace workspace, Generator generator, Progress progress) {
+      Plan plan,
+      List<Store> stores,
+      Workspace workspace,
+      Generator generator,
+      Conditions conditions,
+      Progress progress) {
+    this.conditions = conditions;
     this.plan = plan;
     this.stores = List.copyOf(stores);
     this.workspace = workspace;
@@ -32,7 +40,7 @@ final class SuiteRun {
   void run() throws SuiteException {
     rehearse();
     for (int round = 1; round <= plan.rounds(); round++) {
-      for (var store : Plan.order(stores, round)) {
+      for (var store : Store.order(stores, round)) {
         trials(store, round);
       }
     }
@@ -68,22 +76,26 @@ final class SuiteRun {
   private void trials(Store store, int round) throws SuiteException {
     Optional<Members> members = Optional.empty();
     for (var load : plan.loads()) {
+      if (!Scenarios.applies(load, store)) {
+        secondsLeft -= plan.secondsOf(load);
+        continue;
+      }
       progress.running(
           "round %d of %d: %s, %s".formatted(round, plan.rounds(), store.name(), load.title()),
           secondsLeft);
       double loop = calibration.micros();
-      if (load.isDrill()) {
+      if (load.isScenario()) {
         members = Optional.empty();
-      } else if (load.fromStart() || members.isEmpty()) {
-        workspace.clear();
-        members = Optional.of(Members.start(store, workspace, 3));
-        samples.add(new Result.Sample(Reading.START, store.name(), members.get().startMillis()));
+      } else if (load.fromStart()
+          || members.isEmpty()
+          || members.get().layout().tls() != load.usesTls()) {
+        members = Optional.of(start(store, load));
       }
       try {
         String found =
             members.isPresent()
                 ? trial(load, store, members.get(), round, loop)
-                : drill(load, store);
+                : scenario(load, store);
         progress.say("round %d  %-13s %-38s%s".formatted(round, store.name(), load.title(), found));
       } catch (SuiteException e) {
         if (workspace.isClosed()) {
@@ -105,10 +117,12 @@ final class SuiteRun {
   /** Runs a load; returns what it has found, in a few words. */
   private String trial(Load load, Store store, Members members, int round, double loopMicros)
       throws SuiteException {
-    var measured =
-        generator.run(
+    var arguments =
+        new ArrayList<>(
             members.arguments(
                 load.arguments(), plan.warmupSeconds(load), plan.measuredSeconds(load), round));
+    arguments.addAll(conditions.loadArguments());
+    var measured = generator.run(arguments);
     var trial = new Result.Trial(load, store.name(), round, loopMicros, measured);
     trials.add(trial);
     return load == Load.IDLE
@@ -118,19 +132,32 @@ final class SuiteRun {
                 Figure.OPS.text(Figure.OPS.of(trial)), Figure.P99.text(Figure.P99.of(trial)));
   }
 
-  /** Likewise a drill. */
-  private String drill(Load load, Store store) throws SuiteException {
+  private Members start(Store store, Load load) throws SuiteException {
+    workspace.clear();
+    var members = new Members(store, workspace, 3, load.usesTls(), List.of()).startAll();
+    if (!load.usesTls()) {
+      samples.add(new Result.Sample(Reading.START, store.name(), members.startMillis()));
+    }
+    for (int i = 0; i < conditions.busy; i++) {
+      workspace.start(List.of("sh", "-c", "while kill -0 $PPID; do :; done"), Path.of("/dev/null"));
+    }
+    return members;
+  }
+
+  /** Runs a scenario; returns its figures, in a few words. */
+  private String scenario(Load load, Store store) throws SuiteException {
     int before = samples.size();
-    new Drills(
-            plan,
+    var run =
+        new ScenarioRun(
             store,
             workspace,
             generator,
-            (reading, millis) -> samples.add(new Result.Sample(reading, store.name(), millis)))
-        .run(load);
+            conditions,
+            (reading, value) -> samples.add(new Result.Sample(reading, store.name(), value)));
+    new Scenarios(plan, run).run(load);
     return samples.stream()
         .skip(before)
-        .map(sample -> ResultText.whole(sample.millis()))
-        .collect(Collectors.joining(" ", "", " ms"));
+        .map(sample -> ResultText.whole(sample.value()) + " " + sample.reading().unit())
+        .collect(Collectors.joining(", "));
   }
 }

@@ -16,20 +16,31 @@ import java.util.stream.Stream;
  * The processes and files of a suite. All are gone once this is closed, which may happen at any
  * moment and in any thread. Thread-safe.
  */
-final class Workspace implements AutoCloseable {
+public final class Workspace implements AutoCloseable {
   private static final int END_SECONDS = 60;
+  private static final int COMMAND_MINUTES = 10;
 
   private final Path directory;
   private final List<Process> started = new ArrayList<>();
+  private final MemoryLimit limit;
   private boolean closed;
 
-  private Workspace(Path directory) {
+  private Workspace(Path directory, MemoryLimit limit) {
     this.directory = directory;
+    this.limit = limit;
   }
 
-  static Workspace under(Path parent) throws SuiteException {
+  /** A workspace in a new directory under this one. */
+  public static Workspace under(Path parent) throws SuiteException {
+    return under(parent, 0);
+  }
+
+  /** The same, with a memory limit for each member; 0 is no limit. */
+  static Workspace under(Path parent, int memoryMiB) throws SuiteException {
     try {
-      return new Workspace(Files.createTempDirectory(parent, "keelson-suite-"));
+      return new Workspace(
+          Files.createTempDirectory(parent, "keelson-suite-").toAbsolutePath(),
+          new MemoryLimit(memoryMiB));
     } catch (IOException e) {
       throw new SuiteException("cannot write to " + parent + ": " + e);
     }
@@ -66,6 +77,34 @@ final class Workspace implements AutoCloseable {
     }
   }
 
+  /** The same under the memory limit. */
+  synchronized Process startLimited(List<String> command, Path log) throws SuiteException {
+    requireOpen();
+    return start(limit.applyTo(command), log);
+  }
+
+  /** Runs a shell command with these arguments under the memory limit, and requires exit code 0. */
+  void run(String command, List<String> arguments) throws SuiteException {
+    Path log = directory("commands").resolve("log");
+    delete(log);
+    var process =
+        startLimited(
+            Stream.concat(Store.shell(command).stream(), arguments.stream()).toList(), log);
+    try {
+      if (!process.waitFor(COMMAND_MINUTES, TimeUnit.MINUTES)) {
+        throw new SuiteException(
+            "'%s' timed out after %d minutes".formatted(command, COMMAND_MINUTES));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SuiteException("interrupted");
+    }
+    if (process.exitValue() != 0) {
+      throw new SuiteException(
+          "'%s %s' failed: %s".formatted(command, String.join(" ", arguments), Members.end(log)));
+    }
+  }
+
   private void requireOpen() throws SuiteException {
     if (closed) {
       throw new SuiteException("stopped");
@@ -73,23 +112,26 @@ final class Workspace implements AutoCloseable {
   }
 
   /** Ends all processes and deletes all files. */
-  synchronized void clear() throws SuiteException {
+  public synchronized void clear() throws SuiteException {
     var ending = new ArrayList<ProcessHandle>();
     for (var process : started) {
-      ending.addAll(kill(process));
+      if (process.isAlive()) {
+        ending.addAll(kill(process));
+      }
     }
     started.clear();
     for (var process : ending) {
       await(process);
     }
+    limit.release();
     if (Files.exists(directory)) {
-      delete();
+      delete(directory);
       sync();
     }
   }
 
   /** What one store has left to write must not burden the next one. */
-  private void sync() throws SuiteException {
+  synchronized void sync() throws SuiteException {
     if (!closed) {
       try {
         await(new ProcessBuilder("sync").start().toHandle());
@@ -110,14 +152,18 @@ final class Workspace implements AutoCloseable {
     try {
       process.onExit().get(END_SECONDS, TimeUnit.SECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      throw new SuiteException("process " + process.pid() + " does not end");
+      throw new SuiteException(
+          "process " + process.pid() + " did not exit within " + END_SECONDS + " s");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new SuiteException("interrupted");
     }
   }
 
-  private void delete() throws SuiteException {
+  static void delete(Path directory) throws SuiteException {
+    if (Files.notExists(directory)) {
+      return;
+    }
     try (var files = Files.walk(directory)) {
       for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
         Files.deleteIfExists(file);

@@ -27,6 +27,11 @@ class PlanTest {
   }
 
   @Test
+  void loadsThatNeedMuchSpaceOrOtherProgramsAreOptional() {
+    assertThat(ALL).hasSize(20).doesNotContain(Load.LARGE, Load.NODES_10000, Load.SNAPSHOTS);
+  }
+
+  @Test
   void quickPlanTakesAMinute() {
     assertThat(new Plan(Plan.QUICK, 1, 1, Plan.QUICK_SECONDS).totalSeconds())
         .isLessThanOrEqualTo(60);
@@ -46,7 +51,7 @@ class PlanTest {
   void storesTakeTurnsInBeingTheFirst() {
     var stores = List.of(new Store("a", "a"), new Store("b", "b"));
 
-    assertThat(Plan.order(stores, 1)).extracting(Store::name).containsExactly("a", "b");
-    assertThat(Plan.order(stores, 2)).extracting(Store::name).containsExactly("b", "a");
+    assertThat(Store.order(stores, 1)).extracting(Store::name).containsExactly("a", "b");
+    assertThat(Store.order(stores, 2)).extracting(Store::name).containsExactly("b", "a");
   }
 }

@@ -40,12 +40,36 @@ class ResultTest {
   }
 
   @Test
-  void markdownHasThemInOneCell() {
-    assertThat(ResultText.markdown(result))
-        .contains(
-            "| puts | 8,000 / 20,000 | 2.50 | 1.00 / 1.00 | 3.00 / 3.00 | 200.0 / 50.0 "
-                + "| 96 / 96 |\n\n")
-        .endsWith("| start of three members to the first read, ms | 700 | 900 |\n");
+  void markdownHasAColumnForEachStoreWithItsRange() {
+    assertThat(ResultMarkdown.of(ResultJson.of(result)))
+        .containsSubsequence("## Summary", "## Setup", "## Throughput and latency", "## Resources")
+        .contains("Of 3 figures, Keelson is more than 10% better in 1, and etcd in 1.")
+        .contains("largest lead: puts, ops/s (20,000 compared with 8,000)")
+        .contains("| puts | 8,000 (100–9,000) | 20,000 (20,000–90,000) | 3.0 | 3.0 |\n")
+        .doesNotContain("## Failover", "## Kubernetes")
+        .endsWith(
+            """
+            ## Where etcd is better
+
+            | Measurement | etcd | Keelson |
+            |---|---|---|
+            | start of three members to the first read, ms | 700 | 900 |
+            """);
+  }
+
+  @Test
+  void markdownRendersTheJsonOfEarlierReleases() {
+    String json =
+        """
+        {"startedAt":"now","command":"c","machine":"a|b","rounds":1,"warnings":["x\\n# <y>"],
+         "stores":[{"name":"Keelson","version":"1"}],
+         "loads":[{"load":"put","title":"puts","Keelson":{"opsPerSecond":5,"p99Millis":null}}],
+         "singles":[{"title":"start, ms","Keelson":700}]}
+        """;
+
+    assertThat(ResultMarkdown.of(json))
+        .contains("| puts | 5.0 | – |", "| start, ms | 700 |", "a\\|b", "x # \\<y>")
+        .doesNotContain("## Summary", "better");
   }
 
   @Test
@@ -57,8 +81,10 @@ class ResultTest {
     var killed =
         new Result(result.setting(), result.plan(), result.stores(), List.of(), kills, List.of());
 
-    assertThat(ResultText.markdown(killed))
-        .endsWith("next write, ms | – | 201 |\n| the same, p99 of 200 kills, ms | – | 396 |\n");
+    assertThat(ResultMarkdown.of(ResultJson.of(killed)))
+        .endsWith(
+            "write, ms | – | 201 (2.0–400) |\n| failover time, p99 of 200 kills, ms | – | 396 |\n");
+    assertThat(ResultJson.of(killed)).contains("\"title\":\"the same, p99 of 200 kills, ms\"");
   }
 
   @Test
@@ -75,7 +101,7 @@ class ResultTest {
 
     assertThat(doubtful.warnings())
         .containsExactly(
-            "Fewer than three rounds: this shows that it runs, not how fast.",
+            "Fewer than three rounds: treat this run as a smoke test, not as a measurement.",
             "It was in memory.",
             "etcd, gets: nothing was answered");
   }
@@ -96,7 +122,7 @@ class ResultTest {
 
     assertThat(page)
         .startsWith("<!doctype html>")
-        .contains("<h1>Keelson beside etcd</h1>", "etcd --name '&lt;b&gt;'", "2.50")
+        .contains("<h1>Keelson compared with etcd</h1>", "etcd --name '&lt;b&gt;'", "2.50")
         .contains("Memory of three members", "puts: over time", "puts: by percentile")
         .doesNotContain("<b>'", "http", "src=", "@import", "url(", "NaN", "Infinity");
   }
@@ -115,7 +141,7 @@ class ResultTest {
     assertThat(ResultPage.of(alone)).contains("<h1>Keelson</h1>").doesNotContain(">ratio<");
     assertThat(ResultText.terminal(alone))
         .containsPattern("puts +Keelson +20,000 +1.00 +3.00 +50.0 +0.500 +96\n")
-        .contains("a fixed calculation, which takes 100 µs\n")
+        .contains("a reference loop, which takes 100 µs\n")
         .doesNotContain("ratio", "etcd");
   }
 }

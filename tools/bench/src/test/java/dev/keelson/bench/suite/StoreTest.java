@@ -9,6 +9,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StoreTest {
+  private static final Layout LAYOUT = new Layout(Path.of("/d"), 23_790, 3, false);
+
+  @Test
+  void keelsonIsItsOwnClientAndOtherStoresUseEtcdTools() {
+    assertThat(Store.keelson("A=1 /my/server/keelson server --x=1").tool("etcdctl"))
+        .isEqualTo("A=1 /my/server/keelson");
+    assertThat(Store.peer("old/keelson server").tool("etcdctl")).isEqualTo("old/keelson");
+    assertThat(Store.peer("etcd").tool("etcdctl")).isEqualTo("etcdctl");
+  }
+
+  @Test
+  void tlsMembersServeHealthOnASeparatePort() {
+    var layout = new Layout(Path.of("/d"), 23_790, 3, true);
+
+    assertThat(Members.command(Store.peer("etcd"), layout, 2))
+        .containsSequence("--listen-client-urls", "https://127.0.0.1:23794")
+        .contains("--listen-metrics-urls=http://127.0.0.1:23798");
+  }
 
   @ParameterizedTest
   @CsvSource(
@@ -36,8 +54,7 @@ class StoreTest {
 
   @Test
   void flagsFollowTheCommandAsItWasTyped() {
-    var command =
-        Members.command(Store.peer("GOGC=50 etcd --name 'x y'"), 23_790, 1, 3, Path.of("/d"));
+    var command = Members.command(Store.peer("GOGC=50 etcd --name 'x y'"), LAYOUT, 1);
 
     assertThat(command)
         .startsWith("sh", "-c", "GOGC=50 etcd --name 'x y' \"$@\"", "sh", "--name", "m1")
@@ -53,12 +70,7 @@ class StoreTest {
   @Test
   void whatTheUserHasSetStays() {
     var command =
-        Members.command(
-            Store.peer("etcd --quota-backend-bytes=1 --log-level=info"),
-            23_790,
-            0,
-            3,
-            Path.of("/d"));
+        Members.command(Store.peer("etcd --quota-backend-bytes=1 --log-level=info"), LAYOUT, 0);
 
     assertThat(command).doesNotContain("--quota-backend-bytes", "--log-level");
   }

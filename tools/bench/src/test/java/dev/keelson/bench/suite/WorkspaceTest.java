@@ -38,11 +38,22 @@ class WorkspaceTest {
   }
 
   @Test
+  void failedCommandIsReportedWithItsOwnOutput() throws SuiteException {
+    try (var workspace = Workspace.under(parent)) {
+      workspace.run("echo", List.of("earlier"));
+
+      assertThatExceptionOfType(SuiteException.class)
+          .isThrownBy(() -> workspace.run("echo refused; false", List.of("x")))
+          .withMessage("'echo refused; false x' failed: refused");
+    }
+  }
+
+  @Test
   void programThatIsNotThereIsNamed() throws SuiteException {
     try (var workspace = Workspace.under(parent)) {
       assertThatExceptionOfType(SuiteException.class)
           .isThrownBy(() -> Members.version(Store.peer("no-such-etcd"), workspace))
-          .withMessageContaining("'no-such-etcd' does not run")
+          .withMessageContaining("cannot run 'no-such-etcd'")
           .withMessageContaining("not found");
     }
   }
@@ -63,7 +74,7 @@ class WorkspaceTest {
     try (var workspace = Workspace.under(parent)) {
       assertThatExceptionOfType(SuiteException.class)
           .isThrownBy(() -> Members.start(Store.peer("echo unknown flag; false"), workspace, 3))
-          .withMessageContaining("echo ended while it started: unknown flag");
+          .withMessageContaining("echo exited during startup: unknown flag");
     }
   }
 }

@@ -21,7 +21,7 @@ class DistributionSuiteTest {
       Path.of(System.getProperty("keelson.root"), "keelson").toString();
 
   @Test
-  void keelsonIsMeasuredBesideEtcd(@TempDir Path directory) throws Exception {
+  void keelsonIsComparedWithEtcd(@TempDir Path directory) throws Exception {
     External.needsEtcd();
     var java = Map.of("KEELSON_JAVA_HOME", System.getProperty("java.home"));
     var command =
@@ -40,11 +40,36 @@ class DistributionSuiteTest {
       assertThat(suite.lines())
           .anyMatch(line -> line.matches("puts +etcd +[0-9,]+ .*"))
           .anyMatch(line -> line.matches(" +Keelson +[0-9,]+ .*"))
-          .anyMatch(line -> line.matches("the same, p99 of 2 kills, ms: [0-9,]+ / [0-9,]+"));
+          .anyMatch(line -> line.matches("failover time, p99 of 2 kills, ms: [0-9,]+ / [0-9,]+"));
     }
 
     assertThat(directory.resolve("found/results.json")).isNotEmptyFile();
     assertThat(Files.readString(directory.resolve("found/results.html")))
-        .contains("Keelson beside etcd");
+        .contains("Keelson compared with etcd");
+    assertThat(directory.resolve("found/results.md")).content().contains("## Failover");
+  }
+
+  @Test
+  @Tag("extended")
+  @Timeout(900)
+  void optionalLoadsRunAtASmallSize(@TempDir Path directory) throws Exception {
+    var java = Map.of("KEELSON_JAVA_HOME", System.getProperty("java.home"));
+    for (String loads :
+        List.of("put-tls,get-tls", "disk-lost", "quorum-lost", "snapshots", "commands")) {
+      var command =
+          List.of(
+              LAUNCHER,
+              "bench",
+              "suite",
+              "--loads=" + loads,
+              "--keys=1000",
+              "--rounds=1",
+              "--seconds=1",
+              "--out=" + loads);
+      try (var suite = KeelsonProcess.start(directory, java, command)) {
+        assertThat(suite.awaitExit()).as(String.join("\n", suite.lines())).isZero();
+      }
+      assertThat(directory.resolve(loads + "/results.md")).content().contains("| Measurement |");
+    }
   }
 }

@@ -1,0 +1,74 @@
+package dev.keelson.bench.suite;
+
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Option;
+
+/** The options of the suite that change how a load runs. */
+final class Conditions {
+  @Option(
+      names = "--load-options",
+      paramLabel = "OPTIONS",
+      description =
+          "Options of 'keelson bench' that override those of each throughput load, such as"
+              + " '--value-size 4096'.")
+  String loadOptions = "";
+
+  @Option(
+      names = "--keys",
+      paramLabel = "N",
+      description = "Keys in the snapshot scenarios (default: 1000000).")
+  int keys = 1_000_000;
+
+  @Option(
+      names = "--busy",
+      paramLabel = "N",
+      description = "Run N CPU-bound processes during the throughput loads (default: 0).")
+  int busy;
+
+  @Option(
+      names = "--memory",
+      paramLabel = "MIB",
+      description = "Limit the memory of each member and command with a cgroup. Requires root.")
+  int memoryMiB;
+
+  @Option(
+      names = "--etcdctl",
+      paramLabel = "COMMAND",
+      description = "The peer's command-line client (default: etcdctl).")
+  String etcdctl = "etcdctl";
+
+  @Option(
+      names = "--etcdutl",
+      paramLabel = "COMMAND",
+      description = "The tool that restores the peer's snapshots (default: etcdutl).")
+  String etcdutl = "etcdutl";
+
+  /** Throws an {@link IllegalArgumentException} that names an invalid option and its limits. */
+  void validate() {
+    within("--keys", keys, 1, 100_000_000);
+    within("--busy", busy, 0, 256);
+    within("--memory", memoryMiB, 0, 1 << 24);
+  }
+
+  static void within(String option, int value, int min, int max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          "%s must be from %d to %d, not %d".formatted(option, min, max, value));
+    }
+  }
+
+  List<String> loadArguments() {
+    return loadOptions.isBlank() ? List.of() : List.of(loadOptions.strip().split("\\s+", -1));
+  }
+
+  /** What a reader of the results must know, because the titles of the loads do not say it. */
+  List<String> notes() {
+    return Stream.of(
+            loadOptions.isBlank() ? "" : "The throughput loads ran with " + loadOptions + ".",
+            busy == 0 ? "" : busy + " CPU-bound processes ran during the throughput loads.",
+            memoryMiB == 0 ? "" : "Each member was limited to " + memoryMiB + " MiB.")
+        .filter(note -> !note.isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,153 @@
+package dev.keelson.bench.suite;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.ObjDoubleConsumer;
+import java.util.stream.Stream;
+
+/** One run of a scenario on one store: starts its members, runs its steps, reports its figures. */
+final class ScenarioRun {
+  /** A step whose duration is measured. */
+  @FunctionalInterface
+  interface Step {
+    void run() throws SuiteException;
+  }
+
+  private final Store store;
+  private final Workspace workspace;
+  private final Generator generator;
+  private final Conditions conditions;
+  private final ObjDoubleConsumer<Reading> found;
+  private Optional<Members> members = Optional.empty();
+
+  ScenarioRun(
+      Store store,
+      Workspace workspace,
+      Generator generator,
+      Conditions conditions,
+      ObjDoubleConsumer<Reading> found) {
+    this.store = store;
+    this.workspace = workspace;
+    this.generator = generator;
+    this.conditions = conditions;
+    this.found = found;
+  }
+
+  Store store() {
+    return store;
+  }
+
+  Workspace workspace() {
+    return workspace;
+  }
+
+  /** The size of the store, for scenarios that follow {@code --keys}. */
+  int keys() {
+    return conditions.keys;
+  }
+
+  /** Members that are not started yet. */
+  Members members(int count, String... flags) throws SuiteException {
+    members = Optional.of(new Members(store, workspace, count, false, List.of(flags)));
+    return members.get();
+  }
+
+  Members start(int count, String... flags) throws SuiteException {
+    return members(count, flags).startAll();
+  }
+
+  Measurement load(String load, Members on, int warmup, int seconds) throws SuiteException {
+    return generator.run(on.arguments(load, warmup, seconds, 1));
+  }
+
+  /** Writes keys under the prefix {@code bench/}. */
+  void fill(Members on, int keys, int valueBytes) throws SuiteException {
+    load("get --rate 1 --timeout 600000 --keys " + keys + " --value-size " + valueBytes, on, 0, 1);
+  }
+
+  /** The store's equivalent of etcdctl, as a shell command. */
+  String client() {
+    return store.tool(conditions.etcdctl);
+  }
+
+  /** Runs a command of the store's client against one member. */
+  void client(Members on, int number, String... arguments) throws SuiteException {
+    var endpoint = Stream.of("--endpoints=" + on.layout().clientUrl(number));
+    workspace.run(client(), Stream.concat(Stream.of(arguments), endpoint).toList());
+  }
+
+  /** Runs a command of the store's equivalent of etcdutl. */
+  void offline(List<String> arguments) throws SuiteException {
+    workspace.run(store.tool(conditions.etcdutl), arguments);
+  }
+
+  void report(Reading reading, double value) {
+    found.accept(reading, value);
+  }
+
+  /** Runs a step once and reports its duration. */
+  void time(String description, Step step) throws SuiteException {
+    long began = System.nanoTime();
+    step.run();
+    report(Reading.millis(description), (System.nanoTime() - began) / 1e6);
+  }
+
+  /** Also reports the sum of the members' peak resident memory during the step. */
+  void timeAndPeakMemory(String description, Members on, Step step) throws SuiteException {
+    try {
+      for (var process : on.processes()) {
+        Files.writeString(Path.of("/proc/" + process.pid(), "clear_refs"), "5"); // resets VmHWM
+      }
+    } catch (IOException e) {
+      throw new SuiteException("cannot reset the peak memory of a member: " + e);
+    }
+    time(description, step);
+    double kib =
+        on.processes().stream()
+            .mapToDouble(
+                process ->
+                    Setting.kilobytes(Setting.field("/proc/" + process.pid() + "/status", "VmHWM")))
+            .sum();
+    report(Reading.of(Reading.Section.RESOURCES, description + ": peak memory", "MiB"), kib / 1024);
+  }
+
+  /** Runs a load while another thread runs a step, and then waits for that step. */
+  Measurement loadDuring(String load, Members on, int seconds, Step step, Runnable afterLoad)
+      throws SuiteException {
+    var task =
+        new FutureTask<>(
+            () -> {
+              step.run();
+              return true;
+            });
+    Thread.ofVirtual().name("keelson-suite-step").start(task);
+    Measurement measured;
+    try {
+      measured = load(load, on, 1, seconds);
+    } finally {
+      afterLoad.run();
+    }
+    try {
+      task.get();
+      return measured;
+    } catch (ExecutionException e) {
+      throw new SuiteException(
+          e.getCause() instanceof SuiteException cause
+              ? String.valueOf(cause.getMessage())
+              : e.toString());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SuiteException("interrupted");
+    }
+  }
+
+  /** The last output of members that have exited; empty if none has. */
+  String endings() {
+    return members.map(Members::endings).orElse("");
+  }
+}
