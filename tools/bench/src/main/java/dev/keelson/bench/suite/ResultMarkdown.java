@@ -89,7 +89,7 @@ final class ResultMarkdown {
   }
 
   private String conclusion(List<Comparison> some) {
-    return "Of %d figures, Keelson is more than 10%% better in %d, and %s in %d.\n"
+    return "Figures compared: %d. Keelson is more than 10%% better in %d, and %s in %d.\n"
         .formatted(
             some.size(),
             some.stream().filter(one -> one.advantage() > MARGIN).count(),

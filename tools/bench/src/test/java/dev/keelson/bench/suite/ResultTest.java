@@ -43,7 +43,7 @@ class ResultTest {
   void markdownHasAColumnForEachStoreWithItsRange() {
     assertThat(ResultMarkdown.of(ResultJson.of(result)))
         .containsSubsequence("## Summary", "## Setup", "## Throughput and latency", "## Resources")
-        .contains("Of 3 figures, Keelson is more than 10% better in 1, and etcd in 1.")
+        .contains("Figures compared: 3. Keelson is more than 10% better in 1, and etcd in 1.")
         .contains("largest lead: puts, ops/s (20,000 compared with 8,000)")
         .contains("| puts | 8,000 (100–9,000) | 20,000 (20,000–90,000) | 3.0 | 3.0 |\n")
         .doesNotContain("## Failover", "## Kubernetes")
