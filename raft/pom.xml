@@ -10,7 +10,6 @@
   <name>Keelson Raft core</name>
 
   <properties>
-    <test.forks>2</test.forks>
     <test.compilers>4</test.compilers>
     <java.module.name>dev.keelson.raft</java.module.name>
   </properties>

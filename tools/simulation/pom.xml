@@ -12,7 +12,6 @@
 
   <properties>
     <java.module.name>dev.keelson.simulation</java.module.name>
-    <test.forks>2</test.forks>
     <test.compilers>4</test.compilers>
   </properties>
 

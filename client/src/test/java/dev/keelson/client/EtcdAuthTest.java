@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A client with a password, against etcd. */
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class EtcdAuthTest {
   private EtcdStore store;
 

@@ -3,7 +3,7 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link FaultContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdFaultTest extends FaultContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,7 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link KvContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdKvTest extends KvContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,7 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link LeaseContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdLeaseTest extends LeaseContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,7 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link TlsContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdTlsTest extends TlsContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,7 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link WatchContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdWatchTest extends WatchContract {
   @Override
   protected StoreUnderTest open() {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** {@link FaultContract} over plain sockets. */
-@Tag("full")
+@Tag("extended")
 class SocketTransportFaultTest extends FaultContract {
   @Override
   protected StoreUnderTest open() {

@@ -2,8 +2,10 @@ package dev.keelson.client;
 
 import dev.keelson.client.socket.SocketTransport;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /** {@link KvContract} over plain sockets. */
+@Tag("full")
 class SocketTransportKvTest extends KvContract {
   @Override
   protected StoreUnderTest open() {

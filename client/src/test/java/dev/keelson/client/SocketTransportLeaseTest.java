@@ -2,8 +2,10 @@ package dev.keelson.client;
 
 import dev.keelson.client.socket.SocketTransport;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /** {@link LeaseContract} over plain sockets. */
+@Tag("full")
 class SocketTransportLeaseTest extends LeaseContract {
   @Override
   protected StoreUnderTest open() {

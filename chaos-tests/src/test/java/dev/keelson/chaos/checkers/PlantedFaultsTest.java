@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checkers find every kind of planted mistake, in each of many histories. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
+@Tag("extended")
 class PlantedFaultsTest {
   private static final int WANTED = Integer.getInteger("keelson.histories", 250);
 

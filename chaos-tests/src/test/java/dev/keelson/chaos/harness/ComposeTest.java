@@ -61,6 +61,7 @@ class ComposeTest {
   }
 
   @Test
+  @Tag("extended")
   void aLeaderCutOffServesNobodyAndTheOthersGoOn() throws IOException {
     try (var cluster = ComposeEnvironment.of(ROOT, CALM, directory)) {
       for (int member = 0; member < 3; member++) {
@@ -91,6 +92,7 @@ class ComposeTest {
   }
 
   @Test
+  @Tag("extended")
   void aScenarioIsServedRightInContainers() throws IOException {
     var scenario =
         new Scenario(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The chaos scenarios find members with a disabled safety measure, by the rule that it protects.
  */
 @DisabledIfSystemProperty(named = "keelson.chaos.seconds", matches = "0")
-@Tag("full")
+@Tag("extended")
 class SabotageTest {
   private static final List<String> FLAGS =
       List.of("--heartbeat-interval=100", "--election-timeout=1000");

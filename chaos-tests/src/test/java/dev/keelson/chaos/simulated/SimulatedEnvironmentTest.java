@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The chaos scenarios, unchanged, on simulated members. */
-@Tag("full")
+@Tag("extended")
 class SimulatedEnvironmentTest {
   /** Virtual time, as long as the faults of processes in each build. */
   private static final Duration FAULTS =

@@ -27,6 +27,7 @@ class DoctorScenarioTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("extended")
   void twoLostDisksLeadToRecoverAlthoughTheFirstEndpointsWait() throws IOException {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       cluster.moveAside(1);
@@ -66,6 +67,7 @@ class DoctorScenarioTest {
   }
 
   @Test
+  @Tag("extended")
   void aLostDiskWithOtherInitialFlagsIsToRejoinTheRunningCluster() throws Exception {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       cluster.moveAside(3);
@@ -402,6 +404,7 @@ class DoctorScenarioTest {
   }
 
   @Test
+  @Tag("extended")
   void theVolumeOfAReplacedMemberIsOutdatedWhenItReturns() throws Exception {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       Path volume = cluster.moveAside(3);
@@ -446,6 +449,7 @@ class DoctorScenarioTest {
   }
 
   @Test
+  @Tag("extended")
   void aSecondProcessWithTheNameOfAMemberIsStoppedOrGivenItsAddress() {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       String members = cluster.initialCluster().replace(cluster.peerUrl(3), cluster.peerUrl(4));

@@ -4,7 +4,7 @@ import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
 /** {@link CacheContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdCacheTest extends CacheContract {
   @Override
   protected StoreUnderTest open() {

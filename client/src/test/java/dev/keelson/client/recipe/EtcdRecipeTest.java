@@ -4,7 +4,7 @@ import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
 /** {@link RecipeContract} on Etcd. */
-@Tag("full")
+@Tag("extended")
 class EtcdRecipeTest extends RecipeContract {
   @Override
   protected StoreUnderTest open() {

@@ -5,16 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.simulation.RaftMutant;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ExhaustiveTest {
 
   /** A core that keeps more state, or sends other messages, has another number of states. */
-  @ParameterizedTest(name = "{0} elections, {1} commands, {2} losses of power: {3} states")
-  @CsvSource({"2, 1, 1, 542259", "1, 2, 1, 21983"})
-  void keepsItsPromisesWhateverHappens(int elections, int commands, int restarts, int states) {
-    var exploration = new Exploration(new Scope(elections, commands, restarts), RaftNode::restore);
+  @Test
+  void isSafeInEveryStateWithTwoCommands() {
+    assertSafe(new Scope(1, 2, 1), 21_983);
+  }
+
+  @Test
+  @Tag("full")
+  void isSafeInEveryStateWithTwoElections() {
+    assertSafe(new Scope(2, 1, 1), 542_259);
+  }
+
+  private static void assertSafe(Scope scope, int states) {
+    var exploration = new Exploration(scope, RaftNode::restore);
 
     exploration.run();
 
@@ -29,6 +40,7 @@ class ExhaustiveTest {
     "FORGETS_ITS_VOTE, I1 election safety",
     "APPLIES_UNCOMMITTED, I14",
   })
+  @Tag("extended")
   void findsAWayToEachMistake(RaftMutant mutant, String promise) {
     var exploration = new Exploration(new Scope(2, 1, 1), mutant);
 

@@ -21,13 +21,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  * election timeout, is 100 ms here.
  */
 @Tag("LV-bound")
+@Tag("seeded")
 class PartialConnectivityTest {
   private static final long E_MILLIS = 100;
   private static final long LONG_MILLIS = 50 * E_MILLIS;
 
   static LongStream seeds() {
     Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 20);
+    return pinned != null
+        ? LongStream.of(pinned)
+        : LongStream.range(0, Boolean.getBoolean("keelson.long") ? 20 : 3);
   }
 
   private static SimulatedCluster healthy(long seed, int size) {

@@ -14,13 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A group keeps Raft's safety properties under all faults, and works again after them. */
+@Tag("seeded")
 class SimulationTest {
 
   static LongStream seeds() {
     Long pinned = Long.getLong("keelson.seed");
     return pinned != null
         ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 200L));
+        : LongStream.range(
+            0, Long.getLong("keelson.seeds", Boolean.getBoolean("keelson.long") ? 200L : 20L));
   }
 
   static LongStream fewSeeds() {
@@ -87,6 +89,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("full")
   void troubleReallyHappens() {
     int crashes = 0;
     int installs = 0;
@@ -115,6 +118,7 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("full")
   void membersReallyChange() {
     int changes = 0;
     int joint = 0;

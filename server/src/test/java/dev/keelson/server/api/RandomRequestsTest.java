@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * client waits, and more is read for it, would part them.
  */
 @Tag("T10")
+@Tag("full")
 class RandomRequestsTest {
   /** They would keep the rest from being heard: locked out, without a quorum, under an alarm. */
   private static final Set<String> LEFT_OUT =

@@ -117,6 +117,7 @@ class RejoinScenarioTest {
   /** It begins anew as the member that it was, and is refused; then it asks. */
   @Test
   @Tag("MB-id")
+  @Tag("extended")
   void aMemberWithoutItsDataThatStartsBeforeAllOthersComesBackAtItsSecondStart()
       throws StartException, IOException, InterruptedException {
     var logs = directory.resolve("logs");

@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** Members come, go, and come back wrongly. */
 @Timeout(300)
+@Tag("full")
 class MembershipScenarioTest {
   private static final Duration SOON = Duration.ofSeconds(60);
 

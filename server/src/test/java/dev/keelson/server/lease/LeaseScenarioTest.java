@@ -40,6 +40,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  * time, as leases take seconds to end.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("full")
 class LeaseScenarioTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A whole chain of certificates is exchanged, authority included, while clients write. */
 @Timeout(300)
+@Tag("full")
 class CertificateRotationTest {
   @TempDir Path directory;
   private final CertificateAuthority before =

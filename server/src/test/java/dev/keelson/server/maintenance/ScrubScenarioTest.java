@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Damage under a running member is found before it is needed, and ends that member alone. */
 @Tag("DK-scrub")
 @Timeout(300)
+@Tag("full")
 class ScrubScenarioTest {
   private static final int VICTIM = 1;
   private static final int DAMAGED = 72;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose store was changed behind its back is found by the others, and only it stops. */
 @Tag("DV-hash")
+@Tag("full")
 class DivergenceScenarioTest {
   private static final int VICTIM = 2;
   private static final int DIVERGED = 73;

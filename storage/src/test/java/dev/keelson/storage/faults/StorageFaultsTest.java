@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("DU-ack")
 @Tag("DU-vote")
 @Tag("JV-files")
+@Tag("full")
 class StorageFaultsTest {
   private final FaultRun run = new FaultRun(StoredMember::new);
 

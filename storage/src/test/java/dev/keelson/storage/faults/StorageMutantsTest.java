@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * survives shows a gap in those runs.
  */
 @Tag("mutants")
-@Tag("full")
+@Tag("extended")
 class StorageMutantsTest {
 
   static Stream<Arguments> mutants() throws IOException {

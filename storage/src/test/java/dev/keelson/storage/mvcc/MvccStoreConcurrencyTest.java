@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Readers, the apply thread and the compactor at the same time. */
+@Tag("full")
 class MvccStoreConcurrencyTest {
   private static final int KEYS = 10;
   private static final int COMMANDS = 4_000;

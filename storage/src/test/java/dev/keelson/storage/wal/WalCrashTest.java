@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops the machine, or makes the disk fail, at every single operation of random runs. */
+@Tag("full")
 class WalCrashTest {
   private static final Path DIRECTORY = Path.of("/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);

@@ -65,6 +65,7 @@ class WalDamageTest {
 
   @Tag("wal-flip")
   @Test
+  @Tag("full")
   void everyFlippedBitIsRefusedOrHarmsNothing() throws IOException {
     Wal wal = open();
     for (int i = 0; i < 13; i++) {

@@ -53,6 +53,7 @@ class ConformanceRunnerTest {
 
   /** In parallel: most cases wait for something that does not come. */
   @Test
+  @org.junit.jupiter.api.Tag("extended")
   void aServerThatAnswersAndDoesNothingPassesNoCase() throws IOException {
     String hollow = serve(new HollowKv(), new HollowWatch());
     try (var threads = Executors.newFixedThreadPool(16)) {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.TestInstance;
  * Runs the cases against Debian's etcd 3.4: each passes there, or differs exactly as it is marked.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("full")
+@Tag("extended")
 class EtcdConformanceTest {
   private static final List<String> CHEAP_PASSWORDS = List.of("--bcrypt-cost=4");
 

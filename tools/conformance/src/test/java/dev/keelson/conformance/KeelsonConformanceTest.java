@@ -55,6 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("AU26")
 @Tag("AU39")
 @Tag("AU40")
+@Tag("full")
 class KeelsonConformanceTest {
   private static final List<String> CHEAP_PASSWORDS = List.of("--bcrypt-cost=4");
 
@@ -85,7 +86,6 @@ class KeelsonConformanceTest {
 
   /** Uses the last member, so that most writes and reads are forwarded to the leader. */
   @TestFactory
-  @Tag("full")
   Stream<DynamicTest> everyCaseHoldsOnThreeMembers() {
     return run(
         Environment.own(clusters.getLast().endpoints().reversed()),

@@ -48,6 +48,7 @@ class SecureConformanceTest {
 
   /** Each caller is the user whom its certificate names. */
   @TestFactory
+  @Tag("extended")
   Stream<DynamicTest> everyCaseHoldsForRootByItsCertificate() {
     EmbeddedCluster cluster = start(List.of(CHEAP_PASSWORDS));
     switchOn(cluster.endpoint(0));

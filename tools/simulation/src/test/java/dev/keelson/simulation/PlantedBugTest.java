@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation finds planted bugs: mutants by their number in docs/internals/testing.md. */
-@Tag("full")
+@Tag("extended")
 public class PlantedBugTest {
   private final QuietLogs quiet = new QuietLogs();
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * docs/internals/testing.md.
  */
 @Tag("mutants")
-@Tag("full")
+@Tag("extended")
 class PlantedConsensusTest {
   private final QuietLogs quiet = new QuietLogs();
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * docs/internals/testing.md.
  */
 @Tag("mutants")
-@Tag("full")
+@Tag("extended")
 class PlantedPartTest {
   private final QuietLogs quiet = new QuietLogs();
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * testing.md.
  */
 @Tag("MB-recover")
-@Tag("full")
+@Tag("extended")
 class PlantedRecoveryTest {
   private final QuietLogs quiet = new QuietLogs();
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** The output of the command that runs seeds. */
-@Tag("full")
+@Tag("extended")
 class SimulateCommandTest {
   private final StringWriter told = new StringWriter();
 

@@ -31,6 +31,7 @@ import picocli.CommandLine;
 @Tag("WA-fresh")
 @Tag("WA-start")
 @Tag("full")
+@Tag("seeded")
 class SimulationTest {
   private static final long MANY_SEEDS = 60;
 
@@ -42,8 +43,8 @@ class SimulationTest {
   }
 
   /**
-   * The short run of each build: a thousand runs or 20 million events. A slow machine does as many
-   * as fit in a minute, but at least 200. The test's output lists what was run.
+   * Runs 200 seeds. With {@code -Dkeelson.long=true} it continues for up to a minute, 1,000 seeds
+   * or 20 million events. The test's output lists what was run.
    */
   @Test
   void everyInvariantHoldsAndAMajorityRecovers() {
@@ -51,7 +52,10 @@ class SimulationTest {
     var which =
         pinned != null
             ? List.of("--seed", pinned.toString(), "--seeds", "1")
-            : List.of("--seeds", Long.getLong("keelson.seeds", 1_000).toString());
+            : List.of(
+                "--seeds",
+                Long.getLong("keelson.seeds", Boolean.getBoolean("keelson.long") ? 1_000 : 200)
+                    .toString());
     var volume = List.of("--events", "20000000", "--minutes", "1", "--at-least", "200");
     var told = new StringWriter();
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Uses the client and all recipes while members are killed, paused and cut off: for two rounds, or
  * for {@code -Dkeelson.soak.seconds}. The seed determines the faults, but not their exact moment.
  */
-@Tag("full")
+@Tag("extended")
 class ClientSoakTest {
   private static final Duration LENGTH =
       Duration.ofSeconds(Long.getLong("keelson.soak.seconds", 20));

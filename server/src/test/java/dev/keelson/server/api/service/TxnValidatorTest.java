@@ -229,6 +229,7 @@ class TxnValidatorTest {
   @Test
   @Tag("T17")
   @Timeout(180)
+  @Tag("extended")
   void hostileTreeIsJudgedInTime() {
     var leaf = new ArrayList<RequestOp>();
     for (int i = 0; i < 64; i++) {

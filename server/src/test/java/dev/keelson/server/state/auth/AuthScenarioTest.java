@@ -315,6 +315,7 @@ class AuthScenarioTest {
    */
   @Test
   @Tag("I21")
+  @Tag("full")
   void noAnswerShowsWhatItsUserCouldNotReadAtThatMoment() throws Exception {
     int rounds = 60;
     try (var cluster = new TestCluster(directory, 3, "--bcrypt-cost=4").startAll()) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("W11")
 @Tag("W12")
 @Tag("W26")
+@Tag("full")
 class WatchOrdersTest {
   private static final int CONCURRENT = 4;
 

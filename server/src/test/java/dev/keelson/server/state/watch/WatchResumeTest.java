@@ -55,6 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("W15")
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class WatchResumeTest {
   private static final int WRITES = 2_500;
   private static final int MAX_REQUEST_BYTES = 100_000;

@@ -155,6 +155,7 @@ class WatchScenarioTest {
   @Test
   @Tag("W21")
   @Tag("WA-fair")
+  @Tag("full")
   void aClientThatNeverReadsIsHeldToABoundDisturbsNobodyAndCatchesUp() {
     int writes = 400;
     String padding = "x".repeat(100_000);

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A thousand watchers on twenty streams that come and go between three members, while keys are
  * written and history is compacted: what each has pieced together is exactly what happened.
  */
-@Tag("full")
+@Tag("extended")
 class WatchSoakTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int STREAMS = 20;

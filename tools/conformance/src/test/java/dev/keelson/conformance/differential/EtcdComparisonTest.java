@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two etcds answer alike, and a planted difference is found. */
-@Tag("full")
+@Tag("extended")
 class EtcdComparisonTest {
   private List<ProcessCluster> clusters = List.of();
 

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link DistributionKubernetesTest} with the version before. A class of its own, so that both run
  * at once: they wait for most of their time.
  */
-@Tag("full")
+@Tag("extended")
 class DistributionOlderKubernetesTest {
   @TempDir private Path scratch;
 

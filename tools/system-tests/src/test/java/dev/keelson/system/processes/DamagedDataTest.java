@@ -209,6 +209,7 @@ class DamagedDataTest {
    * members serve meanwhile, and the new member has every acknowledged write.
    */
   @Test
+  @Tag("extended")
   void aMemberWithADamagedDiskIsRemovedWipedAndAddedAgain() {
     Clusters.patient(
         3,

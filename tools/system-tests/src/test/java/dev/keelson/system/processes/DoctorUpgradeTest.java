@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** All builds report the same version in their status, so only their build ids show an upgrade. */
-@Tag("full")
+@Tag("extended")
 class DoctorUpgradeTest {
   private static final String UNFINISHED = "unfinished upgrade: ";
 

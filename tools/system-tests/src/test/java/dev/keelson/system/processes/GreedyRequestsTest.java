@@ -92,6 +92,7 @@ class GreedyRequestsTest {
   @ParameterizedTest
   @CsvSource({"1048576, 1, 8", "80, 10000, 10"})
   @Tag("MEM-bound")
+  @Tag("extended")
   void noLeaseTakesMoreKeysThanAMemberCanDeleteAtOnce(int keyBytes, int inEach, int requests)
       throws Exception {
     // A request may take two election timeouts. The revocation takes seconds on an idle machine.

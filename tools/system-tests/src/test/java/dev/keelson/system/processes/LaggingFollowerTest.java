@@ -109,6 +109,7 @@ class LaggingFollowerTest {
    * sent again.
    */
   @Test
+  @Tag("extended")
   void aFollowerThatMissedLessThanTheLogIsSentItOnce() {
     int count = 3_000;
     int valueBytes = 16 << 10;

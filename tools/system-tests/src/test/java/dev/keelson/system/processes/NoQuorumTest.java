@@ -52,6 +52,7 @@ class NoQuorumTest {
   @Tag("case-140")
   @Tag("case-276")
   @Tag("case-277")
+  @Tag("extended")
   void aMemberWithoutQuorumAnswersWhatItCanAndRefusesTheRestInTime(boolean leaderSurvives) {
     Clusters.with(
         3,

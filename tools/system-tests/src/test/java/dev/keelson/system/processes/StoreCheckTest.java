@@ -7,9 +7,11 @@ import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.ProcessCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checks find missing writes and different states. */
+@Tag("extended")
 class StoreCheckTest {
   private static final Keys KEYS = new Keys(ByteString.copyFromUtf8(Writers.PREFIX));
 
