@@ -23,6 +23,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -52,7 +53,28 @@ class ArchitectureTest {
           "the one that unpacks RocksDB",
           type -> type.getName().startsWith(BASE + "storage.mvcc.engine.RocksLibrary"));
 
-  private final JavaClasses classes =
+  /** The first level of the server's packages. Each layer may use only those before it. */
+  private static final List<String> SERVER_LAYERS =
+      List.of(
+          "support",
+          "cluster",
+          "state",
+          "config",
+          "replication",
+          "lease",
+          "maintenance",
+          "backup",
+          "api",
+          "bootstrap",
+          "observability");
+
+  /**
+   * The classes of the server's root package that layers may use: how a member starts and stops.
+   */
+  private static final String SERVER_CONTRACT =
+      BASE + "server.(StartException|RemovedException|MemberStop|MemberTuning)(\\$.*)?";
+
+  private static final JavaClasses CLASSES =
       new ClassFileImporter()
           .withImportOption(location -> !location.contains("/test-classes/"))
           .withImportOption(location -> !location.contains("-tests.jar"))
@@ -60,9 +82,10 @@ class ArchitectureTest {
 
   @TestFactory
   Stream<DynamicTest> theHouseKeepsItsShape() {
-    return Stream.of(purity(), determinism(), files(), directions(), libraries(), state())
+    return Stream.of(
+            purity(), determinism(), files(), directions(), serverLayers(), libraries(), state())
         .flatMap(List::stream)
-        .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
+        .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
   }
 
   /** A rule about a renamed package would check nothing and pass. */
@@ -103,7 +126,7 @@ class ArchitectureTest {
                 DynamicTest.dynamicTest(
                     name,
                     () ->
-                        assertThat(classes.that(resideInAPackage(BASE + name + "..")))
+                        assertThat(CLASSES.that(resideInAPackage(BASE + name + "..")))
                             .isNotEmpty()));
   }
 
@@ -269,13 +292,43 @@ class ArchitectureTest {
             .dependOnClassesThat(
                 resideInAPackage(BASE + "client..").and(not(resideInAPackage(BASE + "client"))))
             .as("the client knows nothing of what is built on it")
-            .because("caches and recipes are made of what users have too"),
+            .because("caches and recipes are made of what users have too"));
+  }
+
+  private static List<ArchRule> serverLayers() {
+    var rules = new ArrayList<ArchRule>();
+    DescribedPredicate<JavaClass> allowed =
+        not(resideInAPackage(BASE + "server.."))
+            .or(HasName.Predicates.nameMatching(SERVER_CONTRACT))
+            .forSubtype();
+    for (String layer : SERVER_LAYERS) {
+      var inLayer = resideInAPackage(BASE + "server." + layer + "..");
+      allowed = allowed.or(inLayer);
+      rules.add(
+          classes()
+              .that(inLayer)
+              .should()
+              .onlyDependOnClassesThat(allowed)
+              .as("server." + layer + " uses only lower layers")
+              .because("each layer must be understood without those above it"));
+    }
+    rules.add(
+        classes()
+            .that(resideInAPackage(BASE + "server.*.."))
+            .should()
+            .resideInAnyPackage(
+                SERVER_LAYERS.stream()
+                    .map(layer -> BASE + "server." + layer + "..")
+                    .toArray(String[]::new))
+            .as("every package of the server belongs to a layer"));
+    rules.add(
         slices()
-            .matching(BASE + "server.(*)..")
+            .matching(BASE + "server.(*).(*)..")
             .should()
             .beFreeOfCycles()
             .as("packages of the server form no cycle")
             .because("each must be understood without the others"));
+    return rules;
   }
 
   private static ArchRule knowsOnly(String module, String... known) {
