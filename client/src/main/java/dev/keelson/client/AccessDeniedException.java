@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** The user, the password or the user's permissions do not allow the call. */
+/**
+ * Thrown if authentication fails or the user lacks permission for the request.
+ */
 public final class AccessDeniedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

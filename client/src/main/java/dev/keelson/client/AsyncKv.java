@@ -5,9 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * The calls of {@link Kv} as futures. They complete on the client's executor, never on its own
- * thread, so that dependent stages may block. Failures are {@link KeelsonException}s. Cancelling a
- * future ends its call, which may have taken effect all the same. Thread-safe.
+ * The asynchronous form of {@link Kv}. This class is thread-safe.
+ *
+ * <p>Futures complete on the client's executor, never on its I/O thread, so dependent stages may block. A failed call completes its future with a {@link KeelsonException}. Cancelling a future cancels the call, but a write may still take effect.
  */
 public final class AsyncKv {
   private final Calls calls;
@@ -18,7 +18,9 @@ public final class AsyncKv {
     this.requests = requests;
   }
 
-  /** Runs one operation. */
+  /**
+ * Executes an operation and returns a future for its result.
+ */
   public <R> CompletableFuture<R> run(Op<R> operation) {
     return calls.startAsync(requests.of(operation));
   }
@@ -36,7 +38,9 @@ public final class AsyncKv {
     return get(Bytes.of(key));
   }
 
-  /** Sets the key to the value; returns the revision of the change. */
+  /**
+ * Sets the value of a key and returns a future for the revision of the write.
+ */
   public CompletableFuture<Long> put(Bytes key, Bytes value) {
     return run(Put.of(key, value), PutResult::revision);
   }
@@ -45,7 +49,9 @@ public final class AsyncKv {
     return put(Bytes.of(key), Bytes.of(value));
   }
 
-  /** Deletes the key; returns whether it existed. */
+  /**
+ * Deletes a key and returns a future that completes with {@code true} if the key existed.
+ */
   public CompletableFuture<Boolean> delete(Bytes key) {
     return run(Delete.key(key), result -> result.deleted() > 0);
   }

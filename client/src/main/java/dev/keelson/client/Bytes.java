@@ -4,11 +4,12 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An immutable byte string, for keys and values. Ordered like the store's keys: byte by byte,
- * unsigned.
+ * An immutable byte string, used for keys and values. Byte strings are ordered like the keys in the store: lexicographically, by unsigned byte value.
  */
 public final class Bytes implements Comparable<Bytes> {
-  /** No bytes: valid as a value, not as a key. */
+  /**
+ * The empty byte string, which is a valid value but not a valid key.
+ */
   public static final Bytes EMPTY = new Bytes(ByteString.EMPTY);
 
   private final ByteString content;
@@ -17,22 +18,30 @@ public final class Bytes implements Comparable<Bytes> {
     this.content = content;
   }
 
-  /** The UTF-8 encoding of a text. */
+  /**
+ * Returns the UTF-8 encoding of the given string.
+ */
   public static Bytes of(String text) {
     return new Bytes(ByteString.copyFromUtf8(text));
   }
 
-  /** A copy of the array. */
+  /**
+ * Returns a byte string that contains a copy of the given array.
+ */
   public static Bytes copyOf(byte[] array) {
     return new Bytes(ByteString.copyFrom(array));
   }
 
-  /** Wraps the bytes without a copy. */
+  /**
+ * Returns a byte string that wraps the given content without copying it.
+ */
   public static Bytes of(ByteString content) {
     return content.isEmpty() ? EMPTY : new Bytes(content);
   }
 
-  /** Decodes the bytes as UTF-8. */
+  /**
+ * Returns these bytes decoded as UTF-8.
+ */
   public String utf8() {
     return content.toString(StandardCharsets.UTF_8);
   }
@@ -41,7 +50,9 @@ public final class Bytes implements Comparable<Bytes> {
     return content.toByteArray();
   }
 
-  /** The same bytes without a copy. */
+  /**
+ * Returns these bytes as a {@link ByteString}, without copying them.
+ */
   public ByteString toByteString() {
     return content;
   }
@@ -66,7 +77,9 @@ public final class Bytes implements Comparable<Bytes> {
     return plus(of(more));
   }
 
-  /** The bytes after the first {@code count}. */
+  /**
+ * Returns the bytes that follow the first {@code count} bytes.
+ */
   public Bytes from(int count) {
     return of(content.substring(count));
   }
@@ -86,7 +99,9 @@ public final class Bytes implements Comparable<Bytes> {
     return content.hashCode();
   }
 
-  /** A readable form for logs and failures; not an encoding. */
+  /**
+ * Returns a readable form for logs and error messages: the text if the bytes are valid UTF-8, otherwise hexadecimal digits. Do not use the result as an encoding.
+ */
   @Override
   public String toString() {
     return content.isValidUtf8() ? content.toStringUtf8() : "0x" + hex();

@@ -111,7 +111,7 @@ final class Calls implements AutoCloseable {
 
   <T> T await(CallFuture<T> future) {
     if (loop.isCurrent()) {
-      throw new IllegalStateException("the client's own thread would wait for itself");
+      throw new IllegalStateException("cannot make a blocking call on the client's I/O thread: it would deadlock");
     }
     boolean interrupted = false;
     try {

@@ -4,9 +4,13 @@ import dev.keelson.api.mvccpb.Event;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The put or the deletion of one key. */
+/**
+ * A watch event: a put or a deletion of one key.
+ */
 public final class Change {
-  /** What happened to the key. */
+  /**
+ * The type of a change.
+ */
   public enum Type {
     PUT,
     DELETE
@@ -41,20 +45,23 @@ public final class Change {
     return current.key();
   }
 
-  /** The revision at which it happened. */
+  /**
+ * Returns the revision of this change.
+ */
   public long revision() {
     return current.modRevision();
   }
 
-  /** The key after a put; empty for a deletion. */
+  /**
+ * Returns the key-value pair after a put, or an empty optional for a deletion.
+ */
   public Optional<KeyValue> current() {
     return isPut() ? Optional.of(current) : Optional.empty();
   }
 
   /**
-   * The key before the change. Empty if {@link WatchSpec#withPrevious()} was not set, the key did
-   * not exist, or the history is compacted.
-   */
+ * Returns the key-value pair before this change. The result is empty if {@link WatchSpec#withPrevious()} was not set, the key did not exist, or the previous revision has been compacted.
+ */
   public Optional<KeyValue> previous() {
     return Optional.ofNullable(previous);
   }

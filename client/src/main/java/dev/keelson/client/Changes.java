@@ -3,9 +3,10 @@ package dev.keelson.client;
 import java.util.List;
 
 /**
- * All changes of the watched keys at one revision, in order.
+ * All changes to the watched keys at one revision.
  *
- * @param changes never empty
+ * @param revision the revision of the changes
+ * @param changes the changes in the order in which they were applied; never empty
  */
 public record Changes(long revision, List<Change> changes) {
   public Changes {

@@ -11,7 +11,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Configures a client. Not thread-safe. */
+/**
+ * A builder for {@link KeelsonClient}. This class is not thread-safe.
+ */
 public final class ClientBuilder {
   private EndpointSource endpoints = EndpointSource.of(List.of());
   private @Nullable Tls tls;
@@ -25,7 +27,9 @@ public final class ClientBuilder {
 
   ClientBuilder() {}
 
-  /** The client ports of the members: {@code host:port}, or URLs of scheme http or https. */
+  /**
+ * Sets the client endpoints of the members, each as {@code host:port} or as an {@code http} or {@code https} URL.
+ */
   public ClientBuilder endpoints(String... fixed) {
     return endpoints(EndpointSource.of(List.of(fixed)));
   }
@@ -39,7 +43,9 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** How often the endpoints are refreshed from their source; by default each minute. */
+  /**
+ * Sets how often the endpoints are reloaded from their source. The default is one minute.
+ */
   public ClientBuilder endpointRefresh(Duration interval) {
     timing =
         new Timing(
@@ -51,7 +57,9 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** Uses TLS for all connections. */
+  /**
+ * Enables TLS for all connections.
+ */
   public ClientBuilder tls(Tls material) {
     this.tls = material;
     return this;
@@ -62,19 +70,25 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** Sends this token with each call, such as a JWT that was signed elsewhere. */
+  /**
+ * Sets a fixed authentication token, such as an externally signed JWT, to send with every call. The token takes precedence over {@link #credentials} and is never renewed.
+ */
   public ClientBuilder token(String token) {
     this.fixedToken = token;
     return this;
   }
 
-  /** Adds this prefix to every key, and restricts reads to keys that have it. */
+  /**
+ * Sets a prefix that the client adds to every key. Reads return only keys with this prefix.
+ */
   public ClientBuilder namespace(String prefix) {
     this.namespace = new Namespace(Bytes.of(prefix));
     return this;
   }
 
-  /** The limit for a whole call, retries included; by default 15 s. */
+  /**
+ * Sets the timeout of a call, including all retries. The default is 15 seconds.
+ */
   public ClientBuilder callTimeout(Duration limit) {
     timing =
         new Timing(
@@ -86,7 +100,9 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** The limit for one attempt at a read, before another member is asked; by default 5 s. */
+  /**
+ * Sets the timeout of a single read attempt, after which the client tries another member. The default is 5 seconds.
+ */
   public ClientBuilder readAttemptTimeout(Duration limit) {
     timing =
         new Timing(
@@ -99,10 +115,11 @@ public final class ClientBuilder {
   }
 
   /**
-   * Probes a connection in use after this silence, and closes it if the probe is not answered in
-   * time; by default after 10 s, within 5 s. Servers refuse probes that come more often than every
-   * 5 s.
-   */
+ * Configures keepalive pings on connections that are in use. Servers reject pings that are less than 5 seconds apart.
+ *
+ * @param silence the idle time after which the client sends a ping; 10 seconds by default
+ * @param timeout how long the client waits for the response before it closes the connection; 5 seconds by default
+ */
   public ClientBuilder keepAlive(Duration silence, Duration timeout) {
     timing =
         new Timing(
@@ -115,21 +132,20 @@ public final class ClientBuilder {
   }
 
   /**
-   * The executor for listeners, subscribers and dependent stages of futures. The client does not
-   * shut it down. By default each task gets a virtual thread where the JVM has them; otherwise the
-   * JVM's common pool is used, in which listeners should not block. On an executor with few
-   * threads, tasks must not wait for other work that needs one of these threads, such as a future
-   * of {@link Kv#async} or a listener.
-   */
+ * Sets the executor that runs listeners, subscribers and the dependent stages of futures. The client does not shut the executor down.
+ *
+ * <p>By default, each task runs on a new virtual thread. If the JVM has no virtual threads, the default is the common pool, and listeners should not block.
+ *
+ * <p>If the executor has few threads, its tasks must not wait for other work that needs one of those threads, such as a future from {@link Kv#async} or a listener.
+ */
   public ClientBuilder executor(Executor callbacks) {
     this.executor = callbacks;
     return this;
   }
 
   /**
-   * Creates the connections, with a security of its own: {@link #tls} needs the client's own
-   * transport. Called once for each client that is built.
-   */
+ * Sets a custom transport. The supplier is called once for each client that is built. A custom transport is responsible for its own encryption and cannot be combined with {@link #tls}.
+ */
   public ClientBuilder transport(Supplier<Transport> source) {
     this.transport = source;
     return this;
@@ -140,7 +156,11 @@ public final class ClientBuilder {
     return this;
   }
 
-  /** Builds the client and asks the source for endpoints; does not wait for a connection. */
+  /**
+ * Builds the client. This method queries the endpoint source but does not wait for a connection.
+ *
+ * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, or the TLS configuration is missing, invalid or combined with a custom transport
+ */
   public KeelsonClient build() {
     Executor callbacks = executor == null ? defaultExecutor() : executor;
     Supplier<Transport> source = transport;
@@ -148,7 +168,7 @@ public final class ClientBuilder {
       Tls material = tls;
       source = () -> new NettyTransport(material);
     } else if (tls != null) {
-      throw new IllegalArgumentException("TLS needs the client's own transport");
+      throw new IllegalArgumentException("tls() cannot be combined with a custom transport; configure TLS in the transport");
     }
     var config =
         new ClientConfig(
@@ -158,7 +178,7 @@ public final class ClientBuilder {
 
   private static Duration positive(Duration duration) {
     if (duration.isZero() || duration.isNegative()) {
-      throw new IllegalArgumentException("not positive: " + duration);
+      throw new IllegalArgumentException("duration must be positive: " + duration);
     }
     return duration;
   }

@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** The client was closed before the call was sent. */
+/**
+ * Thrown if the client was closed before the request was sent.
+ */
 public final class ClientClosedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

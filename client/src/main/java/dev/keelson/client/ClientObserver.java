@@ -1,32 +1,42 @@
 package dev.keelson.client;
 
 /**
- * Observes a client, for metrics and traces. Must be thread-safe and fast, and must neither block
- * nor throw: it is called on the threads that do the work.
+ * Receives client events for metrics and tracing. Methods are called on the threads that do the client's work, so implementations must be thread-safe and fast, and must not block or throw.
  */
 public interface ClientObserver {
-  /** Ignores everything. */
+  /**
+ * An observer that ignores all events.
+ */
   ClientObserver NONE = new ClientObserver() {};
 
   /**
-   * A call begins, on its caller's thread.
-   *
-   * @param method as gRPC names it, such as {@code etcdserverpb.KV/Put}
-   */
+ * Called on the caller's thread when a call starts.
+ *
+ * @param method the full gRPC method name, such as {@code etcdserverpb.KV/Put}
+ * @return the observation to notify when the call completes
+ */
   default Observation callStarted(String method) {
     return report -> {};
   }
 
-  /** The stream of the watchers broke, and this many resume on another one. */
+  /**
+ * Called when the watch stream has failed and the given number of watches resume on a new stream.
+ */
   default void watchersResumed(int watchers) {}
 
-  /** A lease that was kept alive is lost. */
+  /**
+ * Called when a lease that the client was keeping alive is lost.
+ */
   default void leaseLost(long lease) {}
 
-  /** Observes one call. */
+  /**
+ * Receives the outcome of one call.
+ */
   @FunctionalInterface
   interface Observation {
-    /** The call has ended; called once. */
+    /**
+ * Called exactly once, when the call completes.
+ */
     void ended(CallReport report);
   }
 }

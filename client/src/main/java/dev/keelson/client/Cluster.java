@@ -8,7 +8,9 @@ import dev.keelson.api.etcdserverpb.MemberPromoteRequest;
 import dev.keelson.api.etcdserverpb.MemberRemoveRequest;
 import java.util.List;
 
-/** The members of the cluster. Thread-safe. */
+/**
+ * Lists and changes the members of the cluster. This class is thread-safe.
+ */
 public final class Cluster {
   private final Calls calls;
 
@@ -16,7 +18,9 @@ public final class Cluster {
     this.calls = calls;
   }
 
-  /** The present members. */
+  /**
+ * Returns the current members, using a linearizable read.
+ */
   public List<ClusterMember> members() {
     return calls.await(
         new Call<>(
@@ -28,7 +32,13 @@ public final class Cluster {
             response -> members(response.getMembersList())));
   }
 
-  /** Adds a member, which must be started afterwards; returns it with its new id. */
+  /**
+ * Adds a member to the cluster. You must start the new member afterwards.
+ *
+ * @param peerUrls the peer URLs of the new member
+ * @param learner whether to add the member as a non-voting learner
+ * @return the new member, with its assigned ID
+ */
   public ClusterMember add(List<String> peerUrls, boolean learner) {
     return calls.await(
         new Call<>(
@@ -40,7 +50,11 @@ public final class Cluster {
             response -> member(response.getMember())));
   }
 
-  /** Promotes a learner to a voter; fails if it has not caught up. */
+  /**
+ * Promotes a learner to a voting member and returns the resulting member list.
+ *
+ * @throws InvalidRequestException if the learner has not caught up with the leader
+ */
   public List<ClusterMember> promote(long member) {
     return calls.await(
         new Call<>(
@@ -52,7 +66,9 @@ public final class Cluster {
             response -> members(response.getMembersList())));
   }
 
-  /** Removes a member for good. */
+  /**
+ * Permanently removes a member and returns the remaining members.
+ */
   public List<ClusterMember> remove(long member) {
     return calls.await(
         new Call<>(

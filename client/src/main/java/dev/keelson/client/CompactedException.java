@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** The requested history is compacted. */
+/**
+ * Thrown if the requested revision has been compacted.
+ */
 public final class CompactedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 
@@ -13,7 +15,9 @@ public final class CompactedException extends DefiniteException {
     this.compactedRevision = compactedRevision;
   }
 
-  /** The oldest revision that can still be read; 0 if the server did not send it. */
+  /**
+ * Returns the oldest revision that can still be read, or 0 if the server did not report it.
+ */
   public long compactedRevision() {
     return compactedRevision;
   }

@@ -4,7 +4,9 @@ import dev.keelson.api.etcdserverpb.Compare;
 import dev.keelson.api.etcdserverpb.Compare.CompareResult;
 import dev.keelson.api.etcdserverpb.Compare.CompareTarget;
 
-/** A condition of a {@link Txn} on a key. Immutable. */
+/**
+ * An immutable condition on a key or key range in a {@link Txn}.
+ */
 public final class Condition {
   private final Compare compare;
 
@@ -20,7 +22,9 @@ public final class Condition {
     return on(KeyRange.single(key));
   }
 
-  /** A condition on every key of the range; true if there is none. */
+  /**
+ * Starts a condition that must hold for every key in the range. If the range contains no keys, it is compared like a key that does not exist.
+ */
   public static Chooser<Condition> on(KeyRange range) {
     return new Plain(range);
   }
@@ -41,11 +45,10 @@ public final class Condition {
   }
 
   /**
-   * Chooses what to compare. A key that does not exist has revision, version and lease 0, and no
-   * value: comparisons of its value are false.
-   *
-   * @param <T> the result of the choice
-   */
+ * Selects the comparison of a condition. For a key that does not exist, the revisions, version and lease are 0, and every comparison of the value is false.
+ *
+ * @param <T> the type that the comparison methods return
+ */
   public abstract static class Chooser<T> {
     private final KeyRange range;
 
@@ -63,7 +66,9 @@ public final class Condition {
       return chosen(CompareTarget.VERSION, CompareResult.EQUAL, builder().setVersion(0));
     }
 
-    /** The key was neither changed nor deleted since it was read. */
+    /**
+ * Requires that the key has not been modified or deleted since {@code seen} was read.
+ */
     public T isStill(KeyValue seen) {
       return modRevisionIs(seen.modRevision());
     }

@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** The call changed nothing and never will: it may be repeated. */
+/**
+ * Thrown if a call failed without modifying the store. The call cannot take effect later, so it is safe to retry.
+ */
 public abstract sealed class DefiniteException extends KeelsonException
     permits AccessDeniedException,
         ClientClosedException,

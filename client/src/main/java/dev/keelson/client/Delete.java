@@ -5,7 +5,9 @@ import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
-/** Deletes keys, all at one revision. Each method returns a changed copy. */
+/**
+ * An operation that deletes keys atomically, at one revision. Instances are immutable, and option methods return a modified copy.
+ */
 public final class Delete extends Op<DeleteResult> {
   private final DeleteRangeRequest request;
 
@@ -33,7 +35,9 @@ public final class Delete extends Op<DeleteResult> {
     return range(KeyRange.prefix(prefix));
   }
 
-  /** Returns the deleted keys, too. */
+  /**
+ * Returns a copy whose result includes the deleted key-value pairs.
+ */
   public Delete withPrevious() {
     return new Delete(request.toBuilder().setPrevKv(true).build());
   }

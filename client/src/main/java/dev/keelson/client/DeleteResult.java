@@ -5,9 +5,9 @@ import java.util.List;
 /**
  * The result of a {@link Delete}.
  *
- * @param revision the store's revision after it
+ * @param revision the revision of the store after the operation
  * @param deleted the number of deleted keys
- * @param previous the deleted keys, if {@link Delete#withPrevious()} was set
+ * @param previous the deleted key-value pairs if {@link Delete#withPrevious()} was set, otherwise an empty list
  */
 public record DeleteResult(long revision, long deleted, List<KeyValue> previous) {
   public DeleteResult {

@@ -25,7 +25,7 @@ record DnsSrv(String server, String domain, String service, boolean tls) impleme
     try {
       return lookup(name);
     } catch (NamingException e) {
-      throw new IllegalStateException("no SRV records of " + name + ": " + e.getMessage(), e);
+      throw new IllegalStateException("failed to look up SRV records for " + name + ": " + e.getMessage(), e);
     }
   }
 
@@ -59,7 +59,7 @@ record DnsSrv(String server, String domain, String service, boolean tls) impleme
     static Target parse(String text) {
       String[] parts = text.trim().split("\\s+", -1);
       if (parts.length != 4) {
-        throw new IllegalStateException("not an SRV record: " + text);
+        throw new IllegalStateException("malformed SRV record: " + text);
       }
       String host =
           parts[3].endsWith(".") ? parts[3].substring(0, parts[3].length() - 1) : parts[3];

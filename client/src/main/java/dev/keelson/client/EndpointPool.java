@@ -31,7 +31,7 @@ final class EndpointPool implements AutoCloseable {
     this.loop = loop;
     List<String> names = config.endpoints().endpoints();
     if (names.isEmpty()) {
-      throw new IllegalArgumentException("a client needs an endpoint");
+      throw new IllegalArgumentException("at least one endpoint is required");
     }
     endpoints = merged(List.of(), names);
   }
@@ -73,14 +73,14 @@ final class EndpointPool implements AutoCloseable {
     return endpoints.stream()
         .filter(endpoint -> endpoint.name().equals(wanted))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException(name + " is not one of " + endpoints));
+        .orElseThrow(() -> new IllegalArgumentException(name + " is not one of the client's endpoints " + endpoints));
   }
 
   private void refreshAside() {
     try {
       config.executor().execute(this::refresh);
     } catch (RejectedExecutionException e) {
-      log().log(Level.WARNING, "endpoints not refreshed: the executor refuses work");
+      log().log(Level.WARNING, "failed to refresh endpoints: the executor rejected the task");
       refreshRegularly();
     }
   }
@@ -90,7 +90,7 @@ final class EndpointPool implements AutoCloseable {
     try {
       names = config.endpoints().endpoints();
     } catch (RuntimeException e) {
-      log().log(Level.WARNING, "endpoints not refreshed: {0}", e.getMessage());
+      log().log(Level.WARNING, "failed to refresh endpoints: {0}", e.getMessage());
     }
     List<String> found = names;
     loop.execute(() -> replace(found));
@@ -111,7 +111,7 @@ final class EndpointPool implements AutoCloseable {
             .forEach(one -> one.channel().shutdown());
       }
     } catch (IllegalArgumentException e) {
-      log().log(Level.WARNING, "endpoints not refreshed: {0}", e.getMessage());
+      log().log(Level.WARNING, "failed to refresh endpoints: {0}", e.getMessage());
     }
     refreshRegularly();
   }
@@ -137,7 +137,7 @@ final class EndpointPool implements AutoCloseable {
   private Address address(String name) {
     Address address = Address.parse(name);
     if (address.secure() && config.tls() == null) {
-      throw new IllegalArgumentException(address + " asks for TLS, which is not configured");
+      throw new IllegalArgumentException(address + " requires TLS, but the client has no TLS configuration");
     }
     return address;
   }
@@ -161,7 +161,7 @@ final class EndpointPool implements AutoCloseable {
       for (Endpoint one : endpoints) {
         long left = Math.max(0, deadline - loop.nanoTime());
         if (!one.channel().awaitTermination(left, TimeUnit.NANOSECONDS)) {
-          log().log(Level.WARNING, "the connection to {0} did not close in time", one);
+          log().log(Level.WARNING, "timed out closing the connection to {0}", one);
         }
       }
     } catch (InterruptedException e) {
@@ -188,7 +188,7 @@ final class EndpointPool implements AutoCloseable {
       int colon = authority.lastIndexOf(':');
       String port = authority.substring(colon + 1);
       if (colon < 1 || port.isEmpty() || !port.chars().allMatch(Character::isDigit)) {
-        throw new IllegalArgumentException("not an endpoint (host:port): " + text);
+        throw new IllegalArgumentException("invalid endpoint, expected host:port: " + text);
       }
       return new Address(authority, secure);
     }

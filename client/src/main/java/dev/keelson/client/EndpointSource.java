@@ -3,14 +3,13 @@ package dev.keelson.client;
 import java.util.List;
 
 /**
- * Provides the members' endpoints. Called when the client is built, then repeatedly while it lives;
- * may block. After an empty list or a runtime exception the client keeps the present endpoints.
+ * Supplies the endpoints of the members. The client calls the source when it is built and periodically afterwards. The source may block. If a periodic call returns an empty list or throws a runtime exception, the client keeps its current endpoints.
  */
 @FunctionalInterface
 public interface EndpointSource {
   /**
-   * The endpoints, each as {@code host:port} or as a URL of scheme {@code http} or {@code https}.
-   */
+ * Returns the endpoints, each as {@code host:port} or as an {@code http} or {@code https} URL.
+ */
   List<String> endpoints();
 
   static EndpointSource of(List<String> endpoints) {
@@ -19,19 +18,17 @@ public interface EndpointSource {
   }
 
   /**
-   * Resolves the SRV records {@code _etcd-client._tcp.DOMAIN}, or {@code
-   * _etcd-client-ssl._tcp.DOMAIN}, with the DNS servers of the machine.
-   */
+ * Returns a source that looks up DNS SRV records with the system's DNS servers. The record name is {@code _etcd-client._tcp.DOMAIN}, or {@code _etcd-client-ssl._tcp.DOMAIN} if {@code tls} is true.
+ */
   static EndpointSource dnsSrv(String domain, boolean tls) {
     return dnsSrv(domain, "", tls);
   }
 
   /**
-   * Resolves the SRV records {@code _etcd-client-NAME._tcp.DOMAIN}, or {@code
-   * _etcd-client-ssl-NAME._tcp.DOMAIN}, for clusters that share a domain.
-   *
-   * @param name of the cluster's service; may be empty
-   */
+ * Returns a source that looks up the DNS SRV records of one of several clusters in a domain. The record name is {@code _etcd-client-NAME._tcp.DOMAIN}, or {@code _etcd-client-ssl-NAME._tcp.DOMAIN} if {@code tls} is true.
+ *
+ * @param name the service name of the cluster, which may be empty
+ */
   static EndpointSource dnsSrv(String domain, String name, boolean tls) {
     return new DnsSrv("dns:", domain, name, tls);
   }

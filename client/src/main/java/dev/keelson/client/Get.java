@@ -8,11 +8,12 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
 /**
- * Reads keys: linearizable and at the latest revision by default. Each method returns a changed
- * copy.
+ * An operation that reads keys. By default, the read is linearizable and uses the latest revision. Instances are immutable, and option methods return a modified copy.
  */
 public final class Get extends Op<GetResult> {
-  /** Orders for keys. */
+  /**
+ * The fields by which results can be sorted.
+ */
   public enum Order {
     KEY(SortTarget.KEY),
     VERSION(SortTarget.VERSION),
@@ -53,18 +54,26 @@ public final class Get extends Op<GetResult> {
     return range(KeyRange.prefix(prefix));
   }
 
-  /** Returns at most so many keys; {@link GetResult#more()} tells whether there are others. */
+  /**
+ * Returns a copy that reads at most {@code count} keys. {@link GetResult#more()} reports whether the range contains more.
+ *
+ * @throws IllegalArgumentException if {@code count} is not positive
+ */
   public Get limit(long count) {
     if (count < 1) {
-      throw new IllegalArgumentException("limit " + count);
+      throw new IllegalArgumentException("limit must be positive: " + count);
     }
     return new Get(request.toBuilder().setLimit(count).build());
   }
 
-  /** Reads at this revision; fails with {@link CompactedException} if it is compacted. */
+  /**
+ * Returns a copy that reads at the given revision. The read fails with {@link CompactedException} if that revision has been compacted.
+ *
+ * @throws IllegalArgumentException if {@code revision} is not positive
+ */
   public Get atRevision(long revision) {
     if (revision < 1) {
-      throw new IllegalArgumentException("revision " + revision);
+      throw new IllegalArgumentException("revision must be positive: " + revision);
     }
     return new Get(request.toBuilder().setRevision(revision).build());
   }
@@ -79,27 +88,37 @@ public final class Get extends Op<GetResult> {
         request.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(order.target).build());
   }
 
-  /** Reads one member's own state: works without a leader, and may be stale, but is consistent. */
+  /**
+ * Returns a copy that reads the local state of one member. A serializable read works without a leader. Its result is consistent but may be stale.
+ */
   public Get serializable() {
     return new Get(request.toBuilder().setSerializable(true).build());
   }
 
-  /** Leaves out the values. */
+  /**
+ * Returns a copy that reads keys without their values.
+ */
   public Get keysOnly() {
     return new Get(request.toBuilder().setKeysOnly(true).build());
   }
 
-  /** Returns only {@link GetResult#count()}, without keys and values. */
+  /**
+ * Returns a copy that reads only {@link GetResult#count()}, without keys or values.
+ */
   public Get countOnly() {
     return new Get(request.toBuilder().setCountOnly(true).build());
   }
 
-  /** Returns only keys whose last change is at this revision or later. */
+  /**
+ * Returns a copy that reads only keys last modified at or after the given revision.
+ */
   public Get modifiedSince(long revision) {
     return new Get(request.toBuilder().setMinModRevision(revision).build());
   }
 
-  /** Returns only keys that were created at this revision or earlier. */
+  /**
+ * Returns a copy that reads only keys created at or before the given revision.
+ */
   public Get createdUntil(long revision) {
     return new Get(request.toBuilder().setMaxCreateRevision(revision).build());
   }

@@ -4,11 +4,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The result of a {@link Get}, all at one revision.
+ * The result of a {@link Get}. All key-value pairs are from the same revision.
  *
- * @param revision the store's revision at the read
- * @param more whether the limit left keys out
- * @param count the number of keys in the range, whatever the limit
+ * @param revision the revision of the store at the time of the read
+ * @param keyValues the key-value pairs that were read
+ * @param more whether the limit excluded some keys
+ * @param count the number of keys in the range, regardless of the limit
  */
 public record GetResult(long revision, List<KeyValue> keyValues, boolean more, long count) {
   public GetResult {

@@ -1,8 +1,9 @@
 package dev.keelson.client;
 
 /**
- * A client of a cluster. It has one thread and one connection to each member, and keeps both until
- * it is closed. Build one for a program and share it. Thread-safe.
+ * A client for a Keelson or etcd cluster. This class is thread-safe, so create one client and share it within your application.
+ *
+ * <p>The client holds one I/O thread and one connection to each member until it is closed.
  *
  * <pre>{@code
  * try (var client = KeelsonClient.connect("10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379")) {
@@ -40,7 +41,9 @@ public final class KeelsonClient implements AutoCloseable {
     return new ClientBuilder();
   }
 
-  /** Creates a client of these members with default settings. */
+  /**
+ * Returns a new client for the given endpoints, with default settings.
+ */
   public static KeelsonClient connect(String... endpoints) {
     return builder().endpoints(endpoints).build();
   }
@@ -65,23 +68,23 @@ public final class KeelsonClient implements AutoCloseable {
     return new Maintenance(calls);
   }
 
-  /** Calls with the API's own messages. */
+  /**
+ * Returns the low-level API, which sends and receives the protobuf messages of the etcd v3 API.
+ */
   public RawCalls raw() {
     return new RawCalls(calls);
   }
 
   /**
-   * This client with a further prefix for all keys. It shares all resources with this one and ends
-   * with it; closing it does nothing.
-   */
+ * Returns a view of this client that adds another prefix to all keys. The view shares all resources with this client and is closed with it. Closing the view has no effect.
+ */
   public KeelsonClient namespace(String prefix) {
     return new KeelsonClient(calls, streams, keepAlives, namespace.within(Bytes.of(prefix)), false);
   }
 
   /**
-   * Ends all calls, watches and connections, and the thread. Leases that were kept alive expire
-   * when their time is over: close them first to revoke them at once.
-   */
+ * Cancels all calls and watches, closes the connections and stops the I/O thread. Leases that the client was keeping alive expire after their TTL. To revoke them immediately, close them before you close the client.
+ */
   @Override
   public void close() {
     if (owner) {

@@ -3,8 +3,7 @@ package dev.keelson.client;
 import dev.keelson.api.status.StatusCode;
 
 /**
- * A call failed. The subclass tells the most important thing: whether {@linkplain DefiniteException
- * nothing was changed}, or {@linkplain IndefiniteException something may have been}.
+ * The base class of exceptions for failed calls. A {@link DefiniteException} means that the store was not modified. An {@link IndefiniteException} means that it may have been modified.
  */
 public abstract sealed class KeelsonException extends RuntimeException
     permits DefiniteException, IndefiniteException {
@@ -17,7 +16,9 @@ public abstract sealed class KeelsonException extends RuntimeException
     this.code = code;
   }
 
-  /** The gRPC status, or the nearest one if the client itself failed the call. */
+  /**
+ * Returns the gRPC status code, or the closest equivalent if the failure originated in the client.
+ */
   public StatusCode code() {
     return code;
   }

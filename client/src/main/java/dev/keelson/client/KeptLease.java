@@ -6,22 +6,28 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A lease that the client renews until it is closed or lost. Its keys are deleted with it.
- * Thread-safe.
+ * A lease that the client keeps alive until the lease is closed or lost. Keys attached to the lease are deleted when it expires or is revoked. This class is thread-safe.
  */
 public final class KeptLease implements AutoCloseable {
-  /** The reason for the end of a lease. */
+  /**
+ * The reason why the client stopped keeping a lease alive.
+ */
   public enum End {
-    /** It was closed here, and revoked. */
+    /**
+ * The lease was closed with {@link KeptLease#close}, which revokes it.
+ */
     CLOSED,
-    /** The cluster does not have it any more: it was revoked or has expired. */
+    /**
+ * The lease no longer exists in the cluster, because it was revoked or has expired.
+ */
     GONE,
     /**
-     * It was not renewed for its whole time to live, or this user may not renew it. It may still
-     * exist for a moment, but must not be relied on.
-     */
+ * No renewal succeeded for a whole TTL, or the user lacks permission to renew the lease. The lease may exist for a short time longer, but you must not rely on it.
+ */
     NOT_RENEWED,
-    /** The client was closed, and the lease expires. */
+    /**
+ * The client was closed. The lease expires after its TTL.
+ */
     CLIENT_CLOSED
   }
 
@@ -51,42 +57,45 @@ public final class KeptLease implements AutoCloseable {
     return id;
   }
 
-  /** The time to live without a renewal. */
+  /**
+ * Returns the time to live (TTL): how long the lease lasts without a renewal.
+ */
   public Duration ttl() {
     return Duration.ofNanos(ttlNanos);
   }
 
   /**
-   * Whether the lease certainly still exists, by this machine's clock. A renewal counts from its
-   * request, so that this becomes false before the cluster ends the lease.
-   */
+ * Returns whether the lease is known to exist, according to the local clock. The TTL is measured from the time each renewal was requested, so this method returns {@code false} before the lease expires in the cluster.
+ */
   public boolean isAlive() {
     return !ended.get() && deadline - keepAlives.now() > 0;
   }
 
-  /** How long {@link #isAlive} stays true without a renewal; zero if it is false. */
+  /**
+ * Returns how long {@link #isAlive} remains {@code true} without a renewal, or zero if it is already {@code false}.
+ */
   public Duration remaining() {
     long left = ended.get() ? 0 : deadline - keepAlives.now();
     return Duration.ofNanos(Math.max(0, left));
   }
 
-  /** Completes, on the client's executor, when the lease has ended; never exceptionally. */
+  /**
+ * Returns a stage that completes on the client's executor when the lease is closed or lost. The stage never completes exceptionally.
+ */
   public CompletionStage<End> ended() {
     return end.minimalCompletionStage();
   }
 
   /**
-   * Completes when the lease has ended or the other future has completed, and then removes its
-   * callbacks from the lease. For callers that wait repeatedly during a lease's life.
-   */
+ * Returns a future that completes when the lease is closed or lost, or when {@code other} completes. The future then removes its callbacks from the lease, so you can wait repeatedly on a long-lived lease without leaking memory.
+ */
   public CompletableFuture<?> endedOr(CompletableFuture<?> other) {
     return CompletableFuture.anyOf(other, end);
   }
 
   /**
-   * Revokes the lease, which deletes its keys. Waits for the answer; without one in time the lease
-   * expires.
-   */
+ * Revokes the lease, which deletes its keys, and waits for the response. If the revocation fails or times out, the lease expires after its TTL.
+ */
   @Override
   public void close() {
     if (!ended.get()) {

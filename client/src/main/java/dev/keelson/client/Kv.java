@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Keys and values. The methods block until the answer, which suits virtual threads; {@link
- * #async()} returns futures instead. Reads are strictly serializable by default, and are retried at
- * other members until the time is over. A change is sent at most once: if its result is not known,
- * it fails with {@link IndefiniteException}. An interrupted call ends at once with the exception
- * for what is known, and leaves the thread's interrupt flag set. Thread-safe.
+ * Reads and writes keys. This class is thread-safe. Its methods block until the response arrives, which suits virtual threads. Use {@link #async()} for futures.
+ *
+ * <p>Reads are strictly serializable by default, and are retried on other members until the call timeout expires. A write is applied at most once. If its outcome is unknown, the call throws {@link IndefiniteException}.
+ *
+ * <p>If the calling thread is interrupted, the call fails immediately with a {@link DefiniteException} or an {@link IndefiniteException}, depending on what is known about its outcome. The thread's interrupt status remains set.
  */
 public final class Kv {
   private final Calls calls;
@@ -26,22 +26,30 @@ public final class Kv {
     this.async = new AsyncKv(calls, requests);
   }
 
-  /** The same calls as futures. */
+  /**
+ * Returns the asynchronous form of this API.
+ */
   public AsyncKv async() {
     return async;
   }
 
-  /** The same calls with another time limit, retries included. */
+  /**
+ * Returns a view of this API with a different call timeout, which includes retries.
+ */
   public Kv within(Duration timeout) {
     return new Kv(calls, new Requests(requests.namespace(), timeout));
   }
 
-  /** Converts keys and values to and from other types. */
+  /**
+ * Returns a view of this API that converts keys and values with the given codecs.
+ */
   public <K, V> TypedKv<K, V> typed(Codec<K> keys, Codec<V> values) {
     return new TypedKv<>(this, keys, values);
   }
 
-  /** Runs one operation. */
+  /**
+ * Executes an operation and returns its result.
+ */
   public <R> R run(Op<R> operation) {
     return calls.await(requests.of(operation));
   }
@@ -54,7 +62,9 @@ public final class Kv {
     return run(Get.key(key)).first();
   }
 
-  /** Sets the key to the value; returns the revision of the change. */
+  /**
+ * Sets the value of a key and returns the revision of the write.
+ */
   public long put(String key, String value) {
     return put(Bytes.of(key), Bytes.of(value));
   }
@@ -63,7 +73,9 @@ public final class Kv {
     return run(Put.of(key, value)).revision();
   }
 
-  /** Deletes the key; returns whether it existed. */
+  /**
+ * Deletes a key and returns {@code true} if the key existed.
+ */
   public boolean delete(String key) {
     return delete(Bytes.of(key));
   }
@@ -72,7 +84,11 @@ public final class Kv {
     return run(Delete.key(key)).deleted() > 0;
   }
 
-  /** Creates the key; returns false, and changes nothing, if it exists. */
+  /**
+ * Creates a key if it does not exist.
+ *
+ * @return {@code true} if the key was created, or {@code false} if it already existed and was left unchanged
+ */
   public boolean putIfAbsent(String key, String value) {
     return putIfAbsent(Bytes.of(key), Bytes.of(value));
   }
@@ -81,12 +97,20 @@ public final class Kv {
     return run(Requests.putIfAbsent(key, value)).succeeded();
   }
 
-  /** Changes the key if it was not changed since it was read. */
+  /**
+ * Sets the value of a key if the key has not been modified since {@code seen} was read.
+ *
+ * @return {@code true} if the value was set
+ */
   public boolean replace(KeyValue seen, Bytes value) {
     return run(Requests.replace(seen, value)).succeeded();
   }
 
-  /** Changes the key if it holds the expected value. It may have held others in between. */
+  /**
+ * Sets the value of a key if its current value equals {@code expected}. This method does not detect that the key had other values in the meantime. Use {@link #replace} for that.
+ *
+ * @return {@code true} if the value was set
+ */
   public boolean compareAndSet(Bytes key, Bytes expected, Bytes value) {
     return run(Requests.compareAndSet(key, expected, value)).succeeded();
   }
@@ -95,18 +119,21 @@ public final class Kv {
     return compareAndSet(Bytes.of(key), Bytes.of(expected), Bytes.of(value));
   }
 
-  /** Deletes the key if it was not changed since it was read. */
+  /**
+ * Deletes a key if it has not been modified since {@code seen} was read.
+ *
+ * @return {@code true} if the key was deleted
+ */
   public boolean deleteIfUnchanged(KeyValue seen) {
     return run(Requests.deleteIfUnchanged(seen)).succeeded();
   }
 
   /**
-   * Changes the key by a function of its value, and repeats that until no other change came in
-   * between. The function may be called several times.
-   *
-   * @return the value that was put
-   * @throws IndefiniteException if the result of an attempt is not known; it is then the last
-   */
+ * Atomically replaces the value of a key with the result of a function. If another write modifies the key concurrently, the update is retried, so the function may be called several times.
+ *
+ * @return the value that was written
+ * @throws IndefiniteException if the outcome of an attempt is unknown; no further attempt is made
+ */
   public Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
     Optional<KeyValue> seen = get(key);
     while (true) {
@@ -126,14 +153,15 @@ public final class Kv {
   }
 
   /**
-   * Reads a range piece by piece while the stream is consumed. All of it is as of the first piece's
-   * revision, and the memory does not depend on the range's size. Close the stream if it is not
-   * read to its end. Supports key order only, without filters. Fails with {@link
-   * CompactedException} if the revision is compacted before the end.
-   */
+ * Returns a stream that reads a range in batches as it is consumed. All batches are read at the revision of the first, and memory use does not depend on the size of the range. Close the stream if you do not consume it completely.
+ *
+ * <p>The stream throws {@link CompactedException} if its revision is compacted before the last batch is read.
+ *
+ * @throws IllegalArgumentException if {@code get} is not in ascending key order, has a revision filter, or reads only the count
+ */
   public Stream<KeyValue> stream(Get get) {
     if (!get.isPageable()) {
-      throw new IllegalArgumentException("only key order without filters can be read in pieces");
+      throw new IllegalArgumentException("stream() requires ascending key order, without revision filters or countOnly()");
     }
     var scan = new Scan(calls, requests, get);
     int traits = Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL;
@@ -141,7 +169,9 @@ public final class Kv {
     return StreamSupport.stream(pieces, false).onClose(scan::close);
   }
 
-  /** Compacts the history below this revision. */
+  /**
+ * Compacts the store, which discards the history before the given revision.
+ */
   public void compact(long revision) {
     long unused = calls.await(requests.compact(revision));
   }

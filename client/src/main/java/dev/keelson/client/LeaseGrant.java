@@ -3,8 +3,9 @@ package dev.keelson.client;
 import java.time.Duration;
 
 /**
- * A granted lease.
+ * A lease that has been granted.
  *
- * @param ttl the time to live without a renewal; the server may grant more than was requested
+ * @param id the lease ID
+ * @param ttl the time to live without a renewal, which may be longer than requested
  */
 public record LeaseGrant(long id, Duration ttl) {}

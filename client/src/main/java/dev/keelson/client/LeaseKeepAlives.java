@@ -93,7 +93,7 @@ final class LeaseKeepAlives {
     log()
         .log(
             Level.WARNING,
-            "lease {0} was not given back and will end by itself: {1}",
+            "failed to revoke lease {0}, which will expire after its TTL: {1}",
             Long.toHexString(id),
             failure.getMessage());
   }
@@ -114,7 +114,7 @@ final class LeaseKeepAlives {
       Stream open = stream;
       stream = null;
       if (open != null) {
-        open.call.cancel("no lease is left", null);
+        open.call.cancel("no leases left to keep alive", null);
       }
     }
   }
@@ -170,7 +170,7 @@ final class LeaseKeepAlives {
   private void lose(KeptLease lease, KeptLease.End how) {
     remove(lease);
     if (lease.end(how)) {
-      log().log(Level.WARNING, "lease {0} is lost: {1}", Long.toHexString(lease.id()), how);
+      log().log(Level.WARNING, "lost lease {0}: {1}", Long.toHexString(lease.id()), how);
       calls.config().observer().leaseLost(lease.id());
     }
   }
@@ -292,7 +292,7 @@ final class LeaseKeepAlives {
 
     void checkPatience(long now) {
       if (!asked.isEmpty() && now - waitingSince > patience) {
-        call.cancel("a renewal was not answered in time", null);
+        call.cancel("lease renewal timed out", null);
         broken(this, Status.CANCELLED);
       }
     }

@@ -4,10 +4,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A lease as the cluster knows it.
+ * The state of a lease in the cluster.
  *
- * @param remaining the time to live without a renewal, in whole seconds
- * @param keys the attached keys within the client's namespace
+ * @param id the lease ID
+ * @param ttl the granted time to live
+ * @param remaining the time until the lease expires unless it is renewed, in whole seconds
+ * @param keys the attached keys that are in the client's namespace
  */
 public record LeaseState(long id, Duration ttl, Duration remaining, List<Bytes> keys) {
   public LeaseState {

@@ -7,9 +7,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A key that exists while this process keeps it. If its lease is lost, as after a long failure of
- * the cluster, the key is put again under a new one; in between it does not exist. A key that
- * another client has deleted, changed or put since is left as it is. Thread-safe.
+ * A key that exists as long as this process keeps its lease alive. This class is thread-safe.
+ *
+ * <p>If the lease is lost, for example after a long outage, the key is recreated with a new lease. The key does not exist in between. If another client has deleted, modified or recreated the key, the key is left unchanged.
  */
 public final class LeasedKey implements AutoCloseable {
   private static final Logger LOG = System.getLogger(LeasedKey.class.getName());
@@ -64,12 +64,16 @@ public final class LeasedKey implements AutoCloseable {
     return key;
   }
 
-  /** Whether the key exists, as far as this client knows. Does not block. */
+  /**
+ * Returns whether the key exists, as far as this client knows. This method does not block.
+ */
   public boolean isRegistered() {
     return registered && lease.isAlive();
   }
 
-  /** Changes the value, or that of the next registration if there is none now. */
+  /**
+ * Sets the value of the key. If the key is not currently registered, the value is used for the next registration.
+ */
   public void update(Bytes next) {
     lock.lock();
     try {
@@ -109,16 +113,16 @@ public final class LeasedKey implements AutoCloseable {
       lease = next;
       Put put = Put.of(key, value).withLease(next.id());
       if (!kv.run(Txn.when(key).isAbsent().then(put)).succeeded()) {
-        LOG.log(Level.WARNING, "{0} is not put again: someone else has", key);
+        LOG.log(Level.WARNING, "not recreating leased key {0}: another client has created it", key);
         next.close();
         return;
       }
       registered = true;
       followEnd(next);
     } catch (ClientClosedException e) {
-      LOG.log(Level.DEBUG, "not put again: the client is closed");
+      LOG.log(Level.DEBUG, "not recreating leased key: the client is closed");
     } catch (KeelsonException e) {
-      LOG.log(Level.WARNING, "{0} is not put again yet: {1}", key, e.getMessage());
+      LOG.log(Level.WARNING, "failed to recreate leased key {0}, retrying: {1}", key, e.getMessage());
       calls.loop().after(PAUSE, this::againAside);
     } finally {
       lock.unlock();
@@ -129,7 +133,7 @@ public final class LeasedKey implements AutoCloseable {
     try {
       calls.config().executor().execute(this::again);
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.WARNING, "{0} is not put again: the executor refuses work", key);
+      LOG.log(Level.WARNING, "failed to recreate leased key {0}: the executor rejected the task", key);
     }
   }
 

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Leases: their keys are deleted when they end. The client renews any number of them over one
- * stream. It chooses the ids itself, so that it can repeat a grant or a revocation without doing it
- * twice. Thread-safe.
+ * Grants, renews and revokes leases. Keys attached to a lease are deleted when the lease expires or is revoked. This class is thread-safe.
+ *
+ * <p>The client renews all of its leases over one stream. It generates lease IDs itself, so that it can safely retry a grant or a revocation.
  */
 public final class Leases {
   private final Calls calls;
@@ -31,7 +31,12 @@ public final class Leases {
     this.namespace = namespace;
   }
 
-  /** Grants a lease that the client does not renew: it ends when its time is over. */
+  /**
+ * Grants a lease that the client does not renew. The lease expires after its TTL.
+ *
+ * @param ttl the time to live, which is rounded up to whole seconds
+ * @throws IllegalArgumentException if {@code ttl} is not positive
+ */
   public LeaseGrant grant(Duration ttl) {
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     try {
@@ -52,7 +57,9 @@ public final class Leases {
     }
   }
 
-  /** Grants a lease and renews it until it is closed or lost. */
+  /**
+ * Grants a lease and keeps it alive until it is closed or lost.
+ */
   public KeptLease keep(Duration ttl) {
     long asked = keepAlives.now();
     LeaseGrant granted = grant(ttl);
@@ -65,7 +72,11 @@ public final class Leases {
     return lease;
   }
 
-  /** Renews an existing lease. */
+  /**
+ * Keeps an existing lease alive until it is closed or lost.
+ *
+ * @throws NotFoundException if the lease does not exist
+ */
   public KeptLease keepExisting(long id) {
     long asked = keepAlives.now();
     LeaseState state = find(id).orElseThrow(() -> notFound(id));
@@ -81,14 +92,17 @@ public final class Leases {
   }
 
   /**
-   * Puts a key that exists until it is closed or this process ends. Its lease is renewed, and
-   * replaced by another if it is lost.
-   */
+ * Creates a key that exists until the result is closed or this process exits. The client keeps the key's lease alive, and replaces the lease if it is lost.
+ */
   public LeasedKey keepKey(Bytes key, Bytes value, Duration ttl) {
     return LeasedKey.register(this, kv, calls, key, value, ttl);
   }
 
-  /** Ends the lease and deletes its keys, at one revision; returns false if it does not exist. */
+  /**
+ * Revokes a lease and deletes its keys atomically, at one revision.
+ *
+ * @return {@code false} if the lease does not exist
+ */
   public boolean revoke(long id) {
     try {
       return calls.await(
@@ -104,7 +118,9 @@ public final class Leases {
     }
   }
 
-  /** The lease with its keys; empty if it does not exist. */
+  /**
+ * Returns the state and keys of a lease, or an empty optional if the lease does not exist.
+ */
   public Optional<LeaseState> find(long id) {
     return calls.await(
         new Call<>(
@@ -116,7 +132,9 @@ public final class Leases {
             this::state));
   }
 
-  /** The ids of all leases that the asked member knows. */
+  /**
+ * Returns the IDs of all leases known to the member that handles the request.
+ */
   public List<Long> list() {
     return calls.await(
         new Call<>(
@@ -149,13 +167,13 @@ public final class Leases {
   private static long seconds(Duration ttl) {
     long seconds = ttl.plusNanos(999_999_999).toSeconds();
     if (seconds < 1) {
-      throw new IllegalArgumentException("a lease of " + ttl);
+      throw new IllegalArgumentException("lease TTL must be positive: " + ttl);
     }
     return seconds;
   }
 
   private static NotFoundException notFound(long id) {
     return new NotFoundException(
-        dev.keelson.api.status.StatusCode.NOT_FOUND, "no lease " + Long.toHexString(id));
+        dev.keelson.api.status.StatusCode.NOT_FOUND, "lease not found: " + Long.toHexString(id));
   }
 }

@@ -8,7 +8,9 @@ import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import java.util.List;
 
-/** Calls to one member, named by its endpoint. Thread-safe. */
+/**
+ * Maintenance operations on individual members, which are identified by their endpoints. This class is thread-safe.
+ */
 public final class Maintenance {
   private final Calls calls;
 
@@ -16,12 +18,16 @@ public final class Maintenance {
     this.calls = calls;
   }
 
-  /** The client's present endpoints. */
+  /**
+ * Returns the client's current endpoints.
+ */
   public List<String> endpoints() {
     return calls.pool().all().stream().map(Endpoint::name).toList();
   }
 
-  /** The member's status; works without a leader. */
+  /**
+ * Returns the status of a member. This call works without a leader.
+ */
   public MemberStatus status(String endpoint) {
     return calls.await(
         new Call<>(
@@ -34,7 +40,9 @@ public final class Maintenance {
             .at(endpoint));
   }
 
-  /** A hash over the member's keys and history at a revision: equal on all members. */
+  /**
+ * Returns a hash of a member's keys and their history at the given revision. Members with consistent data return the same hash.
+ */
   public long hash(String endpoint, long revision) {
     return calls.await(
         new Call<>(
@@ -47,7 +55,9 @@ public final class Maintenance {
             .at(endpoint));
   }
 
-  /** Returns space that compaction has freed to the file system. */
+  /**
+ * Asks a member to defragment its database. On etcd, this returns the space freed by compaction to the file system. Keelson reclaims that space automatically and needs no defragmentation.
+ */
   public void defragment(String endpoint) {
     boolean unused =
         calls.await(
@@ -61,7 +71,12 @@ public final class Maintenance {
                 .at(endpoint));
   }
 
-  /** Transfers leadership to another member. The endpoint must be the leader's. */
+  /**
+ * Transfers leadership to another member.
+ *
+ * @param endpoint the endpoint of the current leader
+ * @param toMember the ID of the new leader
+ */
   public void moveLeader(String endpoint, long toMember) {
     boolean unused =
         calls.await(

@@ -5,7 +5,13 @@ import java.util.List;
 /**
  * The status of a member.
  *
- * @param leader the leader that it knows; 0 for none
+ * @param memberId the ID of the member
+ * @param version the server version that the member reports
+ * @param leader the ID of the leader known to the member, or 0 if there is none
+ * @param raftTerm the member's current Raft term
+ * @param raftIndex the member's Raft commit index
+ * @param revision the revision of the member's store
+ * @param details additional status fields
  */
 public record MemberStatus(
     long memberId,
@@ -17,11 +23,14 @@ public record MemberStatus(
     Details details) {
 
   /**
-   * Further parts of the status.
-   *
-   * @param databaseBytes of the store on disk
-   * @param errors alarms and other faults
-   */
+ * Additional status fields of a member.
+ *
+ * @param raftAppliedIndex the index of the last applied Raft entry
+ * @param databaseBytes the size of the store on disk
+ * @param databaseBytesInUse the number of bytes that are in use
+ * @param learner whether the member is a non-voting learner
+ * @param errors the active alarms and other errors
+ */
   public record Details(
       long raftAppliedIndex,
       long databaseBytes,

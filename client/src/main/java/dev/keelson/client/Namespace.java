@@ -16,7 +16,7 @@ record Namespace(Bytes prefix) {
 
   Bytes outward(Bytes key) {
     if (key.isEmpty()) {
-      throw new IllegalArgumentException("a key has at least one byte");
+      throw new IllegalArgumentException("key must not be empty");
     }
     return prefix.isEmpty() ? key : prefix.plus(key);
   }

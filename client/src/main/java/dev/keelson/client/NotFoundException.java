@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** A lease or member that the request names does not exist. */
+/**
+ * Thrown if the request refers to a lease or member that does not exist.
+ */
 public final class NotFoundException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

@@ -4,10 +4,9 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
 /**
- * One operation: run alone by {@link Kv#run(Op)}, or as part of a {@link Txn}, where {@link
- * TxnResult#of(Op)} returns its result. Immutable.
+ * An immutable operation. Execute it with {@link Kv#run(Op)}, or add it to a {@link Txn} and get its result from {@link TxnResult#of(Op)}.
  *
- * @param <R> the type of its result
+ * @param <R> the type of the result
  */
 public abstract sealed class Op<R> permits Get, Put, Delete, Txn {
 

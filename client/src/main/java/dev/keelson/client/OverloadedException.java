@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** The cluster refused the request for overload, before it did anything. */
+/**
+ * Thrown if the cluster rejected a request because of overload, without executing it.
+ */
 public final class OverloadedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

@@ -3,8 +3,7 @@ package dev.keelson.client;
 import dev.keelson.api.status.StatusCode;
 
 /**
- * The lock, leadership or lease that the operation depends on is not held any more: nothing was
- * done.
+ * Thrown if the lock, leadership or lease that an operation depends on is no longer held. The operation was not executed.
  */
 public final class OwnershipLostException extends DefiniteException {
   private static final long serialVersionUID = 1L;

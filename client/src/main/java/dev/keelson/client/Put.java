@@ -5,7 +5,9 @@ import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
-/** Writes one key. Each method returns a changed copy. */
+/**
+ * An operation that writes one key. Instances are immutable, and option methods return a modified copy.
+ */
 public final class Put extends Op<PutResult> {
   private final PutRequest request;
 
@@ -22,7 +24,9 @@ public final class Put extends Op<PutResult> {
     return of(Bytes.of(key), Bytes.of(value));
   }
 
-  /** Changes the key's lease and keeps its value; fails if the key does not exist. */
+  /**
+ * Returns an operation that changes the lease of a key and keeps its value. The operation fails if the key does not exist.
+ */
   public static Put keepingValue(Bytes key, long lease) {
     return new Put(
         PutRequest.newBuilder()
@@ -32,17 +36,23 @@ public final class Put extends Op<PutResult> {
             .build());
   }
 
-  /** Attaches the key to this lease. A put without it detaches the key from any lease. */
+  /**
+ * Returns a copy that attaches the key to the given lease. A put without a lease detaches the key from its current lease.
+ */
   public Put withLease(long lease) {
     return new Put(request.toBuilder().setLease(lease).build());
   }
 
-  /** Keeps the key's present lease; fails if the key does not exist. */
+  /**
+ * Returns a copy that keeps the key's current lease. The operation fails if the key does not exist.
+ */
   public Put keepingLease() {
     return new Put(request.toBuilder().setIgnoreLease(true).build());
   }
 
-  /** Returns the key as it was before, too. */
+  /**
+ * Returns a copy whose result includes the previous key-value pair.
+ */
   public Put withPrevious() {
     return new Put(request.toBuilder().setPrevKv(true).build());
   }

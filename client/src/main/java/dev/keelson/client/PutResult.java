@@ -13,12 +13,16 @@ public final class PutResult {
     this.previous = previous;
   }
 
-  /** The revision at which the key has the value. */
+  /**
+ * Returns the revision of the write.
+ */
   public long revision() {
     return revision;
   }
 
-  /** The key before the put, if it existed and {@link Put#withPrevious()} was set. */
+  /**
+ * Returns the previous key-value pair if the key existed and {@link Put#withPrevious()} was set, otherwise an empty optional.
+ */
   public Optional<KeyValue> previous() {
     return Optional.ofNullable(previous);
   }

@@ -88,7 +88,7 @@ final class RangeStreamCall implements AutoCloseable {
     if (arrival == null) {
       endpoint.failed(calls.loop().nanoTime());
       throw new UnavailableException(
-          StatusCode.DEADLINE_EXCEEDED, "nothing more of the range came within " + timeout);
+          StatusCode.DEADLINE_EXCEEDED, "range stream timed out: no response within " + timeout);
     }
     if (arrival instanceof Arrival.Message message) {
       call.request(1);
@@ -112,6 +112,6 @@ final class RangeStreamCall implements AutoCloseable {
 
   @Override
   public void close() {
-    call.cancel("the reader has enough", null);
+    call.cancel("range stream closed by the caller", null);
   }
 }

@@ -3,8 +3,7 @@ package dev.keelson.client;
 import dev.keelson.api.status.StatusCode;
 
 /**
- * The store has no space left. It checks the space before the change and again while it makes it,
- * and the answer does not say which check failed: the change may have been made.
+ * Thrown if the store has exceeded its space quota. The write may have been applied, because the server checks the quota both before and while it applies a write, and the response does not identify the failed check.
  */
 public final class SpaceExceededException extends IndefiniteException {
   private static final long serialVersionUID = 1L;

@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Certificates and keys for TLS, in PEM or DER; keys in any form that OpenSSL writes, without a
- * password. Each method returns a changed copy.
+ * The TLS configuration of a client. Instances are immutable, and option methods return a modified copy.
+ *
+ * <p>Certificates and keys are read from PEM or DER files. Private keys must be unencrypted, in PKCS #1, SEC 1 or PKCS #8 format.
  */
 public final class Tls {
   private final @Nullable Path authorities;
@@ -31,22 +32,30 @@ public final class Tls {
     this.serverName = serverName;
   }
 
-  /** Trusts the JVM's certificate authorities. */
+  /**
+ * Returns a configuration that trusts the CA certificates of the JVM and the operating system.
+ */
   public static Tls systemTrust() {
     return new Tls(null, null, null, null);
   }
 
-  /** Trusts the certificate authorities in this file. */
+  /**
+ * Returns a configuration that trusts only the CA certificates in the given file.
+ */
   public static Tls trusting(Path authorities) {
     return new Tls(authorities, null, null, null);
   }
 
-  /** Authenticates the client with this certificate (chain) and key. */
+  /**
+ * Returns a copy that presents the given client certificate, or certificate chain, for mutual TLS.
+ */
   public Tls showing(Path ownCertificate, Path ownKey) {
     return new Tls(authorities, ownCertificate, ownKey, serverName);
   }
 
-  /** Expects this name in the servers' certificates, whatever the endpoints are called. */
+  /**
+ * Returns a copy that verifies server certificates against the given name instead of the host name of the endpoint.
+ */
   public Tls serverName(String name) {
     return new Tls(authorities, certificate, key, name);
   }
@@ -72,7 +81,7 @@ public final class Tls {
     try {
       return TlsContexts.open(settings, List.of("h2")).dialling();
     } catch (TlsException e) {
-      throw new IllegalArgumentException("TLS material cannot be used: " + e.getMessage(), e);
+      throw new IllegalArgumentException("invalid TLS configuration: " + e.getMessage(), e);
     }
   }
 }

@@ -5,34 +5,39 @@ import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
- * The connections of a client, and the one thread that its state is confined to. Each client has
- * its own transport and closes it. The default is Netty's, for any number of calls; {@code
- * SocketTransport} starts faster.
+ * Provides the connections and the I/O thread of a client. All client state is confined to that thread. Each client has its own transport and closes it.
+ *
+ * <p>The default transport uses Netty and supports any number of concurrent calls. {@link dev.keelson.client.socket.SocketTransport} starts faster.
  */
 public interface Transport extends AutoCloseable {
-  /** The loop: a single thread, which also calls the listeners of the connections' calls. */
+  /**
+ * Returns the event loop: a single-threaded executor that also runs the listeners of all calls.
+ */
   ScheduledExecutorService loop();
 
-  /** Whether the caller is on the loop. */
+  /**
+ * Returns whether the current thread is the event loop's thread.
+ */
   boolean isLoop();
 
   /**
-   * Creates a connection to a member. It is opened when it is first needed, and again after it
-   * broke.
-   *
-   * @param authority {@code host:port}, an IPv6 address in brackets
-   */
+ * Returns a new channel to a member. The channel connects on first use, and reconnects after a failure.
+ *
+ * @param authority the address as {@code host:port}, with an IPv6 address in brackets
+ */
   ManagedChannel connect(String authority, KeepAlive keepAlive);
 
-  /** Ends the loop after its waiting tasks, and waits for that unless the caller is on the loop. */
+  /**
+ * Stops the event loop after its pending tasks have run. Waits for the loop to stop, unless it is called on the loop.
+ */
   @Override
   void close();
 
   /**
-   * When to probe and close a connection in use.
-   *
-   * @param silence after which it is probed
-   * @param timeout for the answer
-   */
+ * The keepalive settings for connections that are in use.
+ *
+ * @param silence the idle time after which a ping is sent
+ * @param timeout how long to wait for the response before closing the connection
+ */
   record KeepAlive(Duration silence, Duration timeout) {}
 }

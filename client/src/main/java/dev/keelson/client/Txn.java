@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Several operations as one: those of {@link #then} if all conditions hold, otherwise those of
- * {@link #orElse}. All take effect at one revision, or none does. A branch may contain further
- * transactions. Each method returns a changed copy.
+ * An atomic transaction. If all conditions hold, it executes the {@link #then} operations, otherwise the {@link #orElse} operations. Either all operations of the branch take effect at one revision, or none does. A branch may contain nested transactions.
+ *
+ * <p>Instances are immutable, and methods return a modified copy.
  *
  * <pre>{@code
  * var read = Get.key("b");
@@ -29,7 +29,9 @@ public final class Txn extends Op<TxnResult> {
     this.failure = failure;
   }
 
-  /** Begins with a condition on a key. */
+  /**
+ * Starts a transaction with a condition on a key.
+ */
   public static ConditionStep when(String key) {
     return when(Bytes.of(key));
   }
@@ -38,7 +40,9 @@ public final class Txn extends Op<TxnResult> {
     return when(KeyRange.single(key));
   }
 
-  /** Begins with a condition on every key of the range; true if there is none. */
+  /**
+ * Starts a transaction with a condition that must hold for every key in the range. If the range contains no keys, it is compared like a key that does not exist.
+ */
   public static ConditionStep when(KeyRange range) {
     return new ConditionStep(of(), range);
   }
@@ -47,12 +51,16 @@ public final class Txn extends Op<TxnResult> {
     return new Txn(List.of(conditions), List.of(), List.of());
   }
 
-  /** A transaction without a condition: all of these operations at one revision. */
+  /**
+ * Returns an unconditional transaction that executes all given operations at one revision.
+ */
   public static Txn of(Op<?>... operations) {
     return new Txn(List.of(), List.of(operations), List.of());
   }
 
-  /** Adds a condition. */
+  /**
+ * Starts an additional condition on a key.
+ */
   public ConditionStep and(String key) {
     return and(Bytes.of(key));
   }
@@ -69,12 +77,16 @@ public final class Txn extends Op<TxnResult> {
     return new Txn(join(conditions, Stream.of(condition)), success, failure);
   }
 
-  /** Adds operations for the case that all conditions hold. */
+  /**
+ * Returns a copy that also executes the given operations if all conditions hold.
+ */
   public Txn then(Op<?>... operations) {
     return new Txn(conditions, join(success, Stream.of(operations)), failure);
   }
 
-  /** Adds operations for the other case. */
+  /**
+ * Returns a copy that also executes the given operations if any condition does not hold.
+ */
   public Txn orElse(Op<?>... operations) {
     return new Txn(conditions, success, join(failure, Stream.of(operations)));
   }
@@ -116,7 +128,9 @@ public final class Txn extends Op<TxnResult> {
     return Stream.<T>concat(some.stream(), more).toList();
   }
 
-  /** A condition that still needs its comparison. */
+  /**
+ * An incomplete condition. Call one of the comparison methods to add it to the transaction.
+ */
   public static final class ConditionStep extends Condition.Chooser<Txn> {
     private final Txn txn;
 

@@ -17,17 +17,26 @@ public final class TxnResult {
     this.done = List.copyOf(done);
   }
 
-  /** The store's revision after the transaction: that of its changes, if it made any. */
+  /**
+ * Returns the revision of the store after the transaction. If the transaction modified the store, this is the revision of its writes.
+ */
   public long revision() {
     return revision;
   }
 
-  /** Whether all conditions held. */
+  /**
+ * Returns whether all conditions held.
+ */
   public boolean succeeded() {
     return succeeded;
   }
 
-  /** The result of this operation, which must be the same object as in the executed branch. */
+  /**
+ * Returns the result of an operation in the executed branch.
+ *
+ * @param operation the same instance that was added to the transaction
+ * @throws IllegalArgumentException if the operation is not in the executed branch
+ */
   @SuppressWarnings("unchecked") // the same operation's result method has created it
   public <R> R of(Op<R> operation) {
     for (Done one : done) {
@@ -36,6 +45,6 @@ public final class TxnResult {
       }
     }
     throw new IllegalArgumentException(
-        "the operation is not one of the branch that was taken (succeeded=" + succeeded + ")");
+        "the operation is not in the executed branch of the transaction (succeeded=" + succeeded + ")");
   }
 }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * {@link Kv} for a program's own types of keys and values. Thread-safe.
+ * A view of {@link Kv} that converts keys and values to and from application types. This class is thread-safe.
  *
- * @param <K> the type of keys; they are ordered by their encoded bytes
- * @param <V> the type of values; equal values must have equal bytes for {@link #compareAndSet}
+ * @param <K> the type of the keys, which are ordered by their encoded bytes
+ * @param <V> the type of the values; {@link #compareAndSet} requires equal values to have equal encodings
  */
 public final class TypedKv<K, V> {
   private final Kv kv;
@@ -25,7 +25,9 @@ public final class TypedKv<K, V> {
     return kv.get(keys.encode(key)).map(found -> values.decode(found.value()));
   }
 
-  /** Sets the key to the value; returns the revision of the change. */
+  /**
+ * Sets the value of a key and returns the revision of the write.
+ */
   public long put(K key, V value) {
     return kv.put(keys.encode(key), values.encode(value));
   }
@@ -42,7 +44,9 @@ public final class TypedKv<K, V> {
     return kv.compareAndSet(keys.encode(key), values.encode(expected), values.encode(value));
   }
 
-  /** Reads a range piece by piece at one revision, as {@link Kv#stream} does. */
+  /**
+ * Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}.
+ */
   public Stream<Map.Entry<K, V>> stream(KeyRange range) {
     return kv.stream(Get.range(range))
         .map(found -> Map.entry(keys.decode(found.key()), values.decode(found.value())));

@@ -111,7 +111,7 @@ final class UnaryCall<Q, R, T> {
     if (known != null && !aborted) {
       return known;
     }
-    String why = aborted ? "cancelled before it was sent" : "no time was left to send it";
+    String why = aborted ? "request cancelled before it was sent" : "request timed out before it was sent";
     return new UnavailableException(StatusCode.DEADLINE_EXCEEDED, why);
   }
 

@@ -2,7 +2,9 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/** The server does not have this call. */
+/**
+ * Thrown if the server does not implement the requested method.
+ */
 public final class UnsupportedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

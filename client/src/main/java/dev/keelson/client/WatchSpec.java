@@ -3,7 +3,9 @@ package dev.keelson.client;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest.FilterType;
 
-/** The range, start and options of a watch. Each method returns a changed copy. */
+/**
+ * The key range, start revision and options of a watch. Instances are immutable, and option methods return a modified copy.
+ */
 public final class WatchSpec {
   private static final long BUFFER_BYTES = 4L << 20;
 
@@ -17,7 +19,9 @@ public final class WatchSpec {
     this.bufferBytes = bufferBytes;
   }
 
-  /** Watches changes that are made after the watch was requested. */
+  /**
+ * Returns a specification that watches the range for changes made after the watch is requested.
+ */
   public static WatchSpec of(KeyRange range) {
     var request = WatchCreateRequest.newBuilder().setFragment(true).setProgressNotify(true).build();
     return new WatchSpec(range, request, BUFFER_BYTES);
@@ -31,15 +35,21 @@ public final class WatchSpec {
     return of(KeyRange.prefix(prefix));
   }
 
-  /** Includes earlier changes, from this revision on. */
+  /**
+ * Returns a copy that delivers all changes from the given revision, inclusive.
+ *
+ * @throws IllegalArgumentException if {@code revision} is not positive
+ */
   public WatchSpec fromRevision(long revision) {
     if (revision < 1) {
-      throw new IllegalArgumentException("revision " + revision);
+      throw new IllegalArgumentException("revision must be positive: " + revision);
     }
     return with(request.toBuilder().setStartRevision(revision));
   }
 
-  /** Adds the keys as they were before. */
+  /**
+ * Returns a copy whose changes include the previous key-value pairs.
+ */
   public WatchSpec withPrevious() {
     return with(request.toBuilder().setPrevKv(true));
   }
@@ -53,13 +63,13 @@ public final class WatchSpec {
   }
 
   /**
-   * The bytes that may wait for a slow subscriber; by default 4 MiB. Further changes stay at the
-   * server until there is space. The changes of one revision, or of one message of the server, are
-   * not split and may exceed it.
-   */
+ * Returns a copy with the given buffer size for a slow subscriber. The default is 4 MiB. When the buffer is full, further changes remain on the server until there is space. The changes of one revision or one server message are never split, and may exceed the buffer size.
+ *
+ * @throws IllegalArgumentException if {@code bytes} is not positive
+ */
   public WatchSpec bufferBytes(long bytes) {
     if (bytes < 1) {
-      throw new IllegalArgumentException("buffer of " + bytes + " bytes");
+      throw new IllegalArgumentException("buffer size must be positive: " + bytes + " bytes");
     }
     return new WatchSpec(range, request, bytes);
   }

@@ -167,7 +167,7 @@ final class WatchStreams {
     watch.state(to);
     if (to == State.ENDED && all.remove(watch) && all.isEmpty() && open != null) {
       stream = null;
-      open.call.cancel("no watch is left", null);
+      open.call.cancel("no watches left on the stream", null);
     }
   }
 
@@ -216,7 +216,7 @@ final class WatchStreams {
   private void failThoseAhead(long revision) {
     for (WatchSubscription watch : List.copyOf(all)) {
       if (watch.seen() > revision) {
-        String why = "the store went back from revision " + watch.seen() + " to " + revision;
+        String why = "the store's revision decreased, as after a restore from backup, from " + watch.seen() + " to " + revision;
         fail(watch, new CompactedException(0, why));
       }
     }
@@ -320,7 +320,7 @@ final class WatchStreams {
     if (token && calls.tokens().canRenew() && watch.refusedAgain() <= MOST_REFUSALS) {
       watch.state(State.WAITING);
       calls.tokens().refused(on.token);
-      on.abandon("its token is no longer good");
+      on.abandon("the authentication token is no longer valid");
     } else if (token) {
       fail(watch, new AccessDeniedException(StatusCode.PERMISSION_DENIED, reason));
     } else if (reason.contains(EtcdError.PERMISSION_DENIED.message())) {
@@ -358,7 +358,7 @@ final class WatchStreams {
                               if (holds) {
                                 fail(watch, denial);
                               } else if (stream == on) {
-                                on.abandon("its token is no longer good");
+                                on.abandon("the authentication token is no longer valid");
                               }
                             }));
   }
@@ -408,7 +408,7 @@ final class WatchStreams {
         return;
       }
       if (loop().nanoTime() - lastAnswerNanos >= createTimeout().toNanos()) {
-        abandon("no watch was created in " + createTimeout());
+        abandon("watch creation timed out after " + createTimeout());
       } else {
         loop().after(createTimeout(), this::checkSilence);
       }
@@ -500,11 +500,11 @@ final class WatchStreams {
             watch,
             new CompactedException(
                 message.getCompactRevision(),
-                "the watch needs history below revision " + message.getCompactRevision()));
+                "watch failed: history has been compacted before revision " + message.getCompactRevision()));
       } else if (!message.getCancelReason().isEmpty()) {
         refused(this, watch, message.getCancelReason());
       } else {
-        abandon("the server ended a watch without a reason");
+        abandon("the server cancelled a watch without giving a reason");
       }
     }
   }

@@ -198,7 +198,7 @@ final class WatchSubscription implements Flow.Subscription {
     if (count <= 0) {
       streams
           .loop()
-          .execute(() -> streams.fail(this, new IllegalArgumentException("request " + count)));
+          .execute(() -> streams.fail(this, new IllegalArgumentException("requested number of elements must be positive: " + count)));
       return;
     }
     demand.accumulateAndGet(count, (a, b) -> a + b < 0 ? Long.MAX_VALUE : a + b);
@@ -218,7 +218,7 @@ final class WatchSubscription implements Flow.Subscription {
       try {
         streams.executor().execute(this::deliver);
       } catch (RejectedExecutionException e) {
-        log().log(Level.WARNING, "a watch ends: the executor refuses work");
+        log().log(Level.WARNING, "cancelling watch: the executor rejected the task");
         boolean wasCancelled = cancelled;
         cancel();
         if (!wasCancelled) {
@@ -257,7 +257,7 @@ final class WatchSubscription implements Flow.Subscription {
     try {
       subscriber.onNext(changes);
     } catch (RuntimeException | Error e) { // an error must end the watch visibly, too
-      log().log(Level.WARNING, "a watch ends: its subscriber failed", e);
+      log().log(Level.WARNING, "cancelling watch: the subscriber threw an exception", e);
       cancel();
     }
   }
@@ -271,7 +271,7 @@ final class WatchSubscription implements Flow.Subscription {
         subscriber.onError(cause);
       }
     } catch (RuntimeException e) {
-      log().log(Level.WARNING, "a watch's subscriber failed on its end", e);
+      log().log(Level.WARNING, "watch subscriber threw an exception from onError or onComplete", e);
     }
   }
 

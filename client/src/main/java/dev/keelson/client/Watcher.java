@@ -1,8 +1,12 @@
 package dev.keelson.client;
 
-/** An active watch. */
+/**
+ * A handle to an active watch.
+ */
 public interface Watcher extends AutoCloseable {
-  /** Ends the watch. No call of the listener begins after this returns. */
+  /**
+ * Cancels the watch. No listener call starts after this method returns.
+ */
   @Override
   void close();
 }

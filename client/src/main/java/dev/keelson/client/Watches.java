@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches for changes. A watch survives lost connections and members. It delivers each revision
- * once and in order, until it is cancelled, the client is closed, or history that it needs is
- * compacted. All watches of a client share one stream; none has a thread. Thread-safe.
+ * Watches keys for changes. This class is thread-safe.
+ *
+ * <p>A watch resumes automatically after a connection or member fails. It delivers each revision exactly once and in order, until the watch is cancelled, the client is closed, or history that the watch needs is compacted. All watches of a client share one stream, and a watch does not occupy a thread.
  */
 public final class Watches {
   private final WatchStreams streams;
@@ -21,10 +21,8 @@ public final class Watches {
   }
 
   /**
-   * Publishes changes. Each subscriber has its own watch, which begins when it subscribes. Nothing
-   * is signalled without a request; {@link WatchSpec#bufferBytes} bounds what waits. Ends with the
-   * errors of {@link WatchListener#failed}, and completes when the client is closed.
-   */
+ * Returns a publisher of changes. Each subscriber gets its own watch, which starts on subscription. Changes are delivered only on demand, and {@link WatchSpec#bufferBytes} limits how many are buffered. The publisher signals the errors listed at {@link WatchListener#failed}, except that it completes normally when the client is closed.
+ */
   public Flow.Publisher<Changes> publisher(WatchSpec spec) {
     return subscriber -> {
       var subscription = new WatchSubscription(streams, spec, namespace, subscriber);
@@ -33,7 +31,9 @@ public final class Watches {
     };
   }
 
-  /** Calls the listener until the watcher is closed. */
+  /**
+ * Starts a watch that calls the listener until the returned watcher is closed.
+ */
   public Watcher listen(WatchSpec spec, WatchListener listener) {
     var subscriber = new Listening(listener);
     publisher(spec).subscribe(subscriber);
@@ -98,7 +98,7 @@ public final class Watches {
       try {
         listener.failed(failure);
       } catch (RuntimeException e) {
-        log().log(Level.WARNING, "a watch listener failed on being told of a failure", e);
+        log().log(Level.WARNING, "watch listener threw an exception from failed()", e);
       }
     }
 

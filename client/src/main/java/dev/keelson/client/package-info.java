@@ -1,6 +1,5 @@
 /**
- * The client for clusters that speak the etcd v3 API: keys and values, transactions, watches and
- * leases. Start at {@link dev.keelson.client.KeelsonClient}.
+ * A client for Keelson and other servers that implement the etcd v3 API, with keys, transactions, watches and leases. The entry point is {@link dev.keelson.client.KeelsonClient}.
  */
 @NullMarked
 package dev.keelson.client;

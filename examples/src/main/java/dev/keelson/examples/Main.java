@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs an example on a cluster of three members in this JVM. */
+/**
+ * Runs an example against a three-member cluster in this JVM.
+ */
 public final class Main {
   private static final int USAGE = 2;
 
@@ -28,7 +30,9 @@ public final class Main {
             "orchestrator", new OrchestratorStory()));
   }
 
-  /** The argument is the example's name. */
+  /**
+ * Runs the example that the first argument names.
+ */
   public static void main(String[] arguments) throws Exception {
     if (arguments.length > 0 && arguments[0].equals(KubernetesExample.NAME)) {
       var rest = List.of(arguments).subList(1, arguments.length);
@@ -42,7 +46,7 @@ public final class Main {
     }
     try (var cluster = EmbeddedCluster.start(3)) {
       var stage = new Stage(cluster, System.out::println);
-      stage.say("three members serve at " + String.join(", ", cluster.endpoints()));
+      stage.say("started a three-member cluster at " + String.join(", ", cluster.endpoints()));
       requireNonNull(stories.get(arguments[0])).play(stage);
       stage.say("done");
     }

@@ -10,7 +10,9 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** The environment of an example: a cluster, and the output. */
+/**
+ * The environment in which an example runs: a cluster and an output for progress messages.
+ */
 public final class Stage {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration CALL = Duration.ofSeconds(60);
@@ -24,12 +26,16 @@ public final class Stage {
     this.listener = listener;
   }
 
-  /** The cluster, to kill its members. */
+  /**
+ * Returns the cluster, so that an example can inject faults.
+ */
   public EmbeddedCluster cluster() {
     return cluster;
   }
 
-  /** Creates a client for one of the example's processes, which must close it. */
+  /**
+ * Returns a new client for one of the example's simulated processes. The caller must close it.
+ */
   public KeelsonClient client() {
     var builder = KeelsonClient.builder().endpoints(cluster.endpoints()).callTimeout(CALL);
     cluster
@@ -43,26 +49,29 @@ public final class Stage {
     listener.accept(text);
   }
 
-  /** Kills the leader of the store's cluster; another member takes over. */
+  /**
+ * Kills the cluster's leader, which causes a failover.
+ */
   public void killLeader() {
     int leader = cluster.awaitLeader();
-    say("member " + leader + " of the store leads, and is killed");
+    say("killing the cluster's leader (member " + leader + ")");
     cluster.kill(leader);
   }
 
-  /** Waits until the condition is true; long enough for every lease and election. */
+  /**
+ * Waits until the condition is true and then prints its description. The timeout is long enough for any lease expiry or election in the examples.
+ */
   public void await(String what, Callable<Boolean> condition) throws Exception {
     boolean come = waitFor(condition, LOOK);
     if (!come) {
-      throw new IllegalStateException("waited in vain: " + what);
+      throw new IllegalStateException("timed out waiting for: " + what);
     }
     say(what);
   }
 
   /**
-   * Repeats a change until the store has certainly made it. It must have the same effect when it is
-   * made twice.
-   */
+ * Retries a write until it succeeds. The write must be idempotent.
+ */
   public void surely(Runnable change) throws Exception {
     boolean done =
         waitFor(
@@ -72,11 +81,13 @@ public final class Stage {
             },
             LOOK);
     if (!done) {
-      throw new IllegalStateException("the store did not answer in time");
+      throw new IllegalStateException("timed out retrying a write");
     }
   }
 
-  /** Whether the condition comes true within two minutes, with such pauses between two looks. */
+  /**
+ * Polls the condition at the given interval and returns whether it became true within two minutes.
+ */
   public static boolean waitFor(Callable<Boolean> condition, Duration pause) throws Exception {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (System.nanoTime() - deadline < 0) {
@@ -90,7 +101,7 @@ public final class Stage {
       }
       LockSupport.parkNanos(pause.toNanos());
       if (Thread.interrupted()) {
-        throw new InterruptedException("the example ends");
+        throw new InterruptedException("the example was interrupted");
       }
     }
     return false;

@@ -1,8 +1,12 @@
 package dev.keelson.examples;
 
-/** One example. */
+/**
+ * A runnable example.
+ */
 @FunctionalInterface
 public interface Story {
-  /** Returns when everything that the example shows has happened; throws if something does not. */
+  /**
+ * Runs the example, and throws an exception if an expected result does not occur.
+ */
   void play(Stage stage) throws Exception;
 }

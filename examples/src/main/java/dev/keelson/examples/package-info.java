@@ -1,4 +1,6 @@
-/** Example programs that use the store. */
+/**
+ * Example applications that use Keelson.
+ */
 @NullMarked
 package dev.keelson.examples;
 

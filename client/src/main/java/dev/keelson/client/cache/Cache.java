@@ -35,12 +35,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A copy of a range of keys that follows the store: it lists the keys once, then watches them. It
- * always shows the range at one revision, and never goes back, unless the store was restored from a
- * backup. If history that it needs is compacted, it lists again and passes the differences to its
- * listeners, deletions included. Thread-safe.
+ * A local copy of a key range that is kept up to date. The cache lists the keys once and then watches them. This class is thread-safe.
  *
- * @param <V> the type of values
+ * <p>The cache always shows the range at a single revision. That revision never decreases, unless the store is restored from a backup. If history that the cache needs is compacted, the cache lists the range again and reports the differences, including deletions, to its listeners.
+ *
+ * @param <V> the type of the values
  */
 public final class Cache<V> implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Cache.class.getName());
@@ -74,7 +73,9 @@ public final class Cache<V> implements AutoCloseable {
     builder.indexes.forEach((name, terms) -> indexes.put(name, new CacheIndex<>(terms)));
   }
 
-  /** Builds a cache of the range. */
+  /**
+ * Returns a builder for a cache of the given range.
+ */
   public static <V> CacheBuilder<V> of(KeelsonClient client, KeyRange range, Codec<V> codec) {
     return new CacheBuilder<>(client, range, codec);
   }
@@ -83,7 +84,9 @@ public final class Cache<V> implements AutoCloseable {
     follow(list());
   }
 
-  /** The value of the key. */
+  /**
+ * Returns the cached value of a key, or an empty optional if the key is absent.
+ */
   public Optional<V> get(Bytes key) {
     return read(() -> Optional.ofNullable(entries.get(key)).map(Entry::value));
   }
@@ -92,7 +95,9 @@ public final class Cache<V> implements AutoCloseable {
     return get(Bytes.of(key));
   }
 
-  /** All entries in key order, at one revision; a copy. */
+  /**
+ * Returns a copy of all entries at one revision, in key order.
+ */
   public NavigableMap<Bytes, V> snapshot() {
     return read(
         () -> {
@@ -103,14 +108,15 @@ public final class Cache<V> implements AutoCloseable {
   }
 
   /**
-   * The values that have a term in an index, in the order of their keys.
-   *
-   * @param index its name in the builder
-   */
+ * Returns the values that an index maps to the given term, in key order.
+ *
+ * @param index the name passed to {@link CacheBuilder#index}
+ * @throws IllegalArgumentException if there is no index with that name
+ */
   public List<V> lookup(String index, String term) {
     CacheIndex<V> known = indexes.get(index);
     if (known == null) {
-      throw new IllegalArgumentException("no index " + index);
+      throw new IllegalArgumentException("unknown cache index: " + index);
     }
     return read(() -> known.lookup(term).stream().map(key -> valueOf(key)).toList());
   }
@@ -119,22 +125,25 @@ public final class Cache<V> implements AutoCloseable {
     return read(entries::size);
   }
 
-  /** The revision up to which the cache contains all changes of its range. */
+  /**
+ * Returns the revision up to which the cache contains all changes to its range.
+ */
   public long revision() {
     return read(() -> revision);
   }
 
-  /** Whether the cache follows the store; if not, its content grows stale. */
+  /**
+ * Returns whether the cache still receives updates. If it does not, its contents become stale.
+ */
   public boolean isFollowing() {
     return read(() -> failure == null && !closed);
   }
 
   /**
-   * Waits until the cache contains a change of its range at this revision, such as one that the
-   * caller has just made. It may never reach a revision that changed nothing in the range.
-   *
-   * @return false if the time is over before
-   */
+ * Waits until the cache has reached the given revision, typically that of a write that the caller has just made to the range. The cache may never reach a revision that did not modify the range.
+ *
+ * @return {@code false} if the timeout expires or the cache is closed first
+ */
   public boolean awaitRevision(long wanted, Duration limit) throws InterruptedException {
     long left = limit.toNanos();
     lock.writeLock().lock();
@@ -151,7 +160,7 @@ public final class Cache<V> implements AutoCloseable {
   private V valueOf(Bytes key) {
     Entry<V> entry = entries.get(key);
     if (entry == null) {
-      throw new IllegalStateException("the index has " + key + ", the cache has not");
+      throw new IllegalStateException("inconsistent cache: key " + key + " is indexed but has no entry");
     }
     return entry.value();
   }
@@ -209,7 +218,7 @@ public final class Cache<V> implements AutoCloseable {
       fail(cause);
       return;
     }
-    LOG.log(Level.INFO, "history of {0} is compacted: it is listed again", range.key());
+    LOG.log(Level.INFO, "reloading cache of {0}: the watched history has been compacted", range.key());
     while (isFollowing()) {
       try {
         follow(list());
@@ -219,7 +228,7 @@ public final class Cache<V> implements AutoCloseable {
           fail(e); // every further call would fail at once
           return;
         }
-        LOG.log(Level.WARNING, "{0} cannot be listed yet: {1}", range.key(), e.getMessage());
+        LOG.log(Level.WARNING, "failed to reload cache of {0}, retrying: {1}", range.key(), e.getMessage());
         LockSupport.parkNanos(PAUSE_NANOS);
       } catch (KeelsonException e) {
         fail(e);
@@ -318,13 +327,15 @@ public final class Cache<V> implements AutoCloseable {
         try {
           one.deliver(listener);
         } catch (RuntimeException e) {
-          LOG.log(Level.WARNING, "a cache listener failed", e);
+          LOG.log(Level.WARNING, "cache listener threw an exception", e);
         }
       }
     }
   }
 
-  /** Stops following the store; the content stays as it is. */
+  /**
+ * Stops updating the cache. Its current contents remain readable.
+ */
   @Override
   public void close() {
     Watcher open;

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Configures a {@link Cache}. Not thread-safe.
+ * A builder for {@link Cache}. This class is not thread-safe.
  *
- * @param <V> the type of values
+ * @param <V> the type of the values
  */
 public final class CacheBuilder<V> {
   final KeelsonClient client;
@@ -29,10 +29,10 @@ public final class CacheBuilder<V> {
   }
 
   /**
-   * Adds an index of values by terms.
-   *
-   * @param terms returns the terms of a value; must be deterministic and must not throw
-   */
+ * Adds a secondary index, which you can query with {@link Cache#lookup}.
+ *
+ * @param terms a function that returns the index terms of a value; it must be deterministic and must not throw
+ */
   public CacheBuilder<V> index(String name, Function<V, Collection<String>> terms) {
     indexes.put(name, terms);
     return this;
@@ -43,7 +43,9 @@ public final class CacheBuilder<V> {
     return this;
   }
 
-  /** Lists the range, calls the listeners for the existing keys, and begins to follow the store. */
+  /**
+ * Loads the range, calls the listeners for the existing keys, and returns a cache that watches for changes.
+ */
   public Cache<V> start() {
     var cache = new Cache<V>(this);
     cache.start();

@@ -3,39 +3,41 @@ package dev.keelson.client.cache;
 import dev.keelson.client.KeyValue;
 
 /**
- * Receives the changes of a {@link Cache} after it shows them: one call at a time, in the order of
- * revisions, beginning with all keys of the first list. May block, which delays the cache.
+ * Receives the changes to a {@link Cache} after they become visible in the cache. Methods are called one at a time and in revision order, starting with all initially loaded keys. A listener may block, but doing so delays cache updates.
  *
- * @param <V> the type of values
+ * @param <V> the type of the values
  */
 public interface CacheListener<V> {
-  /** A key was added. */
+  /**
+ * Called when a key is added.
+ */
   default void added(KeyValue key, V value) {}
 
-  /** A key has a new value. */
+  /**
+ * Called when a key is updated.
+ */
   default void changed(KeyValue key, V before, V value) {}
 
   /**
-   * A key was removed.
-   *
-   * @param last the last state that the cache has seen
-   * @param revision of the removal; if history was compacted meanwhile, a later one at which the
-   *     key was absent
-   */
+ * Called when a key is removed.
+ *
+ * @param last the last key-value pair that the cache contained
+ * @param revision the revision of the deletion or, if that history was compacted, a later revision at which the key was absent
+ */
   default void removed(KeyValue last, V before, long revision) {}
 
   /**
-   * All changes up to this revision were delivered: together they are the range at that revision.
-   * Between two of these calls a listener may have seen only a part of one revision.
-   */
+ * Called when all changes up to the given revision have been delivered. Together, the delivered changes describe the range at that revision. Between two calls of this method, a listener may have seen only part of a revision.
+ */
   default void complete(long revision) {}
 
-  /** A value cannot be decoded: the cache treats the key as absent. */
+  /**
+ * Called when a value cannot be decoded. The cache treats the key as absent.
+ */
   default void unreadable(KeyValue key, RuntimeException failure) {}
 
   /**
-   * The cache has stopped following, for example because access was refused; its content grows
-   * stale.
-   */
+ * Called when the cache stops receiving updates, for example because access was denied. Its contents become stale.
+ */
   default void failed(RuntimeException failure) {}
 }

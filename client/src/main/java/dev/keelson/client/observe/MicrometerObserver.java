@@ -7,16 +7,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
 /**
- * Meters of a client in a Micrometer registry:
- *
- * <ul>
- *   <li>{@code keelson.client.calls}, a timer of calls by {@code method}, {@code code} and {@code
- *       indefinite}: whether a call that failed may have changed something;
- *   <li>{@code keelson.client.retries}, a counter of repeated attempts by {@code method};
- *   <li>{@code keelson.client.watchers.resumed} and {@code keelson.client.leases.lost}, counters.
- * </ul>
- *
- * <p>Needs {@code io.micrometer:micrometer-core}. Thread-safe.
+ * Records client metrics in a Micrometer registry. This class is thread-safe and requires {@code io.micrometer:micrometer-core}. <ul> <li>{@code keelson.client.calls}: a timer of calls, tagged with {@code method}, {@code code} and {@code indefinite} (whether a failed call may have modified the store). <li>{@code keelson.client.retries}: a counter of retries, tagged with {@code method}. <li>{@code keelson.client.watchers.resumed}: a counter of watches resumed on a new stream. <li>{@code keelson.client.leases.lost}: a counter of leases lost while being kept alive. </ul>
  */
 public final class MicrometerObserver implements ClientObserver {
   private final MeterRegistry registry;
@@ -27,11 +18,11 @@ public final class MicrometerObserver implements ClientObserver {
     this.registry = registry;
     this.resumed =
         Counter.builder("keelson.client.watchers.resumed")
-            .description("watchers that went on over another stream")
+            .description("Watches resumed on a new stream after a failure")
             .register(registry);
     this.lost =
         Counter.builder("keelson.client.leases.lost")
-            .description("leases that were kept alive and ended nevertheless")
+            .description("Leases lost while the client was keeping them alive")
             .register(registry);
   }
 
@@ -42,7 +33,7 @@ public final class MicrometerObserver implements ClientObserver {
 
   private void ended(CallReport report) {
     Timer.builder("keelson.client.calls")
-        .description("calls of the client, repetitions included")
+        .description("Duration of client calls, including retries")
         .tag("method", report.method())
         .tag("code", report.code().name())
         .tag("indefinite", Boolean.toString(report.indefinite()))
@@ -50,7 +41,7 @@ public final class MicrometerObserver implements ClientObserver {
         .record(report.duration());
     if (report.attempts() > 1) {
       Counter.builder("keelson.client.retries")
-          .description("attempts after the first one of a call")
+          .description("Retries of client calls")
           .tag("method", report.method())
           .register(registry)
           .increment(report.attempts() - 1.0);

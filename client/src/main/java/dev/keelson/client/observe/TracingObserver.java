@@ -9,11 +9,9 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 
 /**
- * A span of OpenTelemetry for each call of a client, as a child of the span that is current where
- * the call is made. It carries the method, the member that was asked last, the attempts, and how
- * the call ended; a failed call that may have changed something has {@code keelson.indefinite}.
+ * Creates an OpenTelemetry span for each client call, as a child of the caller's current span. This class is thread-safe and requires {@code io.opentelemetry:opentelemetry-api}.
  *
- * <p>Needs {@code io.opentelemetry:opentelemetry-api}. Thread-safe.
+ * <p>The span records the method, the endpoint of the last attempt, the number of attempts and the status code. For a failed call, the attribute {@code keelson.indefinite} shows whether the call may have modified the store.
  */
 public final class TracingObserver implements ClientObserver {
   private final Tracer tracer;

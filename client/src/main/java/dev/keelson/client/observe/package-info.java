@@ -1,6 +1,5 @@
 /**
- * Adapters from a client's events to metrics and tracing libraries. These are optional: a program
- * that uses a class here adds its library.
+ * Adapters that report client events to metrics and tracing libraries. Those libraries are optional dependencies, so add the library for each adapter that you use.
  */
 @NullMarked
 package dev.keelson.client.observe;

@@ -5,11 +5,9 @@ import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
 
 /**
- * A counter that many clients change; 0 until it is set. Stored as decimal text.
+ * A distributed counter, stored as decimal text, with an initial value of 0. This class is thread-safe.
  *
- * <p>An addition that fails with {@link dev.keelson.client.IndefiniteException} may have been made,
- * once. If nothing may be counted twice, read the counter, or count distinguishable keys instead.
- * Additions are retried under contention. Thread-safe.
+ * <p>Additions are retried under contention. An addition that throws {@link dev.keelson.client.IndefiniteException} may have been applied, at most once. To avoid counting twice, read the counter before you retry, or count distinct keys instead.
  */
 public final class AtomicCounter {
   private final KeelsonClient client;
@@ -25,10 +23,10 @@ public final class AtomicCounter {
   }
 
   /**
-   * Adds to the counter and returns the sum.
-   *
-   * @throws ArithmeticException if the sum overflows; nothing is changed
-   */
+ * Atomically adds to the counter and returns the new value.
+ *
+ * @throws ArithmeticException if the result overflows, in which case the counter is unchanged
+ */
   public long add(long delta) {
     Bytes sum =
         client

@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * Blocks waiting processes until it is released. A barrier that was set with a session is also
- * released when the session's lease ends. Setting and releasing that fail with {@link
- * dev.keelson.client.IndefiniteException} may have taken effect, and may be repeated. Thread-safe.
+ * A distributed barrier that blocks waiting processes until it is released. A barrier that is set with a session is also released when the session's lease expires or is revoked. This class is thread-safe.
+ *
+ * <p>If setting or releasing the barrier throws {@link dev.keelson.client.IndefiniteException}, the operation may have taken effect. It is safe to retry.
  */
 public final class Barrier {
   private final KeelsonClient client;
@@ -26,27 +26,39 @@ public final class Barrier {
     this.key = Bytes.of(name);
   }
 
-  /** Sets the barrier; returns false if it is set already. */
+  /**
+ * Sets the barrier.
+ *
+ * @return {@code false} if the barrier was already set
+ */
   public boolean set() {
     return client.kv().putIfAbsent(key, Bytes.EMPTY);
   }
 
-  /** Sets the barrier until the session ends. */
+  /**
+ * Sets the barrier until it is released or the session's lease expires or is revoked.
+ *
+ * @return {@code false} if the barrier was already set
+ */
   public boolean set(KeptLease session) {
     Put put = Put.of(key, Bytes.EMPTY).withLease(session.id());
     return client.kv().run(Txn.when(key).isAbsent().then(put)).succeeded();
   }
 
-  /** Releases all waiting processes; returns false if the barrier is not set. */
+  /**
+ * Releases the barrier, which unblocks all waiting processes.
+ *
+ * @return {@code false} if the barrier was not set
+ */
   public boolean release() {
     return client.kv().delete(key);
   }
 
   /**
-   * Waits while the barrier is set.
-   *
-   * @return false if the time is over before
-   */
+ * Waits until the barrier is not set.
+ *
+ * @return {@code false} if the timeout expires first
+ */
   public boolean await(Duration limit) throws InterruptedException {
     Deadline deadline = Deadline.in(limit);
     while (true) {

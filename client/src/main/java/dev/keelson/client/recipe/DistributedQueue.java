@@ -14,16 +14,13 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * A first-in-first-out queue, in the order in which the store accepted the elements. Each element
- * is given to one taker.
+ * A distributed FIFO queue. Elements are ordered by when the store accepted them, and each element is delivered to one consumer. This class is thread-safe.
  *
- * <p>Failures: an {@code add} that ends with {@link dev.keelson.client.IndefiniteException} may
- * have added the element; a {@code poll} or {@code take} that does may have removed the first one,
- * which is then lost. If nothing may be lost, keep the element elsewhere until its work is done.
- * Each take reads the whole queue: it is meant for thousands of elements, not millions.
- * Thread-safe.
+ * <p>If {@link #add} throws {@link dev.keelson.client.IndefiniteException}, the element may have been added. If {@link #poll} or {@link #take} throws it, the first element may have been removed and is then lost. If you cannot lose elements, store them elsewhere until they are processed.
  *
- * @param <T> the type of elements
+ * <p>Every removal scans the whole queue, so the queue suits thousands of elements, not millions.
+ *
+ * @param <T> the type of the elements
  */
 public final class DistributedQueue<T> {
   private final KeelsonClient client;
@@ -39,11 +36,13 @@ public final class DistributedQueue<T> {
   public void add(T element) {
     Bytes key = prefix.plus(UUID.randomUUID().toString());
     if (!client.kv().putIfAbsent(key, codec.encode(element))) {
-      throw new IllegalStateException("two elements drew the key " + key);
+      throw new IllegalStateException("failed to add the element: its random key already exists: " + key);
     }
   }
 
-  /** Removes and returns the first element; empty if there is none. */
+  /**
+ * Removes and returns the first element, or returns an empty optional if the queue is empty.
+ */
   public Optional<T> poll() {
     while (true) {
       Optional<KeyValue> first = look().first();
@@ -56,7 +55,9 @@ public final class DistributedQueue<T> {
     }
   }
 
-  /** Waits for an element; empty if the time is over. */
+  /**
+ * Removes and returns the first element, waiting for one if necessary. Returns an empty optional if the timeout expires first.
+ */
   public Optional<T> take(Duration limit) throws InterruptedException {
     Deadline deadline = Deadline.in(limit);
     while (true) {
@@ -77,7 +78,9 @@ public final class DistributedQueue<T> {
     }
   }
 
-  /** The number of elements. */
+  /**
+ * Returns the number of elements in the queue.
+ */
   public long size() {
     return client.kv().run(Get.range(KeyRange.prefix(prefix)).countOnly()).count();
   }

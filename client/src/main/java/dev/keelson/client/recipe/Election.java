@@ -16,13 +16,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Elects one leader at a time, in the order of the candidacies. It uses the keys of the server's
- * Election service, so both see the same leaders.
+ * A leader election. Candidates become leader one at a time, in the order in which they campaign. The election uses the same keys as the server's Election service, so both report the same leader. This class is thread-safe.
  *
- * <p>Failures: when a leader dies, the next one leads once its session's lease has ended. A leader
- * that is cut off may believe for a while that it still leads, so protect its changes with the
- * guard of {@link Leadership#ownership()}. Observers always get the present leader, and leaders in
- * order, but may miss one that led only briefly. Thread-safe.
+ * <p>If the leader crashes, the next candidate takes over when the leader's lease expires. A partitioned leader may briefly believe that it still leads, so guard its writes with {@link Leadership#ownership()}. Observers always receive the current leader and see leaders in order, but may miss a leader with a short term.
  */
 public final class Election {
   private final KeelsonClient client;
@@ -34,23 +30,30 @@ public final class Election {
   }
 
   /**
-   * A leader as others see it.
-   *
-   * @param token its fencing token
-   * @param value what it last proclaimed
-   */
+ * A leader, as seen by observers.
+ *
+ * @param key the leader's key in the election
+ * @param token the leader's fencing token
+ * @param value the value that the leader last proclaimed
+ */
   public record Leader(Bytes key, long token, Bytes value) {
     private static Leader of(KeyValue kv) {
       return new Leader(kv.key(), kv.createRevision(), kv.value());
     }
   }
 
-  /** Waits until the session leads. An interrupt withdraws the candidacy. */
+  /**
+ * Waits until the session becomes the leader.
+ *
+ * @throws InterruptedException if the thread is interrupted, which withdraws the candidacy
+ */
   public Leadership campaign(KeptLease session, Bytes value) throws InterruptedException {
     return campaign(session, value, Deadline.never()).orElseThrow();
   }
 
-  /** Waits for at most this long, then withdraws the candidacy. */
+  /**
+ * Waits until the session becomes the leader. If the timeout expires first, withdraws the candidacy and returns an empty optional.
+ */
   public Optional<Leadership> tryCampaign(KeptLease session, Bytes value, Duration limit)
       throws InterruptedException {
     return campaign(session, value, Deadline.in(limit));
@@ -65,18 +68,19 @@ public final class Election {
         .map(ownership -> new Leadership(ownership, session));
   }
 
-  /** The present leader. */
+  /**
+ * Returns the current leader, or an empty optional if there is none.
+ */
   public Optional<Leader> leader() {
     Get first = Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION).limit(1);
     return client.kv().run(first).first().map(Leader::of);
   }
 
   /**
-   * Calls the observer with the present leader, and again at every change and proclamation, one
-   * call at a time, on the client's executor; empty if there is no leader.
-   *
-   * @return ends it when closed
-   */
+ * Calls the observer with the current leader, and again whenever the leader or its proclaimed value changes. An empty optional means that there is no longer a leader. Calls are made one at a time, and changes are delivered on the client's executor.
+ *
+ * @return a handle that stops the observation when it is closed
+ */
   public AutoCloseable observe(Consumer<Optional<Leader>> observer) {
     return Cache.of(client, KeyRange.prefix(prefix), Codec.BYTES)
         .listener(new Line(observer))

@@ -7,13 +7,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A lock with one owner at a time, in the order of the requests. Its token fences off earlier
- * owners. It uses the keys of the server's Lock service, so both see the same owners.
+ * A fair distributed lock with fencing tokens. The lock has one owner at a time and is granted in request order. It uses the same keys as the server's Lock service, so both report the same owner. This class is thread-safe.
  *
- * <p>Failures: when the owner dies, the lock is free once its session's lease has ended. A session
- * that is lost while it waits fails with {@link dev.keelson.client.OwnershipLostException}. {@link
- * Ownership} says what an owner may rely on. A session can own the lock once: a second {@code lock}
- * of the same session fails with {@link IllegalStateException}. Thread-safe.
+ * <p>If the owner crashes, the lock is released when the owner's lease expires. If a session is lost while it waits, the call throws {@link dev.keelson.client.OwnershipLostException}. See {@link Ownership} for the guarantees that an owner has.
+ *
+ * <p>The lock is not reentrant. A second {@link #lock} call with the same session throws {@link IllegalStateException}.
  */
 public final class FencedMutex {
   private final Bytes prefix;
@@ -25,12 +23,18 @@ public final class FencedMutex {
         new QueuedSession(client, session, prefix, prefix.plus(QueuedSession.hex(session)));
   }
 
-  /** Waits for the lock. An interrupt leaves the queue. */
+  /**
+ * Acquires the lock, waiting as long as necessary.
+ *
+ * @throws InterruptedException if the thread is interrupted, which withdraws the request
+ */
   public Ownership lock() throws InterruptedException {
     return queued.enter(QueuedSession.mark(), QueuedSession::last, Deadline.never()).orElseThrow();
   }
 
-  /** Waits for at most this long, then leaves the queue. */
+  /**
+ * Acquires the lock. If the timeout expires first, withdraws the request and returns an empty optional.
+ */
   public Optional<Ownership> tryLock(Duration limit) throws InterruptedException {
     return queued.enter(QueuedSession.mark(), QueuedSession::last, Deadline.in(limit));
   }

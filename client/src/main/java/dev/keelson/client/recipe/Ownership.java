@@ -9,13 +9,9 @@ import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 
 /**
- * The ownership of a lock, permit or leadership.
+ * The ownership of a lock, permit or leadership. This class is thread-safe.
  *
- * <p>It can be lost at any moment: once the session's lease has ended, another process may own it
- * while this one, perhaps after a pause, does not know yet. Make every change that only the owner
- * may make with {@link #run}: the store refuses it once ownership has moved on. Pass {@link #token}
- * to resources outside the store, which must refuse tokens lower than the highest they have seen.
- * {@link #isHeld} is a hint for stopping early, not a protection. Thread-safe.
+ * <p>Ownership can be lost at any time. After the session's lease expires, another process may become the owner before this process notices, for example after a long pause. <ul> <li>Use {@link #run} for every write that only the owner may make. The store rejects the write if ownership has been lost. <li>Pass {@link #token} to external resources, which must reject any token lower than the highest that they have seen. <li>Use {@link #isHeld} only as a hint to stop early. It does not provide mutual exclusion. </ul>
  */
 public final class Ownership implements AutoCloseable {
   private final KeelsonClient client;
@@ -31,31 +27,39 @@ public final class Ownership implements AutoCloseable {
     this.token = token;
   }
 
-  /** The fencing token: greater than that of every earlier owner. */
+  /**
+ * Returns the fencing token, which is greater than the token of every previous owner.
+ */
   public long token() {
     return token;
   }
 
-  /** The key that represents the ownership. */
+  /**
+ * Returns the key that represents this ownership.
+ */
   public Bytes key() {
     return key;
   }
 
-  /** Whether the session was certainly alive just now, and the ownership was not released. */
+  /**
+ * Returns whether the session is known to be alive and this ownership has not been released. The result may be outdated by the time you use it.
+ */
   public boolean isHeld() {
     return !closed && session.isAlive();
   }
 
-  /** A condition that is true in a transaction while this ownership is valid. */
+  /**
+ * Returns a transaction condition that holds as long as this ownership is valid.
+ */
   public Condition guard() {
     return Condition.on(key).createRevisionIs(token);
   }
 
   /**
-   * Runs the transaction atomically with a check that this ownership is valid.
-   *
-   * @throws OwnershipLostException if it is not; nothing was done
-   */
+ * Executes a transaction if this ownership is still valid. The check and the transaction are atomic.
+ *
+ * @throws OwnershipLostException if ownership has been lost, in which case the transaction was not executed
+ */
   public TxnResult run(Txn transaction) {
     TxnResult outer = client.kv().run(Txn.when(guard()).then(transaction));
     if (!outer.succeeded()) {
@@ -65,9 +69,8 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Releases the ownership. Waits until that is certain or the session has ended, even if
-   * interrupted: otherwise others might wait for as long as the session lives.
-   */
+ * Releases this ownership. Blocks until the release is confirmed or the session is lost, even if the thread is interrupted. Otherwise, other processes could wait for as long as the session is alive.
+ */
   @Override
   public void close() {
     closed = true;

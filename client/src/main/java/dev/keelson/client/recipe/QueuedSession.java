@@ -75,7 +75,7 @@ final class QueuedSession {
           : Optional.empty();
     } catch (UnavailableException e) {
       if (Thread.interrupted()) {
-        throw new InterruptedException("interrupted while waiting in line");
+        throw new InterruptedException("interrupted while waiting for ownership");
       }
       throw e;
     }
@@ -118,7 +118,7 @@ final class QueuedSession {
         KeyValue found = result.of(own).first().orElseThrow();
         boolean mine = found.value().equals(mark.value()) && found.createRevision() > before;
         if (!mayStand || !mine) {
-          throw new IllegalStateException("the session " + hex(session) + " is in line already");
+          throw new IllegalStateException("session " + hex(session) + " already holds or is waiting for this lock, permit or leadership");
         }
         return Optional.of(new Place(found.createRevision()));
       } catch (KeelsonException e) {
@@ -136,7 +136,7 @@ final class QueuedSession {
           QueueKeyRemoval.of(client, session, key, meant, late);
         }
         if (interrupted) {
-          throw new InterruptedException("interrupted while entering the line");
+          throw new InterruptedException("interrupted while requesting ownership");
         }
         if (mayStand && again) {
           return Optional.empty();
@@ -154,7 +154,7 @@ final class QueuedSession {
       boolean standing =
           all.stream().anyMatch(kv -> kv.key().equals(key) && kv.createRevision() == token);
       if (!standing || !session.isAlive()) {
-        throw new OwnershipLostException("the session " + hex(session) + " ended while it waited");
+        throw new OwnershipLostException("session " + hex(session) + " was lost while waiting for ownership");
       }
       List<KeyValue> earlier = all.stream().filter(kv -> !kv.key().equals(key)).toList();
       Optional<KeyRange> blocking = rule.blockedBy(earlier);

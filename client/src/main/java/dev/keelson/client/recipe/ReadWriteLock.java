@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A lock for many readers or one writer, in the order of the requests: a reader waits for earlier
- * writers, a writer for all before it, so that neither starves. Fails as {@link FencedMutex} does.
- * A session can have one reader and one writer. Thread-safe.
+ * A fair distributed lock for many readers or one writer. A reader waits for earlier writers, and a writer waits for all earlier requests, so neither starves. This class is thread-safe.
+ *
+ * <p>A session can have one read request and one write request at a time. Failures are handled as in {@link FencedMutex}.
  */
 public final class ReadWriteLock {
   private static final String READER = "/read";

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Limits the number of owners at a time, in the order of the requests. All users of a name must
- * agree on the number. A session can have one permit. Every release wakes all waiting processes, so
- * it is meant for tens of them. Fails as {@link FencedMutex} does. Thread-safe.
+ * A fair distributed semaphore, which limits the number of concurrent owners and grants permits in request order. This class is thread-safe.
+ *
+ * <p>All users of a semaphore must specify the same number of permits. A session can hold one permit. Every release wakes all waiting processes, so the semaphore suits tens of waiters. Failures are handled as in {@link FencedMutex}.
  */
 public final class Semaphore {
   private final Bytes prefix;
@@ -21,7 +21,7 @@ public final class Semaphore {
 
   public Semaphore(KeelsonClient client, KeptLease session, String name, int permits) {
     if (permits < 1) {
-      throw new IllegalArgumentException("permits " + permits);
+      throw new IllegalArgumentException("number of permits must be positive: " + permits);
     }
     this.prefix = Bytes.of(name + "/");
     this.permits = permits;

@@ -10,13 +10,11 @@ import dev.keelson.client.cache.CacheBuilder;
 import java.time.Duration;
 
 /**
- * Registers the instances of services. An instance is listed while its process lives.
+ * A registry for service discovery. An instance is registered as long as its process is running. This class is thread-safe.
  *
- * <p>Failures: a dead instance is listed until its lease ends. One that was cut off for longer is
- * registered again automatically when it is back. While the store cannot be reached, discovery
- * continues with what it knew. Thread-safe.
+ * <p>A crashed instance remains registered until its lease expires. An instance that was disconnected for longer than its TTL registers again automatically when it reconnects. While the cluster is unreachable, discovery returns the last known instances.
  *
- * @param <T> the data of an instance, such as its address
+ * @param <T> the type of the data that describes an instance, such as its address
  */
 public final class ServiceRegistry<T> {
   private final KeelsonClient client;
@@ -30,17 +28,19 @@ public final class ServiceRegistry<T> {
   }
 
   /**
-   * Lists an instance until the result is closed or the process ends.
-   *
-   * @param instance unique within the service: the last registration wins
-   * @param ttl how long a dead instance stays listed
-   */
+ * Registers an instance until the result is closed or the process exits.
+ *
+ * @param instance the instance name, which must be unique within the service; the last registration wins
+ * @param ttl how long a crashed instance remains registered
+ */
   public LeasedKey register(String service, String instance, T about, Duration ttl) {
     Bytes key = prefix.plus(service + "/" + instance);
     return client.leases().keepKey(key, codec.encode(about), ttl);
   }
 
-  /** Builds a cache of the service's instances, for listeners. */
+  /**
+ * Returns a builder for a cache of the service's instances, to which you can add listeners.
+ */
   public CacheBuilder<T> discover(String service) {
     return Cache.of(client, KeyRange.prefix(prefix.plus(service + "/")), codec);
   }

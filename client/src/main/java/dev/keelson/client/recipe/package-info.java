@@ -1,7 +1,5 @@
 /**
- * Locks, elections and other recipes, built on leases, transactions and watches. A lock protects
- * changes in the store by its guard. It cannot protect anything outside by itself: that needs the
- * fencing token.
+ * Distributed locks, elections and other recipes, built on leases, transactions and watches. A lock protects writes to the store through its guard condition. To protect an external resource, you must use the lock's fencing token.
  */
 @NullMarked
 package dev.keelson.client.recipe;

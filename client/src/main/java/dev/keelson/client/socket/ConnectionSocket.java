@@ -134,7 +134,7 @@ final class ConnectionSocket {
 
   private void fail(IOException failure) {
     if (!closed) {
-      String reason = failure.getMessage() == null ? "the connection ended" : failure.getMessage();
+      String reason = failure.getMessage() == null ? "connection closed" : failure.getMessage();
       String trouble = target.authority() + ": " + reason;
       target.reach().failed(trouble);
       var status = Status.UNAVAILABLE.withDescription(trouble);

@@ -45,11 +45,11 @@ record Frame(int type, int flags, int stream, ByteBuffer payload) {
     int flags = in.readUnsignedByte();
     int stream = in.readInt() & Integer.MAX_VALUE;
     if (length > MAX_READ_BYTES) {
-      throw new IOException("what answers there does not speak gRPC");
+      throw new IOException("the server does not use the gRPC protocol");
     }
     byte[] payload = new byte[length];
     if (in.readNBytes(payload, 0, length) < length) {
-      throw new EOFException("the connection ended within a frame");
+      throw new EOFException("connection closed in the middle of an HTTP/2 frame");
     }
     return new Frame(lengthAndType & 0xff, flags, stream, ByteBuffer.wrap(payload));
   }
@@ -60,7 +60,7 @@ record Frame(int type, int flags, int stream, ByteBuffer payload) {
     int padding = has(PADDED) ? Byte.toUnsignedInt(content.get()) : 0;
     int skipped = type == HEADERS && has(PRIORITY) ? PRIORITY_BYTES : 0;
     if (padding + skipped > content.remaining()) {
-      throw new IOException("a frame of nothing but padding");
+      throw new IOException("malformed HTTP/2 frame: padding exceeds the payload");
     }
     return content.position(content.position() + skipped).limit(content.limit() - padding);
   }

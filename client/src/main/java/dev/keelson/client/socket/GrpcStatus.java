@@ -24,14 +24,14 @@ final class GrpcStatus {
 
   static Status http(Map<String, String> headers) {
     String code = headers.getOrDefault(HeaderReader.STATUS, "");
-    return Status.UNAVAILABLE.withDescription("HTTP status " + code + ", not an answer of gRPC");
+    return Status.UNAVAILABLE.withDescription("HTTP status " + code + " instead of a gRPC response");
   }
 
   static Status status(Map<String, String> trailers) {
     String code = trailers.get("grpc-status");
     if (code == null) {
       return isGrpc(trailers)
-          ? Status.INTERNAL.withDescription("the answer ended without a status")
+          ? Status.INTERNAL.withDescription("the response has no gRPC status")
           : http(trailers);
     }
     Status status = Status.UNKNOWN;
@@ -52,7 +52,7 @@ final class GrpcStatus {
           case ENHANCE_YOUR_CALM -> Status.RESOURCE_EXHAUSTED;
           default -> Status.INTERNAL;
         };
-    return status.withDescription("the member ended the call with HTTP/2 code " + code);
+    return status.withDescription("the server reset the stream with HTTP/2 error code " + code);
   }
 
   /** Decodes a message, in which bytes other than printable ASCII are %XX. */

@@ -35,7 +35,7 @@ final class HeaderReader {
         reader.next();
       }
     } catch (BufferUnderflowException e) {
-      throw new IOException("headers end within a field", e);
+      throw new IOException("malformed HTTP/2 headers: truncated field", e);
     }
     return reader.headers;
   }
@@ -60,7 +60,7 @@ final class HeaderReader {
 
   private static String name(int index) throws IOException {
     if (index == 0 || index > STATIC_ENTRIES) {
-      throw new IOException("a header refers to a table that nobody keeps");
+      throw new IOException("malformed HTTP/2 headers: invalid table index");
     }
     return isStatus(index) ? STATUS : "#" + index;
   }
@@ -69,7 +69,7 @@ final class HeaderReader {
     int first = Byte.toUnsignedInt(block.get());
     int length = integer(first, 7);
     if (length > block.remaining()) {
-      throw new IOException("headers end within a text");
+      throw new IOException("malformed HTTP/2 headers: truncated string");
     }
     byte[] bytes = new byte[length];
     block.get(bytes);
@@ -91,6 +91,6 @@ final class HeaderReader {
         return Math.toIntExact(Math.min(sum, Integer.MAX_VALUE));
       }
     }
-    throw new IOException("a header's number is too large");
+    throw new IOException("malformed HTTP/2 headers: integer overflow");
   }
 }

@@ -202,7 +202,7 @@ final class Http2Connection {
     Runnable giveUp =
         () -> {
           if (lastFrameNanos == asked) {
-            close(Status.UNAVAILABLE.withDescription(authority() + " is silent"));
+            close(Status.UNAVAILABLE.withDescription(authority() + " did not respond to a keepalive ping"));
           } else {
             probeAfter(allowed);
           }
@@ -229,7 +229,7 @@ final class Http2Connection {
       case Frame.HEADERS -> headers(new HeaderBlock(frame, List.of(frame.content())), frame);
       case Frame.CONTINUATION -> {
         if (unfinished == null) {
-          throw new IOException("headers go on that never began");
+          throw new IOException("unexpected HTTP/2 CONTINUATION frame");
         }
         var parts = new ArrayList<>(unfinished.parts());
         parts.add(frame.payload());
@@ -323,7 +323,7 @@ final class Http2Connection {
 
   /** Handles GOAWAY: the server has not processed calls after the last one it names. */
   private void goAway(int last) {
-    var why = Status.UNAVAILABLE.withDescription(authority() + " takes no more calls");
+    var why = Status.UNAVAILABLE.withDescription(authority() + " is closing the connection (HTTP/2 GOAWAY)");
     Map.copyOf(calls)
         .forEach(
             (stream, call) -> {

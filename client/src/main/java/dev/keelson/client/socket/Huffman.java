@@ -41,7 +41,7 @@ final class Huffman {
       }
     }
     if (!code.isPadding()) {
-      throw new IOException("a header's text ends within a letter");
+      throw new IOException("malformed HTTP/2 headers: invalid Huffman padding");
     }
     return plain.toByteArray();
   }
@@ -65,7 +65,7 @@ final class Huffman {
       first <<= 1;
       bits++;
       if (bits > LONGEST) {
-        throw new IOException("a header's text is in no known code");
+        throw new IOException("malformed HTTP/2 headers: invalid Huffman code");
       }
       int symbol = place + value - first;
       if (symbol < BYTES && bits(SYMBOLS[symbol]) == bits) {

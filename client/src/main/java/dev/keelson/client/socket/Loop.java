@@ -54,7 +54,7 @@ final class Loop extends ScheduledThreadPoolExecutor {
       } catch (CancellationException e) {
         // The task was cancelled meanwhile.
       } catch (ExecutionException e) {
-        log().log(Level.ERROR, "a task of the client failed", e.getCause());
+        log().log(Level.ERROR, "uncaught exception on the client's I/O thread", e.getCause());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

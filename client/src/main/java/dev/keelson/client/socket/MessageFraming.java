@@ -42,11 +42,11 @@ final class MessageFraming {
 
   private void begin() throws IOException {
     if (prefix.get(0) != 0) {
-      throw new IOException("a compressed answer, which was not asked for");
+      throw new IOException("received a compressed response, but compression was not requested");
     }
     length = prefix.getInt(1);
     if (length < 0) {
-      throw new IOException("an answer of more than 2 GiB");
+      throw new IOException("the response exceeds the limit of 2 GiB");
     }
     message = ByteBuffer.allocate(Math.min(length, FIRST_BYTES));
   }

@@ -3,12 +3,15 @@ package dev.keelson.client.socket;
 import java.io.IOException;
 import java.net.Socket;
 
-/** Encrypts connections. Thread-safe. */
+/**
+ * Adds TLS to connected sockets. Implementations must be thread-safe.
+ */
 @FunctionalInterface
 public interface SecureSockets {
   /**
-   * Returns a socket over the connected one, after its handshake. Closing it closes both. The
-   * connected socket's timeout applies to the handshake.
-   */
+ * Performs the TLS handshake and returns a socket that wraps {@code connected}. Closing the returned socket closes both. The timeout of {@code connected} applies to the handshake.
+ *
+ * @throws IOException if the handshake fails
+ */
   Socket over(Socket connected, String host, int port) throws IOException;
 }

@@ -9,8 +9,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections over blocking sockets. For short programs; a service with many concurrent calls is
- * better served by the client's default transport.
+ * A transport that uses blocking sockets and starts quickly, for short-lived programs. Use the client's default transport for a service with many concurrent calls.
  */
 public final class SocketTransport implements Transport {
   private static final long STOP_SECONDS = 10;
@@ -21,19 +20,19 @@ public final class SocketTransport implements Transport {
   private final Reach reach = new Reach();
 
   /**
-   * Without TLS.
-   *
-   * @param connectTimeout the limit of one attempt to connect
-   */
+ * Creates a transport without TLS.
+ *
+ * @param connectTimeout the timeout of each connection attempt
+ */
   public SocketTransport(Duration connectTimeout) {
     this(connectTimeout, (connected, host, port) -> connected);
   }
 
   /**
-   * With TLS.
-   *
-   * @param connectTimeout the limit of one attempt to connect, and of one handshake
-   */
+ * Creates a transport with TLS.
+ *
+ * @param connectTimeout the timeout of each connection attempt and each handshake
+ */
   public SocketTransport(Duration connectTimeout, SecureSockets security) {
     this.connectTimeout = connectTimeout;
     this.security = security;
@@ -55,7 +54,9 @@ public final class SocketTransport implements Transport {
         loop, new Target(authority, connectTimeout, keepAlive, security, reach));
   }
 
-  /** The failure of the last attempt to connect; empty once any member has answered. */
+  /**
+ * Returns why the last connection attempt failed. The result is empty if no attempt has failed or any member has responded.
+ */
   public Optional<String> unreachable() {
     return reach.connected ? Optional.empty() : Optional.ofNullable(reach.trouble);
   }

@@ -1,7 +1,5 @@
 /**
- * gRPC over plain sockets (RFC 9113), for short programs: it starts in a few milliseconds, Netty in
- * half a second. All state is confined to the loop; each connection has a thread that writes and
- * one that reads.
+ * gRPC over blocking sockets (RFC 9113), for short-lived programs. This transport starts in a few milliseconds, whereas Netty takes about half a second. All state is confined to the event loop. Each connection has one reader thread and one writer thread.
  */
 @NullMarked
 package dev.keelson.client.socket;

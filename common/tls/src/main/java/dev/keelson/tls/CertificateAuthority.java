@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A small authority that signs certificates for members and clients: for clusters on one machine
- * and for tests, where there is no other.
+ * A minimal certificate authority (CA) that issues member and client certificates. It is intended for tests and single-machine clusters that have no other CA.
  */
 public final class CertificateAuthority {
   private final KeyedCertificate own;
@@ -20,12 +19,16 @@ public final class CertificateAuthority {
     this.own = own;
   }
 
-  /** A new one. */
+  /**
+ * Returns a new CA with a self-signed certificate.
+ */
   public static CertificateAuthority create(String commonName, Instant now, Duration validity) {
     return create(CertificateProfile.client(commonName, now, validity).with(Set.of()));
   }
 
-  /** A new one with the name, time and kind of key of this profile. */
+  /**
+ * Returns a new CA with the common name, validity period and key type of the given profile.
+ */
   public static CertificateAuthority create(CertificateProfile profile) {
     var keys = profile.key().generate();
     var certificate =
@@ -34,23 +37,33 @@ public final class CertificateAuthority {
     return new CertificateAuthority(new KeyedCertificate(keys.getPrivate(), List.of(certificate)));
   }
 
-  /** One that was written before. */
+  /**
+ * Loads a CA from its certificate and key files.
+ *
+ * @throws TlsException if a file is unreadable or invalid, or the key does not match the certificate
+ */
   public static CertificateAuthority read(CertificateFiles files) throws TlsException {
     return new CertificateAuthority(
         KeyedCertificate.read(SourceFile.read(files.certificate()), SourceFile.read(files.key())));
   }
 
-  /** Writes its certificate and its key. */
+  /**
+ * Writes the CA certificate and private key in PEM format.
+ */
   public void write(CertificateFiles files) throws IOException {
     own.write(files);
   }
 
-  /** By which others verify what it has signed. */
+  /**
+ * Returns the CA certificate, which verifies the certificates that this CA issues.
+ */
   public X509Certificate certificate() {
     return own.certificate();
   }
 
-  /** Makes a key, and signs a certificate for it. */
+  /**
+ * Generates a key pair and issues a certificate for it.
+ */
   public KeyedCertificate issue(CertificateProfile profile) {
     var keys = profile.key().generate();
     var certificate =
@@ -59,13 +72,17 @@ public final class CertificateAuthority {
     return new KeyedCertificate(keys.getPrivate(), List.of(certificate));
   }
 
-  /** A list, in DER, of certificates that are valid no more though they have not ended. */
+  /**
+ * Returns a DER-encoded certificate revocation list (CRL) that revokes the given certificates.
+ */
   public byte[] revoke(List<X509Certificate> certificates, Instant now, Duration validity) {
     return CertificateWriter.revocations(
         certificates, own.certificate(), own.key(), now, now.plus(validity));
   }
 
-  /** Writes certificates of authorities into one file, so that all of them are trusted. */
+  /**
+ * Writes the certificates of the given CAs to one PEM file, for use as a CA bundle.
+ */
   public static void writeBundle(Path file, List<CertificateAuthority> authorities)
       throws IOException {
     KeyedCertificate.writeCertificates(

@@ -2,5 +2,7 @@ package dev.keelson.tls;
 
 import java.nio.file.Path;
 
-/** A certificate with its chain, and its private key, both in PEM. */
+/**
+ * The paths of a certificate chain and its private key.
+ */
 public record CertificateFiles(Path certificate, Path key) {}

@@ -3,9 +3,9 @@ package dev.keelson.tls;
 import java.nio.file.Path;
 
 /**
- * How long the certificates of a file are valid.
+ * The expiry time of the certificates in a file.
  *
- * @param endEpochSeconds of the one that ends first; among authorities, which replace each other,
- *     of the one that ends last
+ * @param file the certificate file
+ * @param endEpochSeconds the earliest expiry in a certificate chain, or the latest expiry in a CA bundle, where a newer CA replaces an older one
  */
 public record CertificateLife(Path file, long endEpochSeconds) {}

@@ -6,11 +6,14 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a certificate is made for.
+ * The attributes of a certificate to be issued.
  *
- * @param commonName of a client, its user where authentication is on
- * @param hosts names and IP addresses that it is valid for
- * @param usages what its owner may be in a handshake
+ * @param commonName the subject's common name, which is a client's user name when authentication is enabled
+ * @param hosts the DNS names and IP addresses for which the certificate is valid
+ * @param usages the extended key usages
+ * @param from the start of the validity period
+ * @param until the end of the validity period
+ * @param key the type of key to generate
  */
 public record CertificateProfile(
     String commonName,
@@ -22,7 +25,9 @@ public record CertificateProfile(
   /** So that a machine whose clock is slow takes a new certificate too. */
   private static final Duration EARLIER = Duration.ofHours(1);
 
-  /** The sides of a handshake. */
+  /**
+ * An extended key usage: server authentication or client authentication.
+ */
   public enum Usage {
     SERVER("1.3.6.1.5.5.7.3.1"),
     CLIENT("1.3.6.1.5.5.7.3.2");
@@ -43,7 +48,9 @@ public record CertificateProfile(
     usages = Set.copyOf(usages);
   }
 
-  /** Of a member, which accepts connections and dials others. */
+  /**
+ * Returns the profile of a member certificate, which is valid for both server and client authentication.
+ */
   public static CertificateProfile member(
       String name, List<String> hosts, Instant now, Duration validity) {
     return new CertificateProfile(
@@ -55,23 +62,31 @@ public record CertificateProfile(
         KeyKind.EC);
   }
 
-  /** Of a client. */
+  /**
+ * Returns the profile of a client certificate for the given user.
+ */
   public static CertificateProfile client(String user, Instant now, Duration validity) {
     return new CertificateProfile(
         user, List.of(), Set.of(Usage.CLIENT), now.minus(EARLIER), now.plus(validity), KeyKind.EC);
   }
 
-  /** The same with another kind of key. */
+  /**
+ * Returns a copy with the given key type.
+ */
   public CertificateProfile with(KeyKind other) {
     return new CertificateProfile(commonName, hosts, usages, from, until, other);
   }
 
-  /** The same with other usages. */
+  /**
+ * Returns a copy with the given extended key usages.
+ */
   public CertificateProfile with(Set<Usage> others) {
     return new CertificateProfile(commonName, hosts, others, from, until, key);
   }
 
-  /** The same for another time. */
+  /**
+ * Returns a copy with the given validity period.
+ */
   public CertificateProfile validFrom(Instant start, Instant end) {
     return new CertificateProfile(commonName, hosts, usages, start, end, key);
   }

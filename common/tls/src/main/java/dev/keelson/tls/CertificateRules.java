@@ -55,7 +55,7 @@ record CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, 
       return;
     }
     throw new CertificateException(
-        "the certificate is valid for " + hosts + ", but comes from " + remote);
+        "the certificate is valid for " + hosts + ", but the connection comes from " + remote);
   }
 
   private boolean leadsTo(CertifiedHosts hosts, String remote) throws CertificateParsingException {

@@ -137,11 +137,11 @@ final class CertificateVerifier extends X509ExtendedTrustManager {
       fault = "is not valid yet: " + cause.getMessage();
     } else if (isUntrusted(cause)) {
       fault =
-          "is not signed by a trusted authority; its issuer is '"
+          "is not signed by a trusted CA; its issuer is '"
               + certificate.getIssuerX500Principal()
               + "'";
     } else {
-      fault = "is refused: " + cause.getMessage();
+      fault = "was rejected: " + cause.getMessage();
     }
     return new CertificateException(subject + fault, failure);
   }

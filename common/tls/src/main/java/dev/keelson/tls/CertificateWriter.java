@@ -124,7 +124,7 @@ final class CertificateWriter {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
       return Arrays.copyOf(digest, KEY_ID_BYTES);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has it", e);
+      throw new IllegalStateException("the JDK does not provide SHA-256", e);
     }
   }
 
@@ -162,7 +162,7 @@ final class CertificateWriter {
           CertificateFactory.getInstance("X.509")
               .generateCertificate(new ByteArrayInputStream(encoded));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a certificate that Java cannot read", e);
+      throw new IllegalStateException("failed to parse the generated certificate", e);
     }
   }
 }

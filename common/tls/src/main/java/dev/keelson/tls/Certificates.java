@@ -22,7 +22,7 @@ final class Certificates {
       }
     }
     if (certificates.isEmpty()) {
-      throw file.fault("holds no certificate");
+      throw file.fault("no certificate found");
     }
     return List.copyOf(certificates);
   }
@@ -34,8 +34,8 @@ final class Certificates {
     } catch (CertificateException e) {
       throw file.fault(
           part.isDer()
-              ? "holds no certificate"
-              : "the certificate that begins in line " + part.line() + " is damaged",
+              ? "no certificate found"
+              : "the certificate at line " + part.line() + " is corrupt",
           e);
     }
   }
@@ -48,12 +48,12 @@ final class Certificates {
         try {
           lists.add((X509CRL) factory().generateCRL(new ByteArrayInputStream(part.content())));
         } catch (CRLException e) {
-          throw file.fault("the revocation list is damaged", e);
+          throw file.fault("the certificate revocation list is corrupt", e);
         }
       }
     }
     if (lists.isEmpty()) {
-      throw file.fault("holds no revocation list");
+      throw file.fault("no certificate revocation list found");
     }
     return List.copyOf(lists);
   }
@@ -62,7 +62,7 @@ final class Certificates {
     try {
       return CertificateFactory.getInstance("X.509");
     } catch (CertificateException e) {
-      throw new IllegalStateException("every JDK has it", e);
+      throw new IllegalStateException("the JDK does not support X.509 certificates", e);
     }
   }
 }

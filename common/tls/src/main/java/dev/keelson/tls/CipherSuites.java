@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Cipher suites by the names that Go's TLS library and IANA share, as etcd's flags take them. */
+/**
+ * The cipher suite names that etcd's flags accept, as defined by IANA and Go's TLS library.
+ */
 public final class CipherSuites {
   /** Those of TLS 1.3: it has no others, and they are never chosen among. */
   static final List<String> OF_TLS_13 =
@@ -53,7 +55,9 @@ public final class CipherSuites {
 
   private CipherSuites() {}
 
-  /** IANA's name of a suite; empty if etcd knows none of this name. */
+  /**
+ * Returns the IANA name of a cipher suite, or an empty optional if etcd does not accept the given name.
+ */
   public static Optional<String> find(String name) {
     String iana = name.endsWith(OLD_NAME_END) ? name + "_SHA256" : name;
     return OF_TLS_12.contains(iana) || OF_TLS_13.contains(iana)

@@ -9,7 +9,9 @@ import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The common name of a certificate's subject, which is its user's name (AU22). */
+/**
+ * Extracts the common name (CN) of a certificate's subject, which is the user name for client certificate authentication.
+ */
 public final class CommonName {
   static final byte[] IDENTIFIER = Der.oid("2.5.4.3");
 
@@ -18,7 +20,9 @@ public final class CommonName {
 
   private CommonName() {}
 
-  /** The last one of the subject, as Go has it; empty if there is none. */
+  /**
+ * Returns the subject's common name, or an empty optional if it has none. If there are several, returns the last, as Go does.
+ */
   public static Optional<String> of(X509Certificate certificate) {
     Optional<String> last = Optional.empty();
     try {
@@ -32,7 +36,7 @@ public final class CommonName {
         }
       }
     } catch (IOException e) {
-      throw new IllegalStateException("the JDK has parsed it before", e);
+      throw new IllegalStateException("failed to parse the certificate's subject", e);
     }
     return last;
   }

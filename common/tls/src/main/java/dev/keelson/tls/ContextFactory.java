@@ -74,7 +74,7 @@ final class ContextFactory {
       }
       return context;
     } catch (SSLException | IllegalArgumentException e) {
-      throw new TlsException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new TlsException("failed to initialize TLS: " + e.getMessage(), e);
     }
   }
 

@@ -44,7 +44,7 @@ final class DerElement {
   static DerElement of(byte[] bytes) throws IOException {
     var element = at(bytes, 0, bytes.length);
     if (element.end != bytes.length) {
-      throw new IOException("something follows its end");
+      throw new IOException("trailing data after the DER element");
     }
     return element;
   }
@@ -72,7 +72,7 @@ final class DerElement {
   }
 
   private static IOException endsEarly() {
-    return new IOException("it ends early");
+    return new IOException("truncated DER element");
   }
 
   int tag() {

@@ -7,7 +7,9 @@ import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Says why a handshake failed, the same with each of the libraries under it. */
+/**
+ * Describes TLS handshake failures in the same words for OpenSSL and the JDK.
+ */
 public final class HandshakeFailure {
   /**
    * OpenSSL's {@code SSLV3_ALERT_BAD_CERTIFICATE}, the JDK's {@code fatal alert: bad_certificate}.
@@ -23,7 +25,9 @@ public final class HandshakeFailure {
 
   private HandshakeFailure() {}
 
-  /** One line for the log, although it may quote a stranger's certificate. */
+  /**
+ * Returns the reason for a handshake failure as one line that is safe to log. The line is truncated, and control characters and quotes are replaced, because it may contain text from an untrusted certificate.
+ */
   public static String reason(Throwable failure) {
     var line = new StringBuilder();
     describe(failure)
@@ -40,10 +44,10 @@ public final class HandshakeFailure {
         return String.valueOf(cause.getMessage());
       }
       if (cause instanceof NotSslRecordException) {
-        return "the other side does not speak TLS";
+        return "the remote side does not use TLS";
       }
       if (cause instanceof SslHandshakeTimeoutException) {
-        return "the handshake took too long";
+        return "the handshake timed out";
       }
       if (cause instanceof ClosedChannelException) {
         return "the connection was closed during the handshake";
@@ -51,12 +55,12 @@ public final class HandshakeFailure {
       last = cause;
     }
     if (NO_CERTIFICATE.matcher(String.valueOf(last.getMessage())).find()) {
-      return "the other side shows no certificate";
+      return "the remote side presented no certificate";
     }
     var alert = ALERT.matcher(String.valueOf(last.getMessage()));
     if (alert.find()) {
       String name = alert.group(1) == null ? alert.group(2) : alert.group(1);
-      return "the other side refuses: " + name.toLowerCase(Locale.ROOT).replace('_', ' ');
+      return "the remote side rejected the handshake: " + name.toLowerCase(Locale.ROOT).replace('_', ' ');
     }
     return String.valueOf(last.getMessage());
   }

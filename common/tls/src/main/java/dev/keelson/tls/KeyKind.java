@@ -6,9 +6,13 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.Signature;
 
-/** The kinds of keys that certificates are made with, and how each signs. */
+/**
+ * The key types for generated certificates, each with its signature algorithm.
+ */
 public enum KeyKind {
-  /** The P-256 curve, which all libraries take. */
+  /**
+ * ECDSA with the P-256 curve, which all common TLS libraries support.
+ */
   EC("EC", 256, "SHA256withECDSA", "1.2.840.10045.4.3.2"),
   RSA("RSA", 2048, "SHA256withRSA", "1.2.840.113549.1.1.11"),
   ED25519("Ed25519", 255, "Ed25519", "1.3.101.112");
@@ -39,7 +43,7 @@ public enum KeyKind {
       generator.initialize(bits);
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every JDK has it", e);
+      throw new IllegalStateException("failed to generate a key pair", e);
     }
   }
 
@@ -51,7 +55,7 @@ public enum KeyKind {
       signer.update(content);
       return Der.sequence(content, identifier(), Der.bits(signer.sign()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalArgumentException("the key cannot sign", e);
+      throw new IllegalArgumentException("failed to sign with the private key", e);
     }
   }
 

@@ -18,9 +18,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A certificate and its private key.
+ * A certificate chain and its private key.
  *
- * @param chain the certificate, and those of the authorities between it and the root
+ * @param key the private key
+ * @param chain the leaf certificate, followed by any intermediate CA certificates
  */
 public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
   private static final byte[] PROBE = "keelson".getBytes(US_ASCII);
@@ -36,7 +37,7 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     var privateKey = PrivateKeys.read(key);
     if (!fits(privateKey, chain.get(0).getPublicKey())) {
       throw key.fault(
-          "the private key does not belong to the certificate of " + certificate.path());
+          "the private key does not match the certificate in " + certificate.path());
     }
     return new KeyedCertificate(privateKey, chain);
   }
@@ -62,7 +63,9 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     return key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm();
   }
 
-  /** The certificate itself. */
+  /**
+ * Returns the leaf certificate.
+ */
   public X509Certificate certificate() {
     return chain.get(0);
   }
@@ -76,10 +79,10 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
-   * Writes both in PEM, in the place of what is there. The key is readable for its owner alone.
-   *
-   * @throws IOException if a directory is missing, among other reasons
-   */
+ * Writes the chain and the key in PEM format, replacing existing files. On POSIX file systems, only the owner can read the key file.
+ *
+ * @throws IOException if a file cannot be written, for example because its directory does not exist
+ */
   public void write(CertificateFiles files) throws IOException {
     replace(files.key(), pem("PRIVATE KEY", key.getEncoded()), true);
     writeCertificates(files.certificate(), chain);
@@ -97,7 +100,7 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     try {
       return certificate.getEncoded();
     } catch (GeneralSecurityException e) {
-      throw new IOException("a certificate without an encoding", e);
+      throw new IOException("failed to encode the certificate", e);
     }
   }
 

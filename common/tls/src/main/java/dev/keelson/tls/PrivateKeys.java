@@ -36,7 +36,7 @@ final class PrivateKeys {
         return read(file, part);
       }
     }
-    throw file.fault("holds no private key");
+    throw file.fault("no private key found");
   }
 
   private static PrivateKey read(SourceFile file, PemPart part) throws TlsException {
@@ -48,11 +48,11 @@ final class PrivateKeys {
       var children = key.children();
       if (children.get(0).tag() == DerElement.SEQUENCE) {
         // The algorithm of the encryption, or a certificate in DER.
-        throw children.size() == 2 ? encrypted(file) : file.fault("holds no private key");
+        throw children.size() == 2 ? encrypted(file) : file.fault("no private key found");
       }
       return read(file, key, children);
     } catch (IOException | IndexOutOfBoundsException e) {
-      throw file.fault("the private key is damaged: " + e.getMessage(), e);
+      throw file.fault("the private key is corrupt: " + e.getMessage(), e);
     }
   }
 
@@ -64,7 +64,7 @@ final class PrivateKeys {
       case DerElement.INTEGER -> make(file, Der.sequence(RSA, Der.nothing()), key.encoded());
       case DerElement.OCTET_STRING ->
           make(file, Der.sequence(EC, curve(file, children)), key.encoded());
-      default -> throw file.fault("holds a private key of an unknown form");
+      default -> throw file.fault("unsupported private key format");
     };
   }
 
@@ -72,7 +72,7 @@ final class PrivateKeys {
     return children.stream()
         .filter(child -> child.tag() == DerElement.CONTEXT)
         .findFirst()
-        .orElseThrow(() -> file.fault("the private key does not name its curve"))
+        .orElseThrow(() -> file.fault("the EC private key does not specify a named curve"))
         .content();
   }
 
@@ -89,18 +89,18 @@ final class PrivateKeys {
             .filter(entry -> Arrays.equals(entry.getValue(), oid))
             .map(Map.Entry::getKey)
             .findFirst()
-            .orElseThrow(() -> file.fault("the private key is not for RSA, EC or Ed25519"));
+            .orElseThrow(() -> file.fault("unsupported private key algorithm, expected RSA, EC or Ed25519"));
     try {
       byte[] pkcs8 = Der.sequence(Der.integer(0), algorithm, Der.octets(key));
       return KeyFactory.getInstance(name).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
     } catch (GeneralSecurityException e) {
-      throw file.fault("the private key cannot be used: " + e.getMessage(), e);
+      throw file.fault("invalid private key: " + e.getMessage(), e);
     }
   }
 
   private static TlsException encrypted(SourceFile file) {
     return file.fault(
-        "the private key is encrypted; write it without a password: openssl pkey -in "
+        "the private key is encrypted; decrypt it with: openssl pkey -in "
             + file.path().getFileName()
             + " -out NEW-FILE");
   }

@@ -25,16 +25,16 @@ final class SourceFile {
     try (var content = Files.newInputStream(path)) {
       byte[] bytes = content.readNBytes(MAX_BYTES + 1);
       if (bytes.length > MAX_BYTES) {
-        throw new TlsException(path + ": is larger than " + (MAX_BYTES >> 20) + " MiB");
+        throw new TlsException(path + ": file exceeds the limit of " + (MAX_BYTES >> 20) + " MiB");
       }
       return new SourceFile(path, bytes);
     } catch (NoSuchFileException e) {
-      throw new TlsException(path + ": there is no such file", e);
+      throw new TlsException(path + ": no such file", e);
     } catch (AccessDeniedException e) {
-      throw new TlsException(path + ": this user may not read it", e);
+      throw new TlsException(path + ": permission denied", e);
     } catch (IOException | UncheckedIOException e) {
       throw new TlsException(
-          path + (Files.isDirectory(path) ? ": is a directory" : ": cannot be read: " + e), e);
+          path + (Files.isDirectory(path) ? ": is a directory" : ": failed to read the file: " + e), e);
     }
   }
 

@@ -22,8 +22,7 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * TLS for the connections with clients, or with peers; its files are read anew when they change.
- * Thread-safe.
+ * The TLS contexts for client connections or for peer connections. {@link #refresh} reloads the certificate files when they change. This class is thread-safe.
  */
 public final class TlsContexts {
   private final TlsSettings settings;
@@ -81,12 +80,11 @@ public final class TlsContexts {
   }
 
   /**
-   * Reads everything.
-   *
-   * @param applicationProtocols that are negotiated, the preferred one first; may be empty
-   * @throws TlsException whose message is one line for the operator, naming the file and its fault.
-   *     An expired certificate is none: it may be renewed while it is in use
-   */
+ * Loads all configured files. An expired certificate is not an error, because it can be renewed while it is in use.
+ *
+ * @param applicationProtocols the ALPN protocols in order of preference, which may be empty
+ * @throws TlsException if a file cannot be used; the one-line message names the file and the problem
+ */
   public static TlsContexts open(TlsSettings settings, List<String> applicationProtocols)
       throws TlsException {
     return open(settings, applicationProtocols, HostLookup.SYSTEM, InstantSource.system());
@@ -124,30 +122,39 @@ public final class TlsContexts {
   }
 
   private static String expired(Object file, long endEpochSeconds) {
-    return file + ": the certificate has expired on " + Instant.ofEpochSecond(endEpochSeconds);
+    return file + ": the certificate expired on " + Instant.ofEpochSecond(endEpochSeconds);
   }
 
   // ---- For connections --------------------------------------------------------------------------
 
-  /** Whether there is a certificate for a listener. */
+  /**
+ * Returns whether a server certificate is configured.
+ */
   public boolean canListen() {
     return made.listening().isPresent();
   }
 
   /**
-   * For one new connection that was accepted. The handler needs the remote address as its peer's
-   * host, and an executor that may block if {@link TlsSettings.Allowed#anyAddress} is off.
-   */
+ * Returns the context for a newly accepted connection. Create the handler with the remote address as its peer host. If {@link TlsSettings.Allowed#anyAddress} is false, the handler also needs an executor that may block.
+ *
+ * @throws IllegalStateException if no server certificate is configured
+ */
   public SslContext listening() {
-    return made.listening().orElseThrow(() -> new IllegalStateException("no certificate is set"));
+    return made.listening().orElseThrow(() -> new IllegalStateException("no server certificate is configured"));
   }
 
-  /** For one new connection of our own. The handler needs the host that was dialled. */
+  /**
+ * Returns the context for a new outgoing connection. Create the handler with the target host as its peer host.
+ */
   public SslContext dialling() {
     return made.dialling();
   }
 
-  /** Secures a blocking connection of our own: the handshake is done when this returns. */
+  /**
+ * Performs the client handshake on a connected blocking socket and returns the TLS socket.
+ *
+ * @throws IOException if the handshake fails
+ */
   public Socket secure(Socket connected, String host, int port) throws IOException {
     var current = made;
     try {
@@ -160,19 +167,18 @@ public final class TlsContexts {
       secured.startHandshake();
       return secured;
     } catch (GeneralSecurityException e) {
-      throw new IOException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new IOException("failed to initialize TLS: " + e.getMessage(), e);
     }
   }
 
   /**
-   * Checks that a trusted certificate may act as the member at some hosts. A CA that also signs
-   * clients vouches for more than members, so the certificate must be valid for one of the hosts.
-   * That is not required where the settings say which certificates are peers, nor where members
-   * connect with certificates that do not name them, as this member's own then shows.
-   *
-   * @param ownHosts of this member's peer URLs; empty if they are not known yet
-   * @return why the certificate may not; empty if it may
-   */
+ * Checks whether a trusted certificate may identify the member at the given hosts. The CA may also issue client certificates, so the certificate must be valid for one of those hosts.
+ *
+ * <p>The check is skipped if the settings define which certificates are allowed for peers. It is also skipped if this member's own outgoing certificate does not name its hosts, which shows that the cluster does not use such certificates.
+ *
+ * @param ownHosts the hosts of this member's peer URLs, or an empty list if they are not yet known
+ * @return the reason for rejecting the certificate, or an empty optional if it is accepted
+ */
   public Optional<String> refusalAsMember(
       X509Certificate caller, List<String> hosts, List<String> ownHosts) {
     var allowed = settings.allowed();
@@ -203,11 +209,10 @@ public final class TlsContexts {
   // ---- Files that change ------------------------------------------------------------------------
 
   /**
-   * Looks whether files have changed, and reads those. Blocks, so never on an event loop. While a
-   * file is broken, its last good content stays in use.
-   *
-   * @return whether another content is in use now
-   */
+ * Reloads the files that have changed. If a file is invalid, its last valid content remains in use. This method blocks, so do not call it on an event loop.
+ *
+ * @return {@code true} if new content is now in use
+ */
   public synchronized boolean refresh() {
     try {
       if (listener.isPresent() && isOver(listener.get().value())) {
@@ -242,7 +247,9 @@ public final class TlsContexts {
     }
   }
 
-  /** The file that cannot be used, and its fault; also a certificate in use that has expired. */
+  /**
+ * Returns a description of a file that cannot be used or of an expired certificate that is in use, or an empty optional if there is no problem.
+ */
   public Optional<String> problem() {
     long now = clock.instant().getEpochSecond();
     return fault.or(
@@ -253,7 +260,9 @@ public final class TlsContexts {
                 .findFirst());
   }
 
-  /** The files with certificates that are in use, and how long those are valid. */
+  /**
+ * Returns the certificate files in use and their expiry times.
+ */
   public List<CertificateLife> certificates() {
     return made.lives();
   }
@@ -336,7 +345,7 @@ public final class TlsContexts {
               .findFirst()
               .orElseThrow();
     } catch (GeneralSecurityException | IOException e) {
-      throw new TlsException("authorities cannot be trusted: " + e.getMessage(), e);
+      throw new TlsException("failed to load CA certificates: " + e.getMessage(), e);
     }
   }
 }

@@ -1,6 +1,8 @@
 package dev.keelson.tls;
 
-/** TLS cannot be set up as it was asked for; the message is one line for the operator. */
+/**
+ * Thrown if TLS cannot be initialized with the given configuration. The message is one line that is suitable for an operator.
+ */
 public final class TlsException extends Exception {
   private static final long serialVersionUID = 1L;
 

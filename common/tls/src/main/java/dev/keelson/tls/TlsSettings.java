@@ -5,17 +5,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was set for the connections with clients, or for those with peers. Nothing is read yet.
+ * The TLS settings for client connections or for peer connections. Creating the settings does not read any files.
  *
- * @param listening the certificate of a listener; empty for plain connections
- * @param dialling the certificate for connections of our own, if it is another one
- * @param authorities who may have signed the other side's certificate; the system's if empty
- * @param clientCertificates whether clients must have a certificate
- * @param revocations a revocation list, in DER or PEM
- * @param allowed whose certificates are accepted
- * @param protocols versions and cipher suites
- * @param selfSigned how the certificate of the listener is made where its files are missing; the
- *     other side's is not verified then
+ * @param listening the server certificate, or empty for plaintext connections
+ * @param dialling the certificate for outgoing connections, if it differs from the server certificate
+ * @param authorities the trusted CA certificates, or empty to use the system's
+ * @param clientCertificates whether clients must present a certificate
+ * @param revocations a certificate revocation list in DER or PEM format
+ * @param allowed restrictions on the accepted certificates
+ * @param protocols the TLS versions and cipher suites
+ * @param selfSigned how to generate the server certificate if its files are missing; if present, remote certificates are not verified
  */
 public record TlsSettings(
     Optional<CertificateFiles> listening,
@@ -27,7 +26,9 @@ public record TlsSettings(
     Protocols protocols,
     Optional<SelfSigned> selfSigned) {
 
-  /** Plain connections. */
+  /**
+ * The settings for plaintext connections.
+ */
   public static final TlsSettings NONE =
       new TlsSettings(
           Optional.empty(),
@@ -38,7 +39,9 @@ public record TlsSettings(
           Allowed.ALL,
           Protocols.DEFAULT);
 
-  /** With certificates that were made elsewhere. */
+  /**
+ * Creates settings that use existing certificates.
+ */
   public TlsSettings(
       Optional<CertificateFiles> listening,
       Optional<CertificateFiles> dialling,
@@ -59,10 +62,10 @@ public record TlsSettings(
   }
 
   /**
-   * With a certificate that a member signs itself, as for {@code --auto-tls}.
-   *
-   * @param directory keeps it, as {@code cert.pem} and {@code key.pem}
-   */
+ * Returns settings that use a generated self-signed certificate, as {@code --auto-tls} does.
+ *
+ * @param directory the directory in which {@code cert.pem} and {@code key.pem} are stored
+ */
   public static TlsSettings selfSigned(
       Path directory, SelfSigned certificate, Protocols protocols) {
     var files = new CertificateFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
@@ -78,11 +81,11 @@ public record TlsSettings(
   }
 
   /**
-   * A certificate that is made when the listener opens.
-   *
-   * @param hosts names and IP addresses that it is valid for
-   * @param years how long it is valid
-   */
+ * The attributes of a self-signed certificate, which is generated when the listener opens.
+ *
+ * @param hosts the DNS names and IP addresses for which the certificate is valid
+ * @param years the validity period in years
+ */
   public record SelfSigned(List<String> hosts, int years) {
     public SelfSigned {
       hosts = List.copyOf(hosts);
@@ -90,12 +93,12 @@ public record TlsSettings(
   }
 
   /**
-   * Whose certificates are accepted, beside the signature.
-   *
-   * @param commonNames exact ones; any if empty
-   * @param hostNames of which the certificate must be valid for one; any if empty
-   * @param anyAddress whether a peer may connect from an address that its certificate does not name
-   */
+ * Restrictions that a certificate must meet in addition to having a trusted signature.
+ *
+ * @param commonNames the allowed common names, matched exactly, or empty to allow any
+ * @param hostNames the host names of which the certificate must match at least one, or empty to allow any
+ * @param anyAddress whether a peer may connect from an address that its certificate does not name
+ */
   public record Allowed(List<String> commonNames, List<String> hostNames, boolean anyAddress) {
     public static final Allowed ALL = new Allowed(List.of(), List.of(), true);
 
@@ -106,11 +109,11 @@ public record TlsSettings(
   }
 
   /**
-   * Versions and cipher suites.
-   *
-   * @param versions as the JDK names them: TLSv1.2, TLSv1.3
-   * @param cipherSuites of TLS 1.2, by their IANA names and in this order; the library's if empty
-   */
+ * The enabled TLS versions and cipher suites.
+ *
+ * @param versions the JDK names of the versions, such as {@code TLSv1.2} and {@code TLSv1.3}
+ * @param cipherSuites the IANA names of the TLS 1.2 cipher suites in order of preference, or empty for the defaults
+ */
   public record Protocols(List<String> versions, List<String> cipherSuites) {
     public static final Protocols DEFAULT = new Protocols(List.of("TLSv1.2", "TLSv1.3"), List.of());
 

@@ -19,8 +19,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * TLS for the blocking connections of a short program, which reads its files once. It is made by
- * OpenSSL where that can be loaded, as it is ready sooner than the JDK's. Thread-safe.
+ * Creates TLS client sockets with the JDK's TLS implementation, for short-lived programs. The certificate files are read once. This class is thread-safe.
  */
 public final class TlsSockets {
   private static final String[] PROTOCOLS = {"h2"};
@@ -42,13 +41,13 @@ public final class TlsSockets {
   }
 
   /**
-   * Reads the choice.
-   *
-   * @param authorities who may have signed the servers' certificates; the system's if empty
-   * @param own the certificate that is shown to servers
-   * @param verifies whether the servers' certificates must be valid
-   * @throws TlsException whose message is one line for the user, naming the file and its fault
-   */
+ * Loads the certificate files.
+ *
+ * @param authorities the trusted CA certificates, or empty to use the system's
+ * @param own the client certificate to present to servers
+ * @param verifies whether to verify server certificates
+ * @throws TlsException if a file cannot be used; the one-line message names the file and the problem
+ */
   public static TlsSockets open(
       Optional<Path> authorities, Optional<CertificateFiles> own, boolean verifies)
       throws TlsException {
@@ -95,7 +94,7 @@ public final class TlsSockets {
       context.init(new KeyManager[] {new OwnKeyManager(certificate)}, trust, null);
       return context.getSocketFactory();
     } catch (GeneralSecurityException | IOException e) {
-      throw new TlsException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new TlsException("failed to initialize TLS: " + e.getMessage(), e);
     }
   }
 
@@ -109,7 +108,11 @@ public final class TlsSockets {
     return factory.getTrustManagers();
   }
 
-  /** Speaks TLS over a connected socket; the handshake is done when this returns. */
+  /**
+ * Performs the TLS handshake on a connected socket and returns the TLS socket.
+ *
+ * @throws IOException if the handshake fails
+ */
   public Socket over(Socket connected, String host, int port) throws IOException {
     if (openSsl.isPresent() && !openSslFailed) {
       try {
@@ -141,15 +144,17 @@ public final class TlsSockets {
       cause = cause.getCause();
     }
     if (CertificateVerifier.isUntrusted(cause)) {
-      return "its certificate is not signed by a trusted authority";
+      return "the server's certificate is not signed by a trusted CA";
     }
     String said = String.valueOf(cause.getMessage());
     return said.startsWith("Unsupported or unrecognized SSL message")
-        ? "it does not speak TLS"
+        ? "the server does not use TLS"
         : said;
   }
 
-  /** For connections that do this themselves. */
+  /**
+ * Returns the socket factory, for callers that perform the handshake themselves.
+ */
   public SSLSocketFactory factory() {
     try {
       return made();
@@ -165,7 +170,7 @@ public final class TlsSockets {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String keyExchange)
         throws CertificateException {
-      throw new CertificateException("this side is no server");
+      throw new CertificateException("this trust manager does not verify client certificates");
     }
 
     @Override

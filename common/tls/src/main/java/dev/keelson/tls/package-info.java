@@ -1,4 +1,6 @@
-/** TLS from files: certificates, keys, authorities and revocation lists, read anew when changed. */
+/**
+ * Loads TLS certificates, keys, CA bundles and revocation lists from files, and reloads them when they change.
+ */
 @NullMarked
 package dev.keelson.tls;
 

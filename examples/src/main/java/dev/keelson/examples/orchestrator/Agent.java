@@ -19,9 +19,9 @@ import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Runs the tasks that are assigned to it while it lives; here running only means writing a key. All
- * its keys are attached to one lease. When that is lost it stops all tasks, which may be assigned
- * to another agent by now, and starts again with a new lease.
+ * An agent that runs the tasks assigned to it. In this example, running a task means writing a key.
+ *
+ * <p>All of the agent's keys are attached to one lease. If the lease is lost, the agent stops all tasks, because they may have been reassigned, and restarts with a new lease.
  */
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Agent.class.getName());
@@ -35,11 +35,11 @@ public final class Agent implements AutoCloseable {
   private volatile Set<String> running = Set.of();
 
   /**
-   * Starts to work.
-   *
-   * @param client used by this agent only; closed with it
-   * @param ttl how long its death may go unnoticed
-   */
+ * Starts the agent.
+ *
+ * @param client a dedicated client, which is closed with the agent
+ * @param ttl the maximum time until a crash is detected
+ */
   public Agent(KeelsonClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
@@ -47,7 +47,9 @@ public final class Agent implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("agent-" + name).start(this::live);
   }
 
-  /** The tasks that it runs now. */
+  /**
+ * Returns the tasks that this agent is currently running.
+ */
   public Set<String> running() {
     return running;
   }
@@ -62,7 +64,7 @@ public final class Agent implements AutoCloseable {
           LockSupport.parkNanos(LOOK_NANOS);
         }
       } catch (KeelsonException e) {
-        LOG.log(Level.INFO, "{0} begins anew: {1}", name, e.getMessage());
+        LOG.log(Level.INFO, "{0} is restarting with a new lease: {1}", name, e.getMessage());
         LockSupport.parkNanos(LOOK_NANOS);
       } finally {
         running = Set.of();
@@ -118,14 +120,18 @@ public final class Agent implements AutoCloseable {
             .run(Txn.when(Keys.RUNNING + task).valueIs(name).then(Delete.key(Keys.RUNNING + task)));
   }
 
-  /** Ends like a process that crashes: its tasks move when its lease ends. */
+  /**
+ * Simulates a crash. The agent's tasks are reassigned when its lease expires.
+ */
   public void crash() {
     stopped = true;
     client.close();
     LockSupport.unpark(thread);
   }
 
-  /** Revokes its lease, so that its tasks move at once. */
+  /**
+ * Stops the agent and revokes its lease, so that its tasks are reassigned immediately.
+ */
   @Override
   public void close() {
     stopped = true;

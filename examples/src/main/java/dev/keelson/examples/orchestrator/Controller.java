@@ -25,11 +25,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Schedules tasks: assigns every wanted task to a living agent, and moves those of dead agents.
- * Several controllers may run; one leads, the others stand by. It compares wanted and actual state
- * after each change, and now and then without one. It always starts from the store's state, so that
- * it does not matter what an earlier leader left half done. Every step is guarded by its leadership
- * and by the task's state as it was read.
+ * A controller that assigns every desired task to a live agent and reassigns the tasks of failed agents. If several controllers run, one is the leader and the others are on standby.
+ *
+ * <p>The leader reconciles the desired and actual state after each change, and also periodically. It always starts from the state in the store, so work that a previous leader left incomplete does no harm. Every write is conditional on the leadership and on the task state that was read.
  */
 public final class Controller implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Controller.class.getName());
@@ -44,11 +42,11 @@ public final class Controller implements AutoCloseable {
   private volatile boolean leading;
 
   /**
-   * Starts to schedule, or to stand by.
-   *
-   * @param client used by this controller only; closed with it
-   * @param ttl how long its death may go unnoticed
-   */
+ * Starts the controller, as the leader or on standby.
+ *
+ * @param client a dedicated client, which is closed with the controller
+ * @param ttl the maximum time until a crash is detected
+ */
   public Controller(KeelsonClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
@@ -56,7 +54,9 @@ public final class Controller implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("controller-" + name).start(this::live);
   }
 
-  /** Whether it leads, as far as it knows. */
+  /**
+ * Returns whether this controller is the leader, as far as it knows.
+ */
   public boolean isLeading() {
     return leading;
   }
@@ -77,10 +77,10 @@ public final class Controller implements AutoCloseable {
           reconcile(leadership);
           boolean woken = changes.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
           changes.drainPermits();
-          LOG.log(Level.DEBUG, "{0} looks again, woken {1}", name, woken);
+          LOG.log(Level.DEBUG, "{0} is reconciling again (triggered by a change: {1})", name, woken);
         }
       } catch (KeelsonException e) {
-        LOG.log(Level.INFO, "{0} stands by again: {1}", name, e.getMessage());
+        LOG.log(Level.INFO, "{0} is returning to standby: {1}", name, e.getMessage());
       } catch (InterruptedException e) {
         return;
       } finally {
@@ -145,7 +145,9 @@ public final class Controller implements AutoCloseable {
     return found;
   }
 
-  /** Ends like a process that crashes. */
+  /**
+ * Simulates a crash.
+ */
   public void crash() {
     stopped = true;
     client.close();

@@ -14,8 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Three agents and two controllers keep the wanted tasks running, while an agent, the leading
- * controller and a member of the store die.
+ * Three agents and two controllers keep the desired tasks running while an agent, the leading controller and a cluster member crash.
  */
 public final class OrchestratorStory implements Story {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -51,30 +50,30 @@ public final class OrchestratorStory implements Story {
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "4"));
     stage.surely(() -> client.kv().put(Keys.APPS + "batch", "2"));
     stage.await(
-        "four web and two batch are wanted, and run", () -> runs(client, 4, 2, agents.keySet()));
+        "4 web tasks and 2 batch tasks are running", () -> runs(client, 4, 2, agents.keySet()));
 
     requireNonNull(agents.remove("agent-2")).crash();
-    stage.say("agent-2 crashes");
-    stage.await("its tasks run on the other two agents", () -> runs(client, 4, 2, agents.keySet()));
+    stage.say("agent-2 crashed");
+    stage.await("the tasks of agent-2 moved to the other two agents", () -> runs(client, 4, 2, agents.keySet()));
 
     String leader = awaitLeader(stage, controllers);
     requireNonNull(controllers.remove(leader)).crash();
-    stage.say(leader + " leads, and crashes");
+    stage.say(leader + " was the leading controller and crashed");
     stage.killLeader();
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "6"));
     stage.await(
-        "two more web are wanted, and run: the other controller sees to it",
+        "the standby controller took over and scaled web to 6 tasks",
         () -> runs(client, 6, 2, agents.keySet()));
 
     stage.surely(() -> client.kv().delete(Keys.APPS + "batch"));
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "1"));
-    stage.await("one web is all that is wanted", () -> runs(client, 1, 0, agents.keySet()));
+    stage.await("web was scaled down to 1 task and batch was deleted", () -> runs(client, 1, 0, agents.keySet()));
   }
 
   private static String awaitLeader(Stage stage, Map<String, Controller> controllers)
       throws Exception {
     stage.await(
-        "a controller leads", () -> controllers.values().stream().anyMatch(Controller::isLeading));
+        "a controller was elected leader", () -> controllers.values().stream().anyMatch(Controller::isLeading));
     return controllers.entrySet().stream()
         .filter(controller -> controller.getValue().isLeading())
         .map(Map.Entry::getKey)
@@ -82,7 +81,9 @@ public final class OrchestratorStory implements Story {
         .orElseGet(() -> controllers.keySet().iterator().next());
   }
 
-  /** Whether exactly these tasks run, on living agents that they are assigned to. */
+  /**
+ * Returns whether exactly the given numbers of tasks are running on their assigned, live agents.
+ */
   private static boolean runs(KeelsonClient client, int web, int batch, Set<String> living) {
     Map<String, String> running = read(client, Keys.RUNNING);
     return running.equals(read(client, Keys.TASKS))

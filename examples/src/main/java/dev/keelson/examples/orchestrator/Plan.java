@@ -7,28 +7,36 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Computes the steps from the actual to the wanted state. A pure function. */
+/**
+ * Computes the steps that lead from the actual state to the desired state, without side effects.
+ */
 public final class Plan {
   private Plan() {}
 
-  /** One change of the task with this name. */
+  /**
+ * A change to one task.
+ */
   public sealed interface Step {
     String task();
 
-    /** Assigns the task, which was new or a dead agent's, to this agent. */
+    /**
+ * Assigns a new task, or a task of a failed agent, to the given agent.
+ */
     record Assign(String task, String agent) implements Step {}
 
-    /** Removes a task that is not wanted any more. */
+    /**
+ * Removes a task that is no longer desired.
+ */
     record Remove(String task) implements Step {}
   }
 
   /**
-   * Moves tasks of dead agents to those with the fewest tasks; leaves all others in place.
-   *
-   * @param wanted replicas by the name of their application
-   * @param agents those that live
-   * @param tasks the agent of each task, living or dead
-   */
+ * Returns the steps that remove unwanted tasks, and assign new tasks and the tasks of failed agents to the least loaded agents. Other tasks are not moved.
+ *
+ * @param wanted the desired number of replicas, by application name
+ * @param agents the live agents
+ * @param tasks the agent to which each task is assigned, whether or not that agent is alive
+ */
   public static List<Step> of(
       Map<String, Integer> wanted, Set<String> agents, Map<String, String> tasks) {
     var steps = new ArrayList<Step>();

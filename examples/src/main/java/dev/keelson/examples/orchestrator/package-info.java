@@ -1,4 +1,6 @@
-/** An orchestrator: the wanted state is in the store, and controllers make it true. */
+/**
+ * An orchestrator whose controllers reconcile running tasks with the desired state in the store.
+ */
 @NullMarked
 package dev.keelson.examples.orchestrator;
 

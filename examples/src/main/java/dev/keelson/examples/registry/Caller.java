@@ -8,18 +8,24 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Chooses among a service's listed instances in turn. Thread-safe. */
+/**
+ * Selects the registered instances of a service in round-robin order. This class is thread-safe.
+ */
 public final class Caller implements AutoCloseable {
   private final Cache<String> instances;
   private final AtomicInteger turn = new AtomicInteger();
 
-  /** Begins to follow the service's instances; choosing one needs no network afterwards. */
+  /**
+ * Starts watching the service's instances. Selecting an instance then needs no network request.
+ */
   public Caller(KeelsonClient client, String service) {
     this.instances =
         new ServiceRegistry<>(client, "services", Codec.UTF8).discover(service).start();
   }
 
-  /** The next address in turn; empty if there is no instance. */
+  /**
+ * Returns the next address, or an empty optional if no instance is registered.
+ */
   public Optional<String> next() {
     var addresses = addresses();
     return addresses.isEmpty()
@@ -27,7 +33,9 @@ public final class Caller implements AutoCloseable {
         : Optional.of(addresses.get(Math.floorMod(turn.getAndIncrement(), addresses.size())));
   }
 
-  /** All listed addresses, in the order of the instances' names. */
+  /**
+ * Returns all registered addresses, ordered by instance name.
+ */
   public List<String> addresses() {
     return List.copyOf(instances.snapshot().values());
   }

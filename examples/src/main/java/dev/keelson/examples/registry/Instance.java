@@ -6,29 +6,35 @@ import dev.keelson.client.LeasedKey;
 import dev.keelson.client.recipe.ServiceRegistry;
 import java.time.Duration;
 
-/** One process of a service, listed in the registry while it lives. */
+/**
+ * An instance of a service, which is registered as long as it is running.
+ */
 public final class Instance implements AutoCloseable {
   private final KeelsonClient client;
   private final LeasedKey listing;
 
   /**
-   * Lists the instance.
-   *
-   * @param client used by this instance only; closed with it
-   * @param ttl how long it stays listed after it has died
-   */
+ * Registers the instance.
+ *
+ * @param client a dedicated client, which is closed with the instance
+ * @param ttl how long the instance remains registered after a crash
+ */
   public Instance(KeelsonClient client, String service, String name, String address, Duration ttl) {
     this.client = client;
     this.listing =
         new ServiceRegistry<>(client, "services", Codec.UTF8).register(service, name, address, ttl);
   }
 
-  /** Ends like a process that crashes: without unregistering. */
+  /**
+ * Simulates a crash, without deregistering.
+ */
   public void crash() {
     client.close();
   }
 
-  /** Unregisters: the instance is not listed any more when this returns. */
+  /**
+ * Deregisters the instance and closes its client.
+ */
   @Override
   public void close() {
     listing.close();

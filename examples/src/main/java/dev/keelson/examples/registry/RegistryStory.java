@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Two services, one of which fails over, while a member of the store is killed. */
+/**
+ * Discovers two services, one of which fails over while a cluster member is killed.
+ */
 public final class RegistryStory implements Story {
   private static final Duration TTL = Duration.ofSeconds(5);
 
@@ -20,27 +22,27 @@ public final class RegistryStory implements Story {
         var _ = instance(stage, "billing", "1", "10.0.2.1:80")) {
       var second = instance(stage, "billing", "2", "10.0.2.2:80");
       stage.await(
-          "both services are found: billing twice, shipping once",
+          "discovered 2 billing instances and 1 shipping instance",
           () -> billing.addresses().size() == 2 && shipping.addresses().size() == 1);
 
       stage.killLeader();
       second.crash();
-      stage.say("the second process of billing crashes at the same time");
+      stage.say("billing instance 2 crashed at the same time");
       stage.await(
-          "callers of billing go to the first one alone",
+          "billing requests now go only to instance 1",
           () -> billing.addresses().equals(List.of("10.0.2.1:80")));
       stage.await(
-          "shipping was there all the time, or is again",
+          "the shipping instance is registered after the failover",
           () -> shipping.next().equals(Optional.of("10.0.1.1:80")));
 
       stage.cluster().restore();
       try (var _ = instance(stage, "billing", "3", "10.0.2.3:80")) {
         stage.await(
-            "a third process of billing takes its share",
+            "billing instance 3 registered and receives requests",
             () -> billing.addresses().equals(List.of("10.0.2.1:80", "10.0.2.3:80")));
       }
       stage.await(
-          "it leaves in order, and is asked no more", () -> billing.addresses().size() == 1);
+          "billing instance 3 shut down and was deregistered", () -> billing.addresses().size() == 1);
     }
   }
 

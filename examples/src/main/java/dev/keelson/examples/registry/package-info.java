@@ -1,4 +1,6 @@
-/** Services that discover each other. */
+/**
+ * Service registration and discovery.
+ */
 @NullMarked
 package dev.keelson.examples.registry;
 

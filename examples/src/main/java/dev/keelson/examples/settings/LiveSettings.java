@@ -10,8 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Settings that change together in all programs that follow them: no program sees a mix of old and
- * new ones. Reads are from memory. Thread-safe.
+ * Settings that are updated atomically in all subscribed applications, so that no application sees a mix of old and new values. Reads are served from memory. This class is thread-safe.
  */
 public final class LiveSettings implements AutoCloseable {
   private final DoubleBufferedConfiguration configuration;
@@ -19,13 +18,17 @@ public final class LiveSettings implements AutoCloseable {
       new AtomicReference<>(new Published(0, Map.of()));
   private final Watcher watcher;
 
-  /** Loads the present settings, if there are any. */
+  /**
+ * Loads the current settings, if any, and subscribes to updates.
+ */
   public LiveSettings(KeelsonClient client, String name) {
     this.configuration = new DoubleBufferedConfiguration(client, name);
     this.watcher = configuration.follow(current::set);
   }
 
-  /** All settings, as they were published together. */
+  /**
+ * Returns all settings of the most recently received version.
+ */
   public Published current() {
     return current.get();
   }
@@ -34,7 +37,9 @@ public final class LiveSettings implements AutoCloseable {
     return Optional.ofNullable(current().entries().get(setting)).map(Bytes::utf8);
   }
 
-  /** Publishes these settings to all programs that follow them. */
+  /**
+ * Publishes the given settings to all subscribed applications.
+ */
   public void publish(Map<String, Bytes> settings) {
     configuration.publish(settings);
   }

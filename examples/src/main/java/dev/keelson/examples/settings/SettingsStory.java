@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Two programs follow settings and must never see a mix of versions, while a member is killed. */
+/**
+ * Two applications share settings and never see a mix of versions, even when a cluster member is killed.
+ */
 public final class SettingsStory implements Story {
   private static final int SETTINGS = 150;
   private static final int VERSIONS = 5;
@@ -26,7 +28,7 @@ public final class SettingsStory implements Story {
         String all = "version " + version;
         stage.surely(() -> publisher.publish(settings(all)));
         stage.await(
-            "the other program sees %d settings of %s".formatted(SETTINGS, all),
+            "the subscriber received all %d settings of %s".formatted(SETTINGS, all),
             () -> {
               requireNoMix(follower);
               return follower.get("setting-0").equals(Optional.of(all));
@@ -47,7 +49,7 @@ public final class SettingsStory implements Story {
     Map<String, Bytes> seen = follower.current().entries();
     boolean whole = seen.isEmpty() || seen.size() == SETTINGS;
     if (!whole || new HashSet<>(seen.values()).size() > 1) {
-      throw new IllegalStateException("a mix of settings: " + seen);
+      throw new IllegalStateException("found settings from different versions: " + seen);
     }
   }
 }

@@ -1,4 +1,6 @@
-/** Settings that change while programs run. */
+/**
+ * Configuration that is updated at run time.
+ */
 @NullMarked
 package dev.keelson.examples.settings;
 

@@ -15,10 +15,9 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Does jobs 1, 2, 3, ... in order, each exactly once, while other workers stand by to take over
- * when it dies. The result of a job is written in one transaction with the job's number and a guard
- * of its leadership. So a worker that was paused and replaced without noticing it does nothing
- * twice.
+ * A worker that processes numbered jobs in order and exactly once, while other workers are on standby for failover.
+ *
+ * <p>The worker writes each result and its job number in one transaction that is conditional on its leadership. A worker that was paused and replaced without noticing therefore cannot repeat a job.
  */
 public final class Worker implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Worker.class.getName());
@@ -32,11 +31,11 @@ public final class Worker implements AutoCloseable {
   private volatile boolean stopped;
 
   /**
-   * Starts to work, or to stand by.
-   *
-   * @param client used by this worker only; closed with it
-   * @param ttl how long its death may go unnoticed
-   */
+ * Starts the worker, as the leader or on standby.
+ *
+ * @param client a dedicated client, which is closed with the worker
+ * @param ttl the maximum time until a crash is detected
+ */
   public Worker(KeelsonClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
@@ -50,7 +49,7 @@ public final class Worker implements AutoCloseable {
           var leadership = new Election(client, "work/leader").campaign(session, Bytes.of(name))) {
         work(leadership);
       } catch (KeelsonException e) {
-        LOG.log(Level.INFO, "{0} stands by again: {1}", name, e.getMessage());
+        LOG.log(Level.INFO, "{0} is returning to standby: {1}", name, e.getMessage());
         LockSupport.parkNanos(PAUSE_NANOS);
       } catch (InterruptedException e) {
         return;
@@ -76,14 +75,18 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /** Ends like a process that crashes: another worker leads when its lease ends. */
+  /**
+ * Simulates a crash. Another worker takes over when this worker's lease expires.
+ */
   public void crash() {
     stopped = true;
     client.close();
     thread.interrupt();
   }
 
-  /** Resigns, so that another worker takes over at once. */
+  /**
+ * Resigns, so that another worker takes over immediately.
+ */
   @Override
   public void close() {
     stopped = true;

@@ -14,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** One of three workers does the jobs; it dies, and so does a member of the store. */
+/**
+ * One of three workers processes jobs. That worker crashes, and then a cluster member is killed.
+ */
 public final class WorkerStory implements Story {
   private static final Duration TTL = Duration.ofSeconds(5);
   private static final String JOBS = "work/jobs/";
@@ -26,16 +28,16 @@ public final class WorkerStory implements Story {
       workers.put(name, new Worker(stage.client(), name, TTL));
     }
     try (var client = stage.client()) {
-      stage.await("one of three workers has done five jobs", () -> done(client).size() >= 5);
+      stage.await("the active worker completed five jobs", () -> done(client).size() >= 5);
 
       String working = last(client);
-      stage.say("it is " + working + ", and crashes");
+      stage.say("crashing the active worker (" + working + ")");
       requireNonNull(workers.remove(working)).crash();
-      stage.await("another one works", () -> !last(client).equals(working));
+      stage.await("a standby worker took over", () -> !last(client).equals(working));
 
       int before = done(client).size();
       stage.killLeader();
-      stage.await("work goes on", () -> done(client).size() > before);
+      stage.await("jobs continue after the cluster's failover", () -> done(client).size() > before);
     } finally {
       for (var worker : workers.values()) {
         worker.close();
@@ -43,7 +45,7 @@ public final class WorkerStory implements Story {
     }
     try (var client = stage.client()) {
       requireEachJobOnce(done(client));
-      stage.say("every job was done, each once, in its order");
+      stage.say("every job was completed exactly once and in order");
     }
   }
 
@@ -70,7 +72,7 @@ public final class WorkerStory implements Story {
     }
     var inOrderOfTime = List.copyOf(byRevision.values());
     if (!wrong.isEmpty() || !inOrderOfTime.equals(inOrderOfTime.stream().sorted().toList())) {
-      throw new IllegalStateException("jobs left out, done twice or out of order: " + wrong);
+      throw new IllegalStateException("jobs were skipped, repeated or completed out of order: " + wrong);
     }
   }
 }

@@ -1,4 +1,6 @@
-/** Work that one of several processes does at a time. */
+/**
+ * Leader election among workers, of which one is active at a time.
+ */
 @NullMarked
 package dev.keelson.examples.worker;
 

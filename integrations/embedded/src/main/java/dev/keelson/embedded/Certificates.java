@@ -41,7 +41,7 @@ final class Certificates implements AutoCloseable {
       Path directory = data.map(root -> root.resolve("tls")).or(() -> temporary).orElseThrow();
       return new Certificates(CertificateDirectory.open(directory, Instant.now()), temporary);
     } catch (IOException | TlsException e) {
-      throw new EmbeddedException("no certificates: " + e.getMessage(), e);
+      throw new EmbeddedException("failed to create TLS certificates: " + e.getMessage(), e);
     }
   }
 
@@ -66,7 +66,7 @@ final class Certificates implements AutoCloseable {
           "peer-trusted-ca-file", authority,
           "peer-client-cert-auth", "true");
     } catch (IOException e) {
-      throw new EmbeddedException("no certificate for " + member + ": " + e.getMessage(), e);
+      throw new EmbeddedException("failed to create a TLS certificate for " + member + ": " + e.getMessage(), e);
     }
   }
 

@@ -3,10 +3,10 @@ package dev.keelson.embedded;
 import java.nio.file.Path;
 
 /**
- * Files in PEM with which a client connects to a cluster with TLS, for {@code
- * Tls.trusting(authority).showing(certificate, key)}. Its user is {@code root} once authentication
- * is on.
+ * The PEM files that a client needs to connect to an embedded cluster with TLS. Pass them to {@code Tls.trusting(authority).showing(certificate, key)}. When authentication is enabled, the certificate identifies the user {@code root}.
  *
- * @param authority has signed the members' certificates
+ * @param authority the CA certificate that signed the members' certificates
+ * @param certificate the client certificate
+ * @param key the client's private key
  */
 public record ClientCertificate(Path authority, Path certificate, Path key) {}

@@ -11,10 +11,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Members of one cluster in this JVM: the servers of production on ports of loopback, with their
- * disks in memory or in a directory. They may be stopped, killed, paused and cut off from each
- * other, one by one, and come back with the data they had. Members are numbered from 0.
- * Thread-safe.
+ * A Keelson cluster that runs in this JVM. The members run the production server code on loopback ports, and store their data in memory or in a directory. This class is thread-safe.
+ *
+ * <p>You can stop, kill, pause and partition individual members. A restarted member keeps its data. Members are numbered from 0.
  *
  * <pre>{@code
  * try (var cluster = EmbeddedCluster.start(3);
@@ -49,12 +48,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     this.patienceNanos = patienceNanos;
   }
 
-  /** Starts this many members in memory; returns when they serve requests. */
+  /**
+ * Starts an in-memory cluster with the given number of members, and waits until it serves requests.
+ */
   public static EmbeddedCluster start(int members) {
     return builder().members(members).start();
   }
 
-  /** A cluster of one member in memory, unless the builder changes that. */
+  /**
+ * Returns a builder, which by default creates an in-memory cluster with one member.
+ */
   public static EmbeddedClusterBuilder builder() {
     return new EmbeddedClusterBuilder();
   }
@@ -68,9 +71,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
-   * The client ports in the order of the members, up or not: as {@code host:port}, and as URLs of
-   * scheme {@code https} with TLS.
-   */
+ * Returns the client endpoints of all members, whether or not they are running, in member order. Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
+ */
   public List<String> endpoints() {
     return endpoints;
   }
@@ -79,7 +81,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return endpoints.get(member);
   }
 
-  /** With which clients connect; empty without TLS. */
+  /**
+ * Returns the certificate files that clients need, or an empty optional if TLS is disabled.
+ */
   public Optional<ClientCertificate> clientCertificate() {
     return certificates.map(Certificates::client);
   }
@@ -88,15 +92,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     return members.size();
   }
 
-  /** Whether the member was started and neither stopped nor killed since. */
+  /**
+ * Returns whether the member is running. A paused member counts as running.
+ */
   public boolean isUp(int member) {
     return members.get(member).isUp();
   }
 
   /**
-   * The leader that a majority follows, by the state of the members that are up and not paused;
-   * empty if there is none.
-   */
+ * Returns the number of the leader that a majority follows, or an empty optional if there is none. Only running members that are not paused are considered.
+ */
   public OptionalInt leader() {
     return IntStream.range(0, size()).filter(this::isFollowedByMost).findFirst();
   }
@@ -115,15 +120,23 @@ public final class EmbeddedCluster implements AutoCloseable {
     return followers > size() / 2;
   }
 
-  /** Waits for a leader that a majority follows. */
+  /**
+ * Waits until a majority follows one leader, and returns that leader's number.
+ *
+ * @throws EmbeddedException if the timeout expires or the thread is interrupted
+ */
   public int awaitLeader() {
     await("leader", () -> leader().isPresent(), () -> true);
     return leader().orElseGet(this::awaitLeader);
   }
 
-  /** Waits until every member that is up and not paused knows the leader and all others. */
+  /**
+ * Waits until every running member that is not paused knows the leader and all other members.
+ *
+ * @throws EmbeddedException if the timeout expires or the thread is interrupted
+ */
   public void awaitServing() {
-    await("cluster that serves", () -> leader().isPresent(), this::allServe);
+    await("ready cluster", () -> leader().isPresent(), this::allServe);
   }
 
   private boolean allServe() {
@@ -146,7 +159,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     while (!first.get() || !then.get()) {
       if (System.nanoTime() - deadline > 0) {
         throw new EmbeddedException(
-            "no %s in time: %s"
+            "timed out waiting for a %s; member status: %s"
                 .formatted(what, members.stream().map(EmbeddedMember::status).toList()));
       }
       if (Thread.interrupted()) {
@@ -157,28 +170,30 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /** Shuts the member down in order: a leader transfers its leadership first. */
+  /**
+ * Shuts a member down gracefully. A leader transfers its leadership first.
+ */
   public void stop(int member) {
     members.get(member).stop();
   }
 
   /**
-   * Ends the member at once: leadership is not transferred, and calls are broken off. As when a
-   * process is killed, and not the machine, what the member wrote to its disk remains.
-   */
+ * Stops a member abruptly, without transferring leadership or completing calls. This simulates a process crash, not a power failure, so everything that the member wrote to its disk is kept.
+ */
   public void kill(int member) {
     members.get(member).kill();
   }
 
-  /** Starts a stopped or killed member again, with its data and on its port. */
+  /**
+ * Restarts a stopped or killed member with its previous data and ports.
+ */
   public void restart(int member) {
     members.get(member).start();
   }
 
   /**
-   * Restarts all members that are down, resumes paused ones, heals all cuts, and waits until all
-   * serve.
-   */
+ * Heals all partitions, resumes paused members, restarts stopped members, and waits until all members serve requests.
+ */
   public void restore() {
     heal();
     members.forEach(EmbeddedMember::resume);
@@ -187,9 +202,8 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
-   * Stops all threads of the member and keeps its connections open, as SIGSTOP does to a process.
-   * The clock goes on.
-   */
+ * Suspends all threads of a member and keeps its connections open, like SIGSTOP. The member's clock keeps running.
+ */
   public void pause(int member) {
     members.get(member).pause();
   }
@@ -198,17 +212,23 @@ public final class EmbeddedCluster implements AutoCloseable {
     members.get(member).resume();
   }
 
-  /** Cuts one direction: messages from one member to the other are lost. */
+  /**
+ * Drops all messages from one member to another, in that direction only.
+ */
   public void cut(int from, int to) {
     links.cut(id(from), id(to));
   }
 
-  /** Cuts the member off from all others, in both directions; its clients still reach it. */
+  /**
+ * Partitions a member from all other members, in both directions. Clients can still reach it.
+ */
   public void isolate(int member) {
     partition(List.of(member));
   }
 
-  /** Cuts these members off from the rest, in both directions. */
+  /**
+ * Partitions the given members from the remaining members, in both directions.
+ */
   public void partition(Collection<Integer> side) {
     for (int one = 0; one < size(); one++) {
       for (int other = 0; other < size(); other++) {
@@ -219,12 +239,16 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /** Ends all cuts. */
+  /**
+ * Heals all partitions and cut links.
+ */
   public void heal() {
     links.heal();
   }
 
-  /** The number of messages lost by cuts. A test whose cuts lost none has tested nothing. */
+  /**
+ * Returns the number of messages dropped by partitions and cut links. A test can use it to verify that a partition had an effect.
+ */
   public long lostMessages() {
     return links.lostMessages();
   }
@@ -233,7 +257,9 @@ public final class EmbeddedCluster implements AutoCloseable {
     return members.get(member).id();
   }
 
-  /** Ends all members at once. Data in memory is gone then. */
+  /**
+ * Stops all members immediately. In-memory data is discarded.
+ */
   @Override
   public void close() {
     members.forEach(EmbeddedMember::kill);

@@ -1,6 +1,8 @@
 package dev.keelson.embedded;
 
-/** A member of an embedded cluster did not start, stop or serve as requested. */
+/**
+ * Thrown if a member of an embedded cluster fails to start, stop or serve requests.
+ */
 public final class EmbeddedException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -56,7 +56,7 @@ final class EmbeddedMember {
       id = started.status().id();
       server = started;
     } catch (StartException e) {
-      throw new EmbeddedException(name() + " does not start: " + e.getMessage(), e);
+      throw new EmbeddedException(name() + " failed to start: " + e.getMessage(), e);
     }
   }
 
@@ -96,7 +96,7 @@ final class EmbeddedMember {
             });
     try {
       if (!standing.tryAcquire(loops, STANDS_WITHIN_SECONDS, TimeUnit.SECONDS)) {
-        throw new EmbeddedException(name() + " cannot be paused");
+        throw new EmbeddedException(name() + " did not pause within the timeout");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -50,7 +50,7 @@ final class Links implements PeerFilter {
   private PeerListener listener(long member) {
     var listener = members.get(member);
     if (listener == null) {
-      throw new IllegalArgumentException("no member " + Long.toHexString(member));
+      throw new IllegalArgumentException("unknown member " + Long.toHexString(member));
     }
     return listener;
   }

@@ -26,7 +26,7 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
             .orElseGet(() -> IntStream.range(0, 2 * members).mapToObj(_ -> 0).toList());
     if (known.size() != 2 * members) {
       throw new IllegalArgumentException(
-          "%s holds %d members, not %d"
+          "%s contains the data of %d members, but %d were requested"
               .formatted(directory.orElseThrow(), known.size() / 2, members));
     }
     var ports = reserve(known);
@@ -54,7 +54,7 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(file + " does not hold ports", e);
+      throw new IllegalArgumentException(file + " is corrupt: expected one port number per line", e);
     }
   }
 

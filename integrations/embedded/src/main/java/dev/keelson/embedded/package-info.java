@@ -1,4 +1,6 @@
-/** A cluster inside another program: for its tests, its demonstrations, or its own state. */
+/**
+ * Runs a Keelson cluster inside an application, for tests, demonstrations or the application's own state.
+ */
 @NullMarked
 package dev.keelson.embedded;
 

@@ -7,8 +7,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A member in a container. It is a whole cluster by itself; for several members use {@link
- * KeelsonContainerCluster}. It serves once {@link #start} has returned.
+ * A container that runs a single-member Keelson cluster. The member serves requests when {@link #start} returns. For several members, use {@link KeelsonContainerCluster}.
  *
  * <pre>{@code
  * try (var store = new KeelsonContainer()) {
@@ -18,19 +17,25 @@ import org.testcontainers.utility.DockerImageName;
  * }</pre>
  */
 public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
-  /** The image that {@code docker compose build} creates from this project's Dockerfile. */
+  /**
+ * The default image name. {@code docker compose build} builds this image from Keelson's Dockerfile.
+ */
   public static final String IMAGE = "keelson:local";
 
   static final int CLIENT_PORT = 2379;
   static final int PEER_PORT = 2380;
   private static final Duration STARTS_WITHIN = Duration.ofMinutes(2);
 
-  /** A member of the image {@link #IMAGE}. */
+  /**
+ * Creates a container from the default image, {@link #IMAGE}.
+ */
   public KeelsonContainer() {
     this(DockerImageName.parse(IMAGE));
   }
 
-  /** A member of another image that was built from this project's Dockerfile. */
+  /**
+ * Creates a container from the given image, which must be built from Keelson's Dockerfile.
+ */
   public KeelsonContainer(DockerImageName image) {
     super(image);
     withExposedPorts(CLIENT_PORT);
@@ -40,18 +45,17 @@ public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
   }
 
   /**
-   * Sets a flag of the server.
-   *
-   * @param name as in the documentation, without the leading dashes
-   */
+ * Sets a server flag.
+ *
+ * @param name the flag name without leading dashes
+ */
   public KeelsonContainer withFlag(String name, String value) {
     return withEnv("KEELSON_" + name.toUpperCase(Locale.ROOT).replace('-', '_'), value);
   }
 
   /**
-   * The client endpoint for this machine, as {@code host:port}; known once the container is
-   * started.
-   */
+ * Returns the client endpoint that is reachable from the host, as {@code host:port}. The container must be started.
+ */
   public String endpoint() {
     return getHost() + ":" + getMappedPort(CLIENT_PORT);
   }

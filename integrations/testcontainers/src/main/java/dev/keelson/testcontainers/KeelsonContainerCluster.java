@@ -9,25 +9,29 @@ import org.testcontainers.lifecycle.Startables;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * Several members in containers, on their own network. All serve once {@link #start} has returned.
+ * A Keelson cluster whose members run in containers on a dedicated network. All members serve requests when {@link #start} returns.
  */
 public final class KeelsonContainerCluster implements Startable {
   private final Network network = Network.newNetwork();
   private final List<KeelsonContainer> members;
 
   /**
-   * A cluster of the image {@link KeelsonContainer#IMAGE}.
-   *
-   * @param members their number; an odd one is best
-   */
+ * Creates a cluster from the default image, {@link KeelsonContainer#IMAGE}.
+ *
+ * @param members the number of members, which should be odd
+ */
   public KeelsonContainerCluster(int members) {
     this(DockerImageName.parse(KeelsonContainer.IMAGE), members);
   }
 
-  /** A cluster of another image that was built from this project's Dockerfile. */
+  /**
+ * Creates a cluster from the given image, which must be built from Keelson's Dockerfile.
+ *
+ * @throws IllegalArgumentException if {@code members} is not positive
+ */
   public KeelsonContainerCluster(DockerImageName image, int members) {
     if (members < 1) {
-      throw new IllegalArgumentException("a cluster of " + members);
+      throw new IllegalArgumentException("a cluster needs at least one member, but got " + members);
     }
     String all =
         IntStream.rangeClosed(1, members)
@@ -58,23 +62,31 @@ public final class KeelsonContainerCluster implements Startable {
     return "http://" + host + ":" + KeelsonContainer.PEER_PORT;
   }
 
-  /** Sets a flag of the server for all members. */
+  /**
+ * Sets a server flag for all members.
+ */
   public KeelsonContainerCluster withFlag(String name, String value) {
     members.forEach(member -> member.withFlag(name, value));
     return this;
   }
 
-  /** The containers, for example to pause them; in the order of {@link #endpoints}. */
+  /**
+ * Returns the containers in the order of {@link #endpoints}, for example so that a test can pause one.
+ */
   public List<KeelsonContainer> members() {
     return members;
   }
 
-  /** The client endpoints for this machine, as {@code host:port}. */
+  /**
+ * Returns the client endpoints that are reachable from the host, as {@code host:port}.
+ */
   public List<String> endpoints() {
     return members.stream().map(KeelsonContainer::endpoint).toList();
   }
 
-  /** Starts all members together, since none serves before a majority runs. */
+  /**
+ * Starts all members in parallel, because no member serves requests until a majority is running.
+ */
   @Override
   public void start() {
     Startables.deepStart(members).join();

@@ -1,4 +1,6 @@
-/** Members in containers, for tests. Needs Docker and the image; runs on Java 17 or later. */
+/**
+ * Runs Keelson members in containers with Testcontainers. Requires Java 17 or later, Docker and the Keelson image.
+ */
 @NullMarked
 package dev.keelson.testcontainers;
 

@@ -15,8 +15,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Implements {@link KeelsonCluster}. A cluster lives as long as the annotated class or test, a
- * client as long as the class or test whose method has it as a parameter.
+ * The JUnit extension that implements {@link KeelsonCluster}. A cluster is closed after the annotated class or test. An injected client is closed after the class or test that received it.
  */
 public final class ClusterExtension implements BeforeEachCallback, ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(ClusterExtension.class);
@@ -39,7 +38,7 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
       }
     }
     throw new ParameterResolutionException(
-        "no cluster here: @KeelsonCluster stands on a method, and this belongs to its class");
+        "no cluster is available for a class-level parameter: put @KeelsonCluster on the class");
   }
 
   private static Store store(ExtensionContext context) {

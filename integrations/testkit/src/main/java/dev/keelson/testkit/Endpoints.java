@@ -6,7 +6,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** On a {@code List<String>}: the members' client ports as {@code host:port}, in their order. */
+/**
+ * Marks a {@code List<String>} parameter that receives the members' client endpoints, in member order. Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
+ */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.PARAMETER)

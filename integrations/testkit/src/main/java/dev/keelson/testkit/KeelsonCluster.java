@@ -11,21 +11,11 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Gives the tests of a class, or one test, a Keelson cluster in this JVM, in memory.
+ * Starts an in-memory Keelson cluster in this JVM for a test class or test method.
  *
- * <p>Test methods, lifecycle methods and constructors may have parameters of these types:
+ * <p>Test methods, lifecycle methods and constructors can declare these parameters: <ul> <li>{@link dev.keelson.embedded.EmbeddedCluster}: the cluster, with methods to kill, restart, pause and partition members. <li>{@link dev.keelson.client.KeelsonClient}: a client for all members, which the extension closes. <li>{@code List<String>} annotated with {@link Endpoints}: the client endpoints. </ul>
  *
- * <ul>
- *   <li>{@link dev.keelson.embedded.EmbeddedCluster}: the cluster, with methods to kill, restart,
- *       pause and cut off members;
- *   <li>{@link dev.keelson.client.KeelsonClient}: a client of all members, closed by the extension;
- *   <li>{@code List<String>} with {@link Endpoints}: where the members listen.
- * </ul>
- *
- * <p>On a class, its tests share one cluster: before each of them every member that an earlier one
- * took down is started again, every fault is mended and, unless {@link #keepData} says otherwise,
- * every key is deleted and every lease revoked; so they never run in parallel. On a method, the
- * test has a cluster of its own.
+ * <p>On a method, the annotation gives that test its own cluster. On a class, all tests share one cluster and never run in parallel. Before each test, the extension restarts stopped members and clears all injected faults. It also deletes all keys and revokes all leases, unless {@link #keepData} is set.
  *
  * <pre>{@code
  * @KeelsonCluster(members = 3)
@@ -49,14 +39,17 @@ public @interface KeelsonCluster {
   int members() default 1;
 
   /**
-   * Whether all connections are encrypted. A {@code KeelsonClient} of the extension has what it
-   * needs for that; others take {@link dev.keelson.embedded.EmbeddedCluster#clientCertificate()}.
-   */
+ * Whether to enable TLS for all connections. An injected {@code KeelsonClient} is configured automatically. Other clients need {@link dev.keelson.embedded.EmbeddedCluster#clientCertificate()}.
+ */
   boolean tls() default false;
 
-  /** Flags of the server for all members, as {@code "auto-compaction-retention=1h"}. */
+  /**
+ * The server flags for all members, each as {@code name=value}, such as {@code "auto-compaction-retention=1h"}.
+ */
   String[] flags() default {};
 
-  /** Whether tests of the class see the data of earlier ones. */
+  /**
+ * Whether to keep keys and leases between the tests of a class.
+ */
   boolean keepData() default false;
 }

@@ -28,7 +28,7 @@ final class OpenCluster implements AutoCloseable {
     for (String flag : wanted.flags()) {
       int equals = flag.indexOf('=');
       if (equals < 1) {
-        throw new IllegalArgumentException("a flag has the form name=value: " + flag);
+        throw new IllegalArgumentException("invalid flag, expected name=value: " + flag);
       }
       builder.flag(flag.substring(0, equals), flag.substring(equals + 1));
     }

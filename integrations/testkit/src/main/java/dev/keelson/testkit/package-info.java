@@ -1,6 +1,5 @@
 /**
- * JUnit support for tests of services that use the store: a cluster for each class or test, and
- * faults for it.
+ * A JUnit extension that provides a Keelson cluster, with fault injection, to each test class or test method.
  */
 @NullMarked
 package dev.keelson.testkit;
