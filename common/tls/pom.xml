@@ -22,11 +22,5 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
-    <!-- Optional: for short programs, which bring it with them. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-classes</artifactId>
-      <optional>true</optional>
-    </dependency>
   </dependencies>
 </project>

@@ -69,7 +69,6 @@ final class ConnectionSocket {
 
   private void write() {
     try (Socket connected = connect()) {
-      socket = connected;
       if (closed) {
         return;
       }
@@ -109,6 +108,8 @@ final class ConnectionSocket {
         candidate.setSoTimeout(timeout);
         Socket secured = target.security().over(candidate, target.host(), target.port());
         candidate.setSoTimeout(0);
+        // Closing a TLS socket would wait for a blocked write.
+        socket = candidate;
         return secured;
       } catch (IOException e) {
         closeQuietly(candidate);

@@ -75,7 +75,20 @@ final class CertifiedHosts {
     return names.stream().anyMatch(pattern -> matches(pattern, name));
   }
 
-  static boolean matches(String pattern, String name) {
+  /** Like {@link #cover} for a DNS name, but without Netty, which commands do not load. */
+  static boolean coversName(X509Certificate certificate, String host) {
+    try {
+      var all = certificate.getSubjectAlternativeNames();
+      return all != null
+          && all.stream()
+              .filter(entry -> entry.get(0).equals(DNS_NAME))
+              .anyMatch(entry -> matches(normal(String.valueOf(entry.get(1))), normal(host)));
+    } catch (CertificateParsingException e) {
+      return false;
+    }
+  }
+
+  private static boolean matches(String pattern, String name) {
     if (!pattern.startsWith("*.")) {
       return pattern.equals(name);
     }

@@ -7,6 +7,9 @@ import static java.nio.charset.StandardCharsets.UTF_16LE;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
  * The parts of a file in PEM, or the only part of one in DER. Text between the parts is passed over
@@ -36,6 +39,36 @@ final class PemFile {
       return List.of(new PemPart(PemPart.DER, 1, false, file.bytes()));
     }
     return new PemFile(file).parts();
+  }
+
+  /**
+   * Returns the first part that is DER or has a wanted label. A key is also found in a file that is
+   * otherwise malformed, or whose line breaks were lost, as when it came from a variable.
+   */
+  static Optional<PemPart> findKey(SourceFile file, Predicate<String> wanted) throws TlsException {
+    try {
+      return parse(file).stream()
+          .filter(part -> part.isDer() || wanted.test(part.label()))
+          .findFirst()
+          .or(() -> findAnywhere(file, wanted));
+    } catch (TlsException e) {
+      return Optional.of(findAnywhere(file, wanted).orElseThrow(() -> e));
+    }
+  }
+
+  private static Optional<PemPart> findAnywhere(SourceFile file, Predicate<String> wanted) {
+    var block =
+        Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([A-Za-z0-9+/=\\s]+)-----END \\1-----");
+    try {
+      return block
+          .matcher(text(file.bytes()))
+          .results()
+          .filter(found -> wanted.test(found.group(1)))
+          .findFirst()
+          .map(found -> new PemPart(found.group(1), 1, false, Base64.getMimeDecoder().decode(found.group(2))));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
   }
 
   private List<PemPart> parts() throws TlsException {
@@ -85,9 +118,9 @@ final class PemFile {
       encrypted = false;
       body.setLength(0);
     } else if (line.startsWith(END)) {
-      throw file.fault("line " + number + " ends a part that has no beginning");
+      throw file.fault("line " + number + " has a PEM END marker without a BEGIN marker");
     } else if (line.chars().anyMatch(c -> c < ' ' && c != '\t' && c != '\f')) {
-      throw file.fault("line " + number + " is neither text nor part of a certificate");
+      throw file.fault("line " + number + " contains binary data");
     }
   }
 
@@ -126,10 +159,10 @@ final class PemFile {
   }
 
   private TlsException unfinished() {
-    return file.fault(described() + " has no end");
+    return file.fault(described() + " has no END marker");
   }
 
   private String described() {
-    return "the " + label + " that begins in line " + beginsAt;
+    return "the " + label + " at line " + beginsAt;
   }
 }

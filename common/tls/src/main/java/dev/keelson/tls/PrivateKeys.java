@@ -15,7 +15,7 @@ import java.util.Map;
  * the content, as Go has it, and not in the label.
  */
 final class PrivateKeys {
-  private static final byte[] RSA = Der.oid("1.2.840.113549.1.1.1");
+  static final byte[] RSA = Der.oid("1.2.840.113549.1.1.1");
   private static final byte[] EC = Der.oid("1.2.840.10045.2.1");
 
   /** By the object identifier in PKCS #8: the names of Java's key factories. */
@@ -31,12 +31,8 @@ final class PrivateKeys {
 
   /** The first private key of a file, which may hold certificates too. */
   static PrivateKey read(SourceFile file) throws TlsException {
-    for (PemPart part : PemFile.parse(file)) {
-      if (part.isDer() || part.label().endsWith("PRIVATE KEY")) {
-        return read(file, part);
-      }
-    }
-    throw file.fault("no private key found");
+    var part = PemFile.findKey(file, label -> label.endsWith("PRIVATE KEY"));
+    return read(file, part.orElseThrow(() -> file.fault("no private key found")));
   }
 
   private static PrivateKey read(SourceFile file, PemPart part) throws TlsException {
@@ -83,19 +79,24 @@ final class PrivateKeys {
    */
   private static PrivateKey make(SourceFile file, byte[] algorithm, byte[] key)
       throws TlsException, IOException {
+    try {
+      byte[] pkcs8 = Der.sequence(Der.integer(0), algorithm, Der.octets(key));
+      return factory(file, algorithm).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
+    } catch (GeneralSecurityException e) {
+      throw file.fault("invalid private key: " + e.getMessage(), e);
+    }
+  }
+
+  /** Returns the key factory for a DER-encoded algorithm identifier. */
+  static KeyFactory factory(SourceFile file, byte[] algorithm)
+      throws TlsException, IOException, GeneralSecurityException {
     byte[] oid = DerElement.of(algorithm).children().get(0).encoded();
-    String name =
+    return KeyFactory.getInstance(
         ALGORITHMS.entrySet().stream()
             .filter(entry -> Arrays.equals(entry.getValue(), oid))
             .map(Map.Entry::getKey)
             .findFirst()
-            .orElseThrow(() -> file.fault("unsupported private key algorithm, expected RSA, EC or Ed25519"));
-    try {
-      byte[] pkcs8 = Der.sequence(Der.integer(0), algorithm, Der.octets(key));
-      return KeyFactory.getInstance(name).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-    } catch (GeneralSecurityException e) {
-      throw file.fault("invalid private key: " + e.getMessage(), e);
-    }
+            .orElseThrow(() -> file.fault("unsupported key algorithm, expected RSA, EC or Ed25519")));
   }
 
   private static TlsException encrypted(SourceFile file) {

@@ -16,7 +16,6 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Creates TLS client sockets with the JDK's TLS implementation, for short-lived programs. The certificate files are read once. This class is thread-safe.
@@ -24,20 +23,12 @@ import org.jspecify.annotations.Nullable;
 public final class TlsSockets {
   private static final String[] PROTOCOLS = {"h2"};
 
-  private final Choice choice;
-  private final Optional<OpenSslSockets> openSsl;
-  private volatile boolean openSslFailed;
+  private final SSLSocketFactory factory;
+  private final boolean verifies;
 
-  // Guarded by this, as making it takes long.
-  private @Nullable SSLSocketFactory factory;
-
-  /** What the user has chosen. */
-  private record Choice(
-      Optional<Path> authorities, Optional<CertificateFiles> own, boolean verifies) {}
-
-  private TlsSockets(Choice choice, Optional<OpenSslSockets> openSsl) {
-    this.choice = choice;
-    this.openSsl = openSsl;
+  private TlsSockets(SSLSocketFactory factory, boolean verifies) {
+    this.factory = factory;
+    this.verifies = verifies;
   }
 
   /**
@@ -51,48 +42,22 @@ public final class TlsSockets {
   public static TlsSockets open(
       Optional<Path> authorities, Optional<CertificateFiles> own, boolean verifies)
       throws TlsException {
-    var choice = new Choice(authorities, own, verifies);
-    boolean trustsTheSystem = verifies && authorities.isEmpty();
-    var openSsl =
-        trustsTheSystem || !OpenSslSockets.load()
-            ? Optional.<OpenSslSockets>empty()
-            : OpenSslSockets.open(
-                verifies ? authorities : Optional.empty(),
-                own,
-                Path.of(System.getProperty("user.home", "")));
-    var sockets = new TlsSockets(choice, openSsl);
-    if (openSsl.isEmpty()) {
-      var unused = sockets.made();
-    }
-    return sockets;
-  }
-
-  private synchronized SSLSocketFactory made() throws TlsException {
-    SSLSocketFactory known = factory;
-    if (known == null) {
-      known = make(choice);
-      factory = known;
-    }
-    return known;
-  }
-
-  private static SSLSocketFactory make(Choice choice) throws TlsException {
     Optional<KeyedCertificate> certificate = Optional.empty();
-    if (choice.own().isPresent()) {
-      var own = choice.own().get();
+    if (own.isPresent()) {
+      var files = own.get();
       certificate =
           Optional.of(
               KeyedCertificate.read(
-                  SourceFile.read(own.certificate()), SourceFile.read(own.key())));
+                  SourceFile.read(files.certificate()), SourceFile.read(files.key())));
     }
     try {
       var trust =
-          choice.verifies()
-              ? trusted(choice.authorities())
+          verifies
+              ? trusted(authorities)
               : new TrustManager[] {new TrustingAll()};
       var context = SSLContext.getInstance("TLS");
       context.init(new KeyManager[] {new OwnKeyManager(certificate)}, trust, null);
-      return context.getSocketFactory();
+      return new TlsSockets(context.getSocketFactory(), verifies);
     } catch (GeneralSecurityException | IOException e) {
       throw new TlsException("failed to initialize TLS: " + e.getMessage(), e);
     }
@@ -114,27 +79,31 @@ public final class TlsSockets {
  * @throws IOException if the handshake fails
  */
   public Socket over(Socket connected, String host, int port) throws IOException {
-    if (openSsl.isPresent() && !openSslFailed) {
-      try {
-        return openSsl.get().over(connected, host);
-      } catch (IOException e) {
-        // The next attempt is the JDK's: it knows more kinds of keys, and says what is wrong.
-        openSslFailed = true;
-        throw e;
-      }
-    }
-    var secured = (SSLSocket) factory().createSocket(connected, host, port, true);
+    var secured = (SSLSocket) factory.createSocket(connected, host, port, true);
     var parameters = secured.getSSLParameters();
     parameters.setApplicationProtocols(PROTOCOLS);
-    if (choice.verifies()) {
+    // The JDK rejects host names with an underscore, which are common for containers.
+    boolean underscore = host.indexOf('_') >= 0;
+    if (verifies && !underscore) {
       parameters.setEndpointIdentificationAlgorithm("HTTPS");
     }
     secured.setSSLParameters(parameters);
     try {
       secured.startHandshake();
+      if (verifies && underscore) {
+        checkName(secured, host);
+      }
       return secured;
     } catch (SSLException e) {
       throw new IOException(reason(e), e);
+    }
+  }
+
+  private static void checkName(SSLSocket secured, String host) throws IOException {
+    var certificate = (X509Certificate) secured.getSession().getPeerCertificates()[0];
+    if (!CertifiedHosts.coversName(certificate, host)) {
+      secured.close();
+      throw new IOException("the server's certificate is not valid for " + host);
     }
   }
 
@@ -156,11 +125,7 @@ public final class TlsSockets {
  * Returns the socket factory, for callers that perform the handshake themselves.
  */
   public SSLSocketFactory factory() {
-    try {
-      return made();
-    } catch (TlsException e) {
-      throw new IllegalStateException("files have changed since they were read", e);
-    }
+    return factory;
   }
 
   /** Accepts every certificate, for tests with servers that have none of their own. */
