@@ -9,7 +9,7 @@
   </parent>
   <artifactId>keelson-tls</artifactId>
   <name>Keelson TLS</name>
-  <description>Certificates, keys and revocation lists from files, as members and clients use them</description>
+  <description>Loads TLS certificates, keys and revocation lists for members and clients</description>
 
   <properties>
     <java.module.name>dev.keelson.tls</java.module.name>

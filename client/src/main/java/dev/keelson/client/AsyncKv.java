@@ -7,7 +7,9 @@ import java.util.function.Function;
 /**
  * The asynchronous form of {@link Kv}. This class is thread-safe.
  *
- * <p>Futures complete on the client's executor, never on its I/O thread, so dependent stages may block. A failed call completes its future with a {@link KeelsonException}. Cancelling a future cancels the call, but a write may still take effect.
+ * <p>Futures complete on the client's executor, never on its I/O thread, so dependent stages may
+ * block. A failed call completes its future with a {@link KeelsonException}. Cancelling a future
+ * cancels the call, but a write may still take effect.
  */
 public final class AsyncKv {
   private final Calls calls;
@@ -18,9 +20,7 @@ public final class AsyncKv {
     this.requests = requests;
   }
 
-  /**
- * Executes an operation and returns a future for its result.
- */
+  /** Executes an operation and returns a future for its result. */
   public <R> CompletableFuture<R> run(Op<R> operation) {
     return calls.startAsync(requests.of(operation));
   }
@@ -38,9 +38,7 @@ public final class AsyncKv {
     return get(Bytes.of(key));
   }
 
-  /**
- * Sets the value of a key and returns a future for the revision of the write.
- */
+  /** Sets the value of a key and returns a future for the revision of the write. */
   public CompletableFuture<Long> put(Bytes key, Bytes value) {
     return run(Put.of(key, value), PutResult::revision);
   }
@@ -49,9 +47,7 @@ public final class AsyncKv {
     return put(Bytes.of(key), Bytes.of(value));
   }
 
-  /**
- * Deletes a key and returns a future that completes with {@code true} if the key existed.
- */
+  /** Deletes a key and returns a future that completes with {@code true} if the key existed. */
   public CompletableFuture<Boolean> delete(Bytes key) {
     return run(Delete.key(key), result -> result.deleted() > 0);
   }

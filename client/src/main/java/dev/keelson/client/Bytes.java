@@ -4,12 +4,11 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /**
- * An immutable byte string, used for keys and values. Byte strings are ordered like the keys in the store: lexicographically, by unsigned byte value.
+ * An immutable byte string, used for keys and values. Byte strings are ordered like the keys in the
+ * store: lexicographically, by unsigned byte value.
  */
 public final class Bytes implements Comparable<Bytes> {
-  /**
- * The empty byte string, which is a valid value but not a valid key.
- */
+  /** The empty byte string, which is a valid value but not a valid key. */
   public static final Bytes EMPTY = new Bytes(ByteString.EMPTY);
 
   private final ByteString content;
@@ -18,30 +17,22 @@ public final class Bytes implements Comparable<Bytes> {
     this.content = content;
   }
 
-  /**
- * Returns the UTF-8 encoding of the given string.
- */
+  /** Returns the UTF-8 encoding of the given string. */
   public static Bytes of(String text) {
     return new Bytes(ByteString.copyFromUtf8(text));
   }
 
-  /**
- * Returns a byte string that contains a copy of the given array.
- */
+  /** Returns a byte string that contains a copy of the given array. */
   public static Bytes copyOf(byte[] array) {
     return new Bytes(ByteString.copyFrom(array));
   }
 
-  /**
- * Returns a byte string that wraps the given content without copying it.
- */
+  /** Returns a byte string that wraps the given content without copying it. */
   public static Bytes of(ByteString content) {
     return content.isEmpty() ? EMPTY : new Bytes(content);
   }
 
-  /**
- * Returns these bytes decoded as UTF-8.
- */
+  /** Returns these bytes decoded as UTF-8. */
   public String utf8() {
     return content.toString(StandardCharsets.UTF_8);
   }
@@ -50,9 +41,7 @@ public final class Bytes implements Comparable<Bytes> {
     return content.toByteArray();
   }
 
-  /**
- * Returns these bytes as a {@link ByteString}, without copying them.
- */
+  /** Returns these bytes as a {@link ByteString}, without copying them. */
   public ByteString toByteString() {
     return content;
   }
@@ -77,9 +66,7 @@ public final class Bytes implements Comparable<Bytes> {
     return plus(of(more));
   }
 
-  /**
- * Returns the bytes that follow the first {@code count} bytes.
- */
+  /** Returns the bytes that follow the first {@code count} bytes. */
   public Bytes from(int count) {
     return of(content.substring(count));
   }
@@ -100,8 +87,9 @@ public final class Bytes implements Comparable<Bytes> {
   }
 
   /**
- * Returns a readable form for logs and error messages: the text if the bytes are valid UTF-8, otherwise hexadecimal digits. Do not use the result as an encoding.
- */
+   * Returns a readable form for logs and error messages: the text if the bytes are valid UTF-8,
+   * otherwise hexadecimal digits. Do not use the result as an encoding.
+   */
   @Override
   public String toString() {
     return content.isValidUtf8() ? content.toStringUtf8() : "0x" + hex();

@@ -111,7 +111,8 @@ final class Calls implements AutoCloseable {
 
   <T> T await(CallFuture<T> future) {
     if (loop.isCurrent()) {
-      throw new IllegalStateException("cannot make a blocking call on the client's I/O thread: it would deadlock");
+      throw new IllegalStateException(
+          "cannot make a blocking call on the client's I/O thread: it would deadlock");
     }
     boolean interrupted = false;
     try {

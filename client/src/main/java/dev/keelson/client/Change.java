@@ -4,13 +4,9 @@ import dev.keelson.api.mvccpb.Event;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A watch event: a put or a deletion of one key.
- */
+/** A watch event: a put or a deletion of one key. */
 public final class Change {
-  /**
- * The type of a change.
- */
+  /** The type of a change. */
   public enum Type {
     PUT,
     DELETE
@@ -45,23 +41,21 @@ public final class Change {
     return current.key();
   }
 
-  /**
- * Returns the revision of this change.
- */
+  /** Returns the revision of this change. */
   public long revision() {
     return current.modRevision();
   }
 
-  /**
- * Returns the key-value pair after a put, or an empty optional for a deletion.
- */
+  /** Returns the key-value pair after a put, or an empty optional for a deletion. */
   public Optional<KeyValue> current() {
     return isPut() ? Optional.of(current) : Optional.empty();
   }
 
   /**
- * Returns the key-value pair before this change. The result is empty if {@link WatchSpec#withPrevious()} was not set, the key did not exist, or the previous revision has been compacted.
- */
+   * Returns the key-value pair before this change. The result is empty if {@link
+   * WatchSpec#withPrevious()} was not set, the key did not exist, or the previous revision has been
+   * compacted.
+   */
   public Optional<KeyValue> previous() {
     return Optional.ofNullable(previous);
   }

@@ -11,9 +11,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A builder for {@link KeelsonClient}. This class is not thread-safe.
- */
+/** A builder for {@link KeelsonClient}. This class is not thread-safe. */
 public final class ClientBuilder {
   private EndpointSource endpoints = EndpointSource.of(List.of());
   private @Nullable Tls tls;
@@ -28,8 +26,9 @@ public final class ClientBuilder {
   ClientBuilder() {}
 
   /**
- * Sets the client endpoints of the members, each as {@code host:port} or as an {@code http} or {@code https} URL.
- */
+   * Sets the client endpoints of the members, each as {@code host:port} or as an {@code http} or
+   * {@code https} URL.
+   */
   public ClientBuilder endpoints(String... fixed) {
     return endpoints(EndpointSource.of(List.of(fixed)));
   }
@@ -43,9 +42,7 @@ public final class ClientBuilder {
     return this;
   }
 
-  /**
- * Sets how often the endpoints are reloaded from their source. The default is one minute.
- */
+  /** Sets how often the endpoints are reloaded from their source. The default is one minute. */
   public ClientBuilder endpointRefresh(Duration interval) {
     timing =
         new Timing(
@@ -57,9 +54,7 @@ public final class ClientBuilder {
     return this;
   }
 
-  /**
- * Enables TLS for all connections.
- */
+  /** Enables TLS for all connections. */
   public ClientBuilder tls(Tls material) {
     this.tls = material;
     return this;
@@ -71,24 +66,21 @@ public final class ClientBuilder {
   }
 
   /**
- * Sets a fixed authentication token, such as an externally signed JWT, to send with every call. The token takes precedence over {@link #credentials} and is never renewed.
- */
+   * Sets a fixed authentication token, such as an externally signed JWT, to send with every call.
+   * The token takes precedence over {@link #credentials} and is never renewed.
+   */
   public ClientBuilder token(String token) {
     this.fixedToken = token;
     return this;
   }
 
-  /**
- * Sets a prefix that the client adds to every key. Reads return only keys with this prefix.
- */
+  /** Sets a prefix that the client adds to every key. Reads return only keys with this prefix. */
   public ClientBuilder namespace(String prefix) {
     this.namespace = new Namespace(Bytes.of(prefix));
     return this;
   }
 
-  /**
- * Sets the timeout of a call, including all retries. The default is 15 seconds.
- */
+  /** Sets the timeout of a call, including all retries. The default is 15 seconds. */
   public ClientBuilder callTimeout(Duration limit) {
     timing =
         new Timing(
@@ -101,8 +93,9 @@ public final class ClientBuilder {
   }
 
   /**
- * Sets the timeout of a single read attempt, after which the client tries another member. The default is 5 seconds.
- */
+   * Sets the timeout of a single read attempt, after which the client tries another member. The
+   * default is 5 seconds.
+   */
   public ClientBuilder readAttemptTimeout(Duration limit) {
     timing =
         new Timing(
@@ -115,11 +108,13 @@ public final class ClientBuilder {
   }
 
   /**
- * Configures keepalive pings on connections that are in use. Servers reject pings that are less than 5 seconds apart.
- *
- * @param silence the idle time after which the client sends a ping; 10 seconds by default
- * @param timeout how long the client waits for the response before it closes the connection; 5 seconds by default
- */
+   * Configures keepalive pings on connections that are in use. Servers reject pings that are less
+   * than 5 seconds apart.
+   *
+   * @param silence the idle time after which the client sends a ping; 10 seconds by default
+   * @param timeout how long the client waits for the response before it closes the connection; 5
+   *     seconds by default
+   */
   public ClientBuilder keepAlive(Duration silence, Duration timeout) {
     timing =
         new Timing(
@@ -132,20 +127,24 @@ public final class ClientBuilder {
   }
 
   /**
- * Sets the executor that runs listeners, subscribers and the dependent stages of futures. The client does not shut the executor down.
- *
- * <p>By default, each task runs on a new virtual thread. If the JVM has no virtual threads, the default is the common pool, and listeners should not block.
- *
- * <p>If the executor has few threads, its tasks must not wait for other work that needs one of those threads, such as a future from {@link Kv#async} or a listener.
- */
+   * Sets the executor that runs listeners, subscribers and the dependent stages of futures. The
+   * client does not shut the executor down.
+   *
+   * <p>By default, each task runs on a new virtual thread. If the JVM has no virtual threads, the
+   * default is the common pool, and listeners should not block.
+   *
+   * <p>If the executor has few threads, its tasks must not wait for other work that needs one of
+   * those threads, such as a future from {@link Kv#async} or a listener.
+   */
   public ClientBuilder executor(Executor callbacks) {
     this.executor = callbacks;
     return this;
   }
 
   /**
- * Sets a custom transport. The supplier is called once for each client that is built. A custom transport is responsible for its own encryption and cannot be combined with {@link #tls}.
- */
+   * Sets a custom transport. The supplier is called once for each client that is built. A custom
+   * transport is responsible for its own encryption and cannot be combined with {@link #tls}.
+   */
   public ClientBuilder transport(Supplier<Transport> source) {
     this.transport = source;
     return this;
@@ -157,10 +156,11 @@ public final class ClientBuilder {
   }
 
   /**
- * Builds the client. This method queries the endpoint source but does not wait for a connection.
- *
- * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, or the TLS configuration is missing, invalid or combined with a custom transport
- */
+   * Builds the client. This method queries the endpoint source but does not wait for a connection.
+   *
+   * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, or the TLS
+   *     configuration is missing, invalid or combined with a custom transport
+   */
   public KeelsonClient build() {
     Executor callbacks = executor == null ? defaultExecutor() : executor;
     Supplier<Transport> source = transport;
@@ -168,7 +168,8 @@ public final class ClientBuilder {
       Tls material = tls;
       source = () -> new NettyTransport(material);
     } else if (tls != null) {
-      throw new IllegalArgumentException("tls() cannot be combined with a custom transport; configure TLS in the transport");
+      throw new IllegalArgumentException(
+          "tls() cannot be combined with a custom transport; configure TLS in the transport");
     }
     var config =
         new ClientConfig(

@@ -1,42 +1,35 @@
 package dev.keelson.client;
 
 /**
- * Receives client events for metrics and tracing. Methods are called on the threads that do the client's work, so implementations must be thread-safe and fast, and must not block or throw.
+ * Receives client events for metrics and tracing. Methods are called on the threads that do the
+ * client's work, so implementations must be thread-safe and fast, and must not block or throw.
  */
 public interface ClientObserver {
-  /**
- * An observer that ignores all events.
- */
+  /** An observer that ignores all events. */
   ClientObserver NONE = new ClientObserver() {};
 
   /**
- * Called on the caller's thread when a call starts.
- *
- * @param method the full gRPC method name, such as {@code etcdserverpb.KV/Put}
- * @return the observation to notify when the call completes
- */
+   * Called on the caller's thread when a call starts.
+   *
+   * @param method the full gRPC method name, such as {@code etcdserverpb.KV/Put}
+   * @return the observation to notify when the call completes
+   */
   default Observation callStarted(String method) {
     return report -> {};
   }
 
   /**
- * Called when the watch stream has failed and the given number of watches resume on a new stream.
- */
+   * Called when the watch stream has failed and the given number of watches resume on a new stream.
+   */
   default void watchersResumed(int watchers) {}
 
-  /**
- * Called when a lease that the client was keeping alive is lost.
- */
+  /** Called when a lease that the client was keeping alive is lost. */
   default void leaseLost(long lease) {}
 
-  /**
- * Receives the outcome of one call.
- */
+  /** Receives the outcome of one call. */
   @FunctionalInterface
   interface Observation {
-    /**
- * Called exactly once, when the call completes.
- */
+    /** Called exactly once, when the call completes. */
     void ended(CallReport report);
   }
 }

@@ -8,9 +8,7 @@ import dev.keelson.api.etcdserverpb.MemberPromoteRequest;
 import dev.keelson.api.etcdserverpb.MemberRemoveRequest;
 import java.util.List;
 
-/**
- * Lists and changes the members of the cluster. This class is thread-safe.
- */
+/** Lists and changes the members of the cluster. This class is thread-safe. */
 public final class Cluster {
   private final Calls calls;
 
@@ -18,9 +16,7 @@ public final class Cluster {
     this.calls = calls;
   }
 
-  /**
- * Returns the current members, using a linearizable read.
- */
+  /** Returns the current members, using a linearizable read. */
   public List<ClusterMember> members() {
     return calls.await(
         new Call<>(
@@ -33,12 +29,12 @@ public final class Cluster {
   }
 
   /**
- * Adds a member to the cluster. You must start the new member afterwards.
- *
- * @param peerUrls the peer URLs of the new member
- * @param learner whether to add the member as a non-voting learner
- * @return the new member, with its assigned ID
- */
+   * Adds a member to the cluster. You must start the new member afterwards.
+   *
+   * @param peerUrls the peer URLs of the new member
+   * @param learner whether to add the member as a non-voting learner
+   * @return the new member, with its assigned ID
+   */
   public ClusterMember add(List<String> peerUrls, boolean learner) {
     return calls.await(
         new Call<>(
@@ -51,10 +47,10 @@ public final class Cluster {
   }
 
   /**
- * Promotes a learner to a voting member and returns the resulting member list.
- *
- * @throws InvalidRequestException if the learner has not caught up with the leader
- */
+   * Promotes a learner to a voting member and returns the resulting member list.
+   *
+   * @throws InvalidRequestException if the learner has not caught up with the leader
+   */
   public List<ClusterMember> promote(long member) {
     return calls.await(
         new Call<>(
@@ -66,9 +62,7 @@ public final class Cluster {
             response -> members(response.getMembersList())));
   }
 
-  /**
- * Permanently removes a member and returns the remaining members.
- */
+  /** Permanently removes a member and returns the remaining members. */
   public List<ClusterMember> remove(long member) {
     return calls.await(
         new Call<>(

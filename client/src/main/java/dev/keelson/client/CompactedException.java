@@ -2,9 +2,7 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/**
- * Thrown if the requested revision has been compacted.
- */
+/** Thrown if the requested revision has been compacted. */
 public final class CompactedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 
@@ -15,9 +13,7 @@ public final class CompactedException extends DefiniteException {
     this.compactedRevision = compactedRevision;
   }
 
-  /**
- * Returns the oldest revision that can still be read, or 0 if the server did not report it.
- */
+  /** Returns the oldest revision that can still be read, or 0 if the server did not report it. */
   public long compactedRevision() {
     return compactedRevision;
   }

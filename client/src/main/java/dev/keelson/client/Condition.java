@@ -4,9 +4,7 @@ import dev.keelson.api.etcdserverpb.Compare;
 import dev.keelson.api.etcdserverpb.Compare.CompareResult;
 import dev.keelson.api.etcdserverpb.Compare.CompareTarget;
 
-/**
- * An immutable condition on a key or key range in a {@link Txn}.
- */
+/** An immutable condition on a key or key range in a {@link Txn}. */
 public final class Condition {
   private final Compare compare;
 
@@ -23,8 +21,9 @@ public final class Condition {
   }
 
   /**
- * Starts a condition that must hold for every key in the range. If the range contains no keys, it is compared like a key that does not exist.
- */
+   * Starts a condition that must hold for every key in the range. If the range contains no keys, it
+   * is compared like a key that does not exist.
+   */
   public static Chooser<Condition> on(KeyRange range) {
     return new Plain(range);
   }
@@ -45,10 +44,11 @@ public final class Condition {
   }
 
   /**
- * Selects the comparison of a condition. For a key that does not exist, the revisions, version and lease are 0, and every comparison of the value is false.
- *
- * @param <T> the type that the comparison methods return
- */
+   * Selects the comparison of a condition. For a key that does not exist, the revisions, version
+   * and lease are 0, and every comparison of the value is false.
+   *
+   * @param <T> the type that the comparison methods return
+   */
   public abstract static class Chooser<T> {
     private final KeyRange range;
 
@@ -66,9 +66,7 @@ public final class Condition {
       return chosen(CompareTarget.VERSION, CompareResult.EQUAL, builder().setVersion(0));
     }
 
-    /**
- * Requires that the key has not been modified or deleted since {@code seen} was read.
- */
+    /** Requires that the key has not been modified or deleted since {@code seen} was read. */
     public T isStill(KeyValue seen) {
       return modRevisionIs(seen.modRevision());
     }

@@ -3,7 +3,8 @@ package dev.keelson.client;
 import dev.keelson.api.status.StatusCode;
 
 /**
- * Thrown if a call failed without modifying the store. The call cannot take effect later, so it is safe to retry.
+ * Thrown if a call failed without modifying the store. The call cannot take effect later, so it is
+ * safe to retry.
  */
 public abstract sealed class DefiniteException extends KeelsonException
     permits AccessDeniedException,

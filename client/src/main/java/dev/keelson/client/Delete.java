@@ -6,7 +6,8 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
 /**
- * An operation that deletes keys atomically, at one revision. Instances are immutable, and option methods return a modified copy.
+ * An operation that deletes keys atomically, at one revision. Instances are immutable, and option
+ * methods return a modified copy.
  */
 public final class Delete extends Op<DeleteResult> {
   private final DeleteRangeRequest request;
@@ -35,9 +36,7 @@ public final class Delete extends Op<DeleteResult> {
     return range(KeyRange.prefix(prefix));
   }
 
-  /**
- * Returns a copy whose result includes the deleted key-value pairs.
- */
+  /** Returns a copy whose result includes the deleted key-value pairs. */
   public Delete withPrevious() {
     return new Delete(request.toBuilder().setPrevKv(true).build());
   }

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param revision the revision of the store after the operation
  * @param deleted the number of deleted keys
- * @param previous the deleted key-value pairs if {@link Delete#withPrevious()} was set, otherwise an empty list
+ * @param previous the deleted key-value pairs if {@link Delete#withPrevious()} was set, otherwise
+ *     an empty list
  */
 public record DeleteResult(long revision, long deleted, List<KeyValue> previous) {
   public DeleteResult {

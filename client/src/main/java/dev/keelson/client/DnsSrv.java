@@ -25,7 +25,8 @@ record DnsSrv(String server, String domain, String service, boolean tls) impleme
     try {
       return lookup(name);
     } catch (NamingException e) {
-      throw new IllegalStateException("failed to look up SRV records for " + name + ": " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "failed to look up SRV records for " + name + ": " + e.getMessage(), e);
     }
   }
 

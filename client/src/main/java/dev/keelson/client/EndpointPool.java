@@ -73,7 +73,10 @@ final class EndpointPool implements AutoCloseable {
     return endpoints.stream()
         .filter(endpoint -> endpoint.name().equals(wanted))
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException(name + " is not one of the client's endpoints " + endpoints));
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    name + " is not one of the client's endpoints " + endpoints));
   }
 
   private void refreshAside() {
@@ -137,7 +140,8 @@ final class EndpointPool implements AutoCloseable {
   private Address address(String name) {
     Address address = Address.parse(name);
     if (address.secure() && config.tls() == null) {
-      throw new IllegalArgumentException(address + " requires TLS, but the client has no TLS configuration");
+      throw new IllegalArgumentException(
+          address + " requires TLS, but the client has no TLS configuration");
     }
     return address;
   }

@@ -3,13 +3,15 @@ package dev.keelson.client;
 import java.util.List;
 
 /**
- * Supplies the endpoints of the members. The client calls the source when it is built and periodically afterwards. The source may block. If a periodic call returns an empty list or throws a runtime exception, the client keeps its current endpoints.
+ * Supplies the endpoints of the members. The client calls the source when it is built and
+ * periodically afterwards. The source may block. If a periodic call returns an empty list or throws
+ * a runtime exception, the client keeps its current endpoints.
  */
 @FunctionalInterface
 public interface EndpointSource {
   /**
- * Returns the endpoints, each as {@code host:port} or as an {@code http} or {@code https} URL.
- */
+   * Returns the endpoints, each as {@code host:port} or as an {@code http} or {@code https} URL.
+   */
   List<String> endpoints();
 
   static EndpointSource of(List<String> endpoints) {
@@ -18,17 +20,21 @@ public interface EndpointSource {
   }
 
   /**
- * Returns a source that looks up DNS SRV records with the system's DNS servers. The record name is {@code _etcd-client._tcp.DOMAIN}, or {@code _etcd-client-ssl._tcp.DOMAIN} if {@code tls} is true.
- */
+   * Returns a source that looks up DNS SRV records with the system's DNS servers. The record name
+   * is {@code _etcd-client._tcp.DOMAIN}, or {@code _etcd-client-ssl._tcp.DOMAIN} if {@code tls} is
+   * true.
+   */
   static EndpointSource dnsSrv(String domain, boolean tls) {
     return dnsSrv(domain, "", tls);
   }
 
   /**
- * Returns a source that looks up the DNS SRV records of one of several clusters in a domain. The record name is {@code _etcd-client-NAME._tcp.DOMAIN}, or {@code _etcd-client-ssl-NAME._tcp.DOMAIN} if {@code tls} is true.
- *
- * @param name the service name of the cluster, which may be empty
- */
+   * Returns a source that looks up the DNS SRV records of one of several clusters in a domain. The
+   * record name is {@code _etcd-client-NAME._tcp.DOMAIN}, or {@code
+   * _etcd-client-ssl-NAME._tcp.DOMAIN} if {@code tls} is true.
+   *
+   * @param name the service name of the cluster, which may be empty
+   */
   static EndpointSource dnsSrv(String domain, String name, boolean tls) {
     return new DnsSrv("dns:", domain, name, tls);
   }

@@ -8,12 +8,11 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
 /**
- * An operation that reads keys. By default, the read is linearizable and uses the latest revision. Instances are immutable, and option methods return a modified copy.
+ * An operation that reads keys. By default, the read is linearizable and uses the latest revision.
+ * Instances are immutable, and option methods return a modified copy.
  */
 public final class Get extends Op<GetResult> {
-  /**
- * The fields by which results can be sorted.
- */
+  /** The fields by which results can be sorted. */
   public enum Order {
     KEY(SortTarget.KEY),
     VERSION(SortTarget.VERSION),
@@ -55,10 +54,11 @@ public final class Get extends Op<GetResult> {
   }
 
   /**
- * Returns a copy that reads at most {@code count} keys. {@link GetResult#more()} reports whether the range contains more.
- *
- * @throws IllegalArgumentException if {@code count} is not positive
- */
+   * Returns a copy that reads at most {@code count} keys. {@link GetResult#more()} reports whether
+   * the range contains more.
+   *
+   * @throws IllegalArgumentException if {@code count} is not positive
+   */
   public Get limit(long count) {
     if (count < 1) {
       throw new IllegalArgumentException("limit must be positive: " + count);
@@ -67,10 +67,11 @@ public final class Get extends Op<GetResult> {
   }
 
   /**
- * Returns a copy that reads at the given revision. The read fails with {@link CompactedException} if that revision has been compacted.
- *
- * @throws IllegalArgumentException if {@code revision} is not positive
- */
+   * Returns a copy that reads at the given revision. The read fails with {@link CompactedException}
+   * if that revision has been compacted.
+   *
+   * @throws IllegalArgumentException if {@code revision} is not positive
+   */
   public Get atRevision(long revision) {
     if (revision < 1) {
       throw new IllegalArgumentException("revision must be positive: " + revision);
@@ -89,36 +90,29 @@ public final class Get extends Op<GetResult> {
   }
 
   /**
- * Returns a copy that reads the local state of one member. A serializable read works without a leader. Its result is consistent but may be stale.
- */
+   * Returns a copy that reads the local state of one member. A serializable read works without a
+   * leader. Its result is consistent but may be stale.
+   */
   public Get serializable() {
     return new Get(request.toBuilder().setSerializable(true).build());
   }
 
-  /**
- * Returns a copy that reads keys without their values.
- */
+  /** Returns a copy that reads keys without their values. */
   public Get keysOnly() {
     return new Get(request.toBuilder().setKeysOnly(true).build());
   }
 
-  /**
- * Returns a copy that reads only {@link GetResult#count()}, without keys or values.
- */
+  /** Returns a copy that reads only {@link GetResult#count()}, without keys or values. */
   public Get countOnly() {
     return new Get(request.toBuilder().setCountOnly(true).build());
   }
 
-  /**
- * Returns a copy that reads only keys last modified at or after the given revision.
- */
+  /** Returns a copy that reads only keys last modified at or after the given revision. */
   public Get modifiedSince(long revision) {
     return new Get(request.toBuilder().setMinModRevision(revision).build());
   }
 
-  /**
- * Returns a copy that reads only keys created at or before the given revision.
- */
+  /** Returns a copy that reads only keys created at or before the given revision. */
   public Get createdUntil(long revision) {
     return new Get(request.toBuilder().setMaxCreateRevision(revision).build());
   }

@@ -2,9 +2,7 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/**
- * Thrown if a request is malformed, or is invalid in the current state of the store.
- */
+/** Thrown if a request is malformed, or is invalid in the current state of the store. */
 public final class InvalidRequestException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

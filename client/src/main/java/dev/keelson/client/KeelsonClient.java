@@ -1,7 +1,8 @@
 package dev.keelson.client;
 
 /**
- * A client for a Keelson or etcd cluster. This class is thread-safe, so create one client and share it within your application.
+ * A client for a Keelson or etcd cluster. This class is thread-safe, so create one client and share
+ * it within your application.
  *
  * <p>The client holds one I/O thread and one connection to each member until it is closed.
  *
@@ -41,9 +42,7 @@ public final class KeelsonClient implements AutoCloseable {
     return new ClientBuilder();
   }
 
-  /**
- * Returns a new client for the given endpoints, with default settings.
- */
+  /** Returns a new client for the given endpoints, with default settings. */
   public static KeelsonClient connect(String... endpoints) {
     return builder().endpoints(endpoints).build();
   }
@@ -69,22 +68,25 @@ public final class KeelsonClient implements AutoCloseable {
   }
 
   /**
- * Returns the low-level API, which sends and receives the protobuf messages of the etcd v3 API.
- */
+   * Returns the low-level API, which sends and receives the protobuf messages of the etcd v3 API.
+   */
   public RawCalls raw() {
     return new RawCalls(calls);
   }
 
   /**
- * Returns a view of this client that adds another prefix to all keys. The view shares all resources with this client and is closed with it. Closing the view has no effect.
- */
+   * Returns a view of this client that adds another prefix to all keys. The view shares all
+   * resources with this client and is closed with it. Closing the view has no effect.
+   */
   public KeelsonClient namespace(String prefix) {
     return new KeelsonClient(calls, streams, keepAlives, namespace.within(Bytes.of(prefix)), false);
   }
 
   /**
- * Cancels all calls and watches, closes the connections and stops the I/O thread. Leases that the client was keeping alive expire after their TTL. To revoke them immediately, close them before you close the client.
- */
+   * Cancels all calls and watches, closes the connections and stops the I/O thread. Leases that the
+   * client was keeping alive expire after their TTL. To revoke them immediately, close them before
+   * you close the client.
+   */
   @Override
   public void close() {
     if (owner) {

@@ -6,28 +6,22 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * A lease that the client keeps alive until the lease is closed or lost. Keys attached to the lease are deleted when it expires or is revoked. This class is thread-safe.
+ * A lease that the client keeps alive until the lease is closed or lost. Keys attached to the lease
+ * are deleted when it expires or is revoked. This class is thread-safe.
  */
 public final class KeptLease implements AutoCloseable {
-  /**
- * The reason why the client stopped keeping a lease alive.
- */
+  /** The reason why the client stopped keeping a lease alive. */
   public enum End {
-    /**
- * The lease was closed with {@link KeptLease#close}, which revokes it.
- */
+    /** The lease was closed with {@link KeptLease#close}, which revokes it. */
     CLOSED,
-    /**
- * The lease no longer exists in the cluster, because it was revoked or has expired.
- */
+    /** The lease no longer exists in the cluster, because it was revoked or has expired. */
     GONE,
     /**
- * No renewal succeeded for a whole TTL, or the user lacks permission to renew the lease. The lease may exist for a short time longer, but you must not rely on it.
- */
+     * No renewal succeeded for a whole TTL, or the user lacks permission to renew the lease. The
+     * lease may exist for a short time longer, but you must not rely on it.
+     */
     NOT_RENEWED,
-    /**
- * The client was closed. The lease expires after its TTL.
- */
+    /** The client was closed. The lease expires after its TTL. */
     CLIENT_CLOSED
   }
 
@@ -57,45 +51,50 @@ public final class KeptLease implements AutoCloseable {
     return id;
   }
 
-  /**
- * Returns the time to live (TTL): how long the lease lasts without a renewal.
- */
+  /** Returns the time to live (TTL): how long the lease lasts without a renewal. */
   public Duration ttl() {
     return Duration.ofNanos(ttlNanos);
   }
 
   /**
- * Returns whether the lease is known to exist, according to the local clock. The TTL is measured from the time each renewal was requested, so this method returns {@code false} before the lease expires in the cluster.
- */
+   * Returns whether the lease is known to exist, according to the local clock. The TTL is measured
+   * from the time each renewal was requested, so this method returns {@code false} before the lease
+   * expires in the cluster.
+   */
   public boolean isAlive() {
     return !ended.get() && deadline - keepAlives.now() > 0;
   }
 
   /**
- * Returns how long {@link #isAlive} remains {@code true} without a renewal, or zero if it is already {@code false}.
- */
+   * Returns how long {@link #isAlive} remains {@code true} without a renewal, or zero if it is
+   * already {@code false}.
+   */
   public Duration remaining() {
     long left = ended.get() ? 0 : deadline - keepAlives.now();
     return Duration.ofNanos(Math.max(0, left));
   }
 
   /**
- * Returns a stage that completes on the client's executor when the lease is closed or lost. The stage never completes exceptionally.
- */
+   * Returns a stage that completes on the client's executor when the lease is closed or lost. The
+   * stage never completes exceptionally.
+   */
   public CompletionStage<End> ended() {
     return end.minimalCompletionStage();
   }
 
   /**
- * Returns a future that completes when the lease is closed or lost, or when {@code other} completes. The future then removes its callbacks from the lease, so you can wait repeatedly on a long-lived lease without leaking memory.
- */
+   * Returns a future that completes when the lease is closed or lost, or when {@code other}
+   * completes. The future then removes its callbacks from the lease, so you can wait repeatedly on
+   * a long-lived lease without leaking memory.
+   */
   public CompletableFuture<?> endedOr(CompletableFuture<?> other) {
     return CompletableFuture.anyOf(other, end);
   }
 
   /**
- * Revokes the lease, which deletes its keys, and waits for the response. If the revocation fails or times out, the lease expires after its TTL.
- */
+   * Revokes the lease, which deletes its keys, and waits for the response. If the revocation fails
+   * or times out, the lease expires after its TTL.
+   */
   @Override
   public void close() {
     if (!ended.get()) {

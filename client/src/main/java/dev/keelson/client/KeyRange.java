@@ -3,10 +3,12 @@ package dev.keelson.client;
 import com.google.protobuf.ByteString;
 
 /**
- * A range of keys: a single key, all keys with a prefix, the keys between two keys, all keys from a given key, or all keys.
+ * A range of keys: a single key, all keys with a prefix, the keys between two keys, all keys from a
+ * given key, or all keys.
  *
  * @param key the first key of the range
- * @param end the exclusive end of the range; empty for a single key, or one zero byte for no upper bound
+ * @param end the exclusive end of the range; empty for a single key, or one zero byte for no upper
+ *     bound
  */
 public record KeyRange(Bytes key, Bytes end) {
   private static final Bytes ZERO = Bytes.of(ByteString.copyFrom(new byte[1]));
@@ -19,9 +21,7 @@ public record KeyRange(Bytes key, Bytes end) {
     return single(Bytes.of(key));
   }
 
-  /**
- * Returns the range of all keys with the given prefix. An empty prefix matches all keys.
- */
+  /** Returns the range of all keys with the given prefix. An empty prefix matches all keys. */
   public static KeyRange prefix(Bytes prefix) {
     return prefix.isEmpty() ? all() : new KeyRange(prefix, prefixEnd(prefix));
   }
@@ -31,10 +31,10 @@ public record KeyRange(Bytes key, Bytes end) {
   }
 
   /**
- * Returns the range from {@code first}, inclusive, to {@code end}, exclusive.
- *
- * @throws IllegalArgumentException if {@code first} is not less than {@code end}
- */
+   * Returns the range from {@code first}, inclusive, to {@code end}, exclusive.
+   *
+   * @throws IllegalArgumentException if {@code first} is not less than {@code end}
+   */
   public static KeyRange between(Bytes first, Bytes end) {
     if (first.compareTo(end) >= 0) {
       throw new IllegalArgumentException("empty range: " + first + " is not before " + end);
@@ -42,9 +42,7 @@ public record KeyRange(Bytes key, Bytes end) {
     return new KeyRange(first, end);
   }
 
-  /**
- * Returns the range of all keys greater than or equal to the given key.
- */
+  /** Returns the range of all keys greater than or equal to the given key. */
   public static KeyRange from(Bytes key) {
     return new KeyRange(key, ZERO);
   }

@@ -13,9 +13,7 @@ package dev.keelson.client;
 public record KeyValue(
     Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
 
-  /**
- * Returns the value decoded as UTF-8.
- */
+  /** Returns the value decoded as UTF-8. */
   public String text() {
     return value.utf8();
   }

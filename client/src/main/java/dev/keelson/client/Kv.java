@@ -9,11 +9,16 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * Reads and writes keys. This class is thread-safe. Its methods block until the response arrives, which suits virtual threads. Use {@link #async()} for futures.
+ * Reads and writes keys. This class is thread-safe. Its methods block until the response arrives,
+ * which suits virtual threads. Use {@link #async()} for futures.
  *
- * <p>Reads are strictly serializable by default, and are retried on other members until the call timeout expires. A write is applied at most once. If its outcome is unknown, the call throws {@link IndefiniteException}.
+ * <p>Reads are strictly serializable by default, and are retried on other members until the call
+ * timeout expires. A write is applied at most once. If its outcome is unknown, the call throws
+ * {@link IndefiniteException}.
  *
- * <p>If the calling thread is interrupted, the call fails immediately with a {@link DefiniteException} or an {@link IndefiniteException}, depending on what is known about its outcome. The thread's interrupt status remains set.
+ * <p>If the calling thread is interrupted, the call fails immediately with a {@link
+ * DefiniteException} or an {@link IndefiniteException}, depending on what is known about its
+ * outcome. The thread's interrupt status remains set.
  */
 public final class Kv {
   private final Calls calls;
@@ -26,30 +31,22 @@ public final class Kv {
     this.async = new AsyncKv(calls, requests);
   }
 
-  /**
- * Returns the asynchronous form of this API.
- */
+  /** Returns the asynchronous form of this API. */
   public AsyncKv async() {
     return async;
   }
 
-  /**
- * Returns a view of this API with a different call timeout, which includes retries.
- */
+  /** Returns a view of this API with a different call timeout, which includes retries. */
   public Kv within(Duration timeout) {
     return new Kv(calls, new Requests(requests.namespace(), timeout));
   }
 
-  /**
- * Returns a view of this API that converts keys and values with the given codecs.
- */
+  /** Returns a view of this API that converts keys and values with the given codecs. */
   public <K, V> TypedKv<K, V> typed(Codec<K> keys, Codec<V> values) {
     return new TypedKv<>(this, keys, values);
   }
 
-  /**
- * Executes an operation and returns its result.
- */
+  /** Executes an operation and returns its result. */
   public <R> R run(Op<R> operation) {
     return calls.await(requests.of(operation));
   }
@@ -62,9 +59,7 @@ public final class Kv {
     return run(Get.key(key)).first();
   }
 
-  /**
- * Sets the value of a key and returns the revision of the write.
- */
+  /** Sets the value of a key and returns the revision of the write. */
   public long put(String key, String value) {
     return put(Bytes.of(key), Bytes.of(value));
   }
@@ -73,9 +68,7 @@ public final class Kv {
     return run(Put.of(key, value)).revision();
   }
 
-  /**
- * Deletes a key and returns {@code true} if the key existed.
- */
+  /** Deletes a key and returns {@code true} if the key existed. */
   public boolean delete(String key) {
     return delete(Bytes.of(key));
   }
@@ -85,10 +78,11 @@ public final class Kv {
   }
 
   /**
- * Creates a key if it does not exist.
- *
- * @return {@code true} if the key was created, or {@code false} if it already existed and was left unchanged
- */
+   * Creates a key if it does not exist.
+   *
+   * @return {@code true} if the key was created, or {@code false} if it already existed and was
+   *     left unchanged
+   */
   public boolean putIfAbsent(String key, String value) {
     return putIfAbsent(Bytes.of(key), Bytes.of(value));
   }
@@ -98,19 +92,20 @@ public final class Kv {
   }
 
   /**
- * Sets the value of a key if the key has not been modified since {@code seen} was read.
- *
- * @return {@code true} if the value was set
- */
+   * Sets the value of a key if the key has not been modified since {@code seen} was read.
+   *
+   * @return {@code true} if the value was set
+   */
   public boolean replace(KeyValue seen, Bytes value) {
     return run(Requests.replace(seen, value)).succeeded();
   }
 
   /**
- * Sets the value of a key if its current value equals {@code expected}. This method does not detect that the key had other values in the meantime. Use {@link #replace} for that.
- *
- * @return {@code true} if the value was set
- */
+   * Sets the value of a key if its current value equals {@code expected}. This method does not
+   * detect that the key had other values in the meantime. Use {@link #replace} for that.
+   *
+   * @return {@code true} if the value was set
+   */
   public boolean compareAndSet(Bytes key, Bytes expected, Bytes value) {
     return run(Requests.compareAndSet(key, expected, value)).succeeded();
   }
@@ -120,20 +115,21 @@ public final class Kv {
   }
 
   /**
- * Deletes a key if it has not been modified since {@code seen} was read.
- *
- * @return {@code true} if the key was deleted
- */
+   * Deletes a key if it has not been modified since {@code seen} was read.
+   *
+   * @return {@code true} if the key was deleted
+   */
   public boolean deleteIfUnchanged(KeyValue seen) {
     return run(Requests.deleteIfUnchanged(seen)).succeeded();
   }
 
   /**
- * Atomically replaces the value of a key with the result of a function. If another write modifies the key concurrently, the update is retried, so the function may be called several times.
- *
- * @return the value that was written
- * @throws IndefiniteException if the outcome of an attempt is unknown; no further attempt is made
- */
+   * Atomically replaces the value of a key with the result of a function. If another write modifies
+   * the key concurrently, the update is retried, so the function may be called several times.
+   *
+   * @return the value that was written
+   * @throws IndefiniteException if the outcome of an attempt is unknown; no further attempt is made
+   */
   public Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
     Optional<KeyValue> seen = get(key);
     while (true) {
@@ -153,15 +149,20 @@ public final class Kv {
   }
 
   /**
- * Returns a stream that reads a range in batches as it is consumed. All batches are read at the revision of the first, and memory use does not depend on the size of the range. Close the stream if you do not consume it completely.
- *
- * <p>The stream throws {@link CompactedException} if its revision is compacted before the last batch is read.
- *
- * @throws IllegalArgumentException if {@code get} is not in ascending key order, has a revision filter, or reads only the count
- */
+   * Returns a stream that reads a range in batches as it is consumed. All batches are read at the
+   * revision of the first, and memory use does not depend on the size of the range. Close the
+   * stream if you do not consume it completely.
+   *
+   * <p>The stream throws {@link CompactedException} if its revision is compacted before the last
+   * batch is read.
+   *
+   * @throws IllegalArgumentException if {@code get} is not in ascending key order, has a revision
+   *     filter, or reads only the count
+   */
   public Stream<KeyValue> stream(Get get) {
     if (!get.isPageable()) {
-      throw new IllegalArgumentException("stream() requires ascending key order, without revision filters or countOnly()");
+      throw new IllegalArgumentException(
+          "stream() requires ascending key order, without revision filters or countOnly()");
     }
     var scan = new Scan(calls, requests, get);
     int traits = Spliterator.ORDERED | Spliterator.DISTINCT | Spliterator.NONNULL;
@@ -169,9 +170,7 @@ public final class Kv {
     return StreamSupport.stream(pieces, false).onClose(scan::close);
   }
 
-  /**
- * Compacts the store, which discards the history before the given revision.
- */
+  /** Compacts the store, which discards the history before the given revision. */
   public void compact(long revision) {
     long unused = calls.await(requests.compact(revision));
   }

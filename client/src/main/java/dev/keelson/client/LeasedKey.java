@@ -9,7 +9,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * A key that exists as long as this process keeps its lease alive. This class is thread-safe.
  *
- * <p>If the lease is lost, for example after a long outage, the key is recreated with a new lease. The key does not exist in between. If another client has deleted, modified or recreated the key, the key is left unchanged.
+ * <p>If the lease is lost, for example after a long outage, the key is recreated with a new lease.
+ * The key does not exist in between. If another client has deleted, modified or recreated the key,
+ * the key is left unchanged.
  */
 public final class LeasedKey implements AutoCloseable {
   private static final Logger LOG = System.getLogger(LeasedKey.class.getName());
@@ -64,16 +66,15 @@ public final class LeasedKey implements AutoCloseable {
     return key;
   }
 
-  /**
- * Returns whether the key exists, as far as this client knows. This method does not block.
- */
+  /** Returns whether the key exists, as far as this client knows. This method does not block. */
   public boolean isRegistered() {
     return registered && lease.isAlive();
   }
 
   /**
- * Sets the value of the key. If the key is not currently registered, the value is used for the next registration.
- */
+   * Sets the value of the key. If the key is not currently registered, the value is used for the
+   * next registration.
+   */
   public void update(Bytes next) {
     lock.lock();
     try {
@@ -122,7 +123,8 @@ public final class LeasedKey implements AutoCloseable {
     } catch (ClientClosedException e) {
       LOG.log(Level.DEBUG, "not recreating leased key: the client is closed");
     } catch (KeelsonException e) {
-      LOG.log(Level.WARNING, "failed to recreate leased key {0}, retrying: {1}", key, e.getMessage());
+      LOG.log(
+          Level.WARNING, "failed to recreate leased key {0}, retrying: {1}", key, e.getMessage());
       calls.loop().after(PAUSE, this::againAside);
     } finally {
       lock.unlock();
@@ -133,7 +135,8 @@ public final class LeasedKey implements AutoCloseable {
     try {
       calls.config().executor().execute(this::again);
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.WARNING, "failed to recreate leased key {0}: the executor rejected the task", key);
+      LOG.log(
+          Level.WARNING, "failed to recreate leased key {0}: the executor rejected the task", key);
     }
   }
 

@@ -14,9 +14,11 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Grants, renews and revokes leases. Keys attached to a lease are deleted when the lease expires or is revoked. This class is thread-safe.
+ * Grants, renews and revokes leases. Keys attached to a lease are deleted when the lease expires or
+ * is revoked. This class is thread-safe.
  *
- * <p>The client renews all of its leases over one stream. It generates lease IDs itself, so that it can safely retry a grant or a revocation.
+ * <p>The client renews all of its leases over one stream. It generates lease IDs itself, so that it
+ * can safely retry a grant or a revocation.
  */
 public final class Leases {
   private final Calls calls;
@@ -32,11 +34,11 @@ public final class Leases {
   }
 
   /**
- * Grants a lease that the client does not renew. The lease expires after its TTL.
- *
- * @param ttl the time to live, which is rounded up to whole seconds
- * @throws IllegalArgumentException if {@code ttl} is not positive
- */
+   * Grants a lease that the client does not renew. The lease expires after its TTL.
+   *
+   * @param ttl the time to live, which is rounded up to whole seconds
+   * @throws IllegalArgumentException if {@code ttl} is not positive
+   */
   public LeaseGrant grant(Duration ttl) {
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     try {
@@ -57,9 +59,7 @@ public final class Leases {
     }
   }
 
-  /**
- * Grants a lease and keeps it alive until it is closed or lost.
- */
+  /** Grants a lease and keeps it alive until it is closed or lost. */
   public KeptLease keep(Duration ttl) {
     long asked = keepAlives.now();
     LeaseGrant granted = grant(ttl);
@@ -73,10 +73,10 @@ public final class Leases {
   }
 
   /**
- * Keeps an existing lease alive until it is closed or lost.
- *
- * @throws NotFoundException if the lease does not exist
- */
+   * Keeps an existing lease alive until it is closed or lost.
+   *
+   * @throws NotFoundException if the lease does not exist
+   */
   public KeptLease keepExisting(long id) {
     long asked = keepAlives.now();
     LeaseState state = find(id).orElseThrow(() -> notFound(id));
@@ -92,17 +92,18 @@ public final class Leases {
   }
 
   /**
- * Creates a key that exists until the result is closed or this process exits. The client keeps the key's lease alive, and replaces the lease if it is lost.
- */
+   * Creates a key that exists until the result is closed or this process exits. The client keeps
+   * the key's lease alive, and replaces the lease if it is lost.
+   */
   public LeasedKey keepKey(Bytes key, Bytes value, Duration ttl) {
     return LeasedKey.register(this, kv, calls, key, value, ttl);
   }
 
   /**
- * Revokes a lease and deletes its keys atomically, at one revision.
- *
- * @return {@code false} if the lease does not exist
- */
+   * Revokes a lease and deletes its keys atomically, at one revision.
+   *
+   * @return {@code false} if the lease does not exist
+   */
   public boolean revoke(long id) {
     try {
       return calls.await(
@@ -118,9 +119,7 @@ public final class Leases {
     }
   }
 
-  /**
- * Returns the state and keys of a lease, or an empty optional if the lease does not exist.
- */
+  /** Returns the state and keys of a lease, or an empty optional if the lease does not exist. */
   public Optional<LeaseState> find(long id) {
     return calls.await(
         new Call<>(
@@ -132,9 +131,7 @@ public final class Leases {
             this::state));
   }
 
-  /**
- * Returns the IDs of all leases known to the member that handles the request.
- */
+  /** Returns the IDs of all leases known to the member that handles the request. */
   public List<Long> list() {
     return calls.await(
         new Call<>(

@@ -9,7 +9,8 @@ import dev.keelson.api.etcdserverpb.StatusResponse;
 import java.util.List;
 
 /**
- * Maintenance operations on individual members, which are identified by their endpoints. This class is thread-safe.
+ * Maintenance operations on individual members, which are identified by their endpoints. This class
+ * is thread-safe.
  */
 public final class Maintenance {
   private final Calls calls;
@@ -18,16 +19,12 @@ public final class Maintenance {
     this.calls = calls;
   }
 
-  /**
- * Returns the client's current endpoints.
- */
+  /** Returns the client's current endpoints. */
   public List<String> endpoints() {
     return calls.pool().all().stream().map(Endpoint::name).toList();
   }
 
-  /**
- * Returns the status of a member. This call works without a leader.
- */
+  /** Returns the status of a member. This call works without a leader. */
   public MemberStatus status(String endpoint) {
     return calls.await(
         new Call<>(
@@ -41,8 +38,9 @@ public final class Maintenance {
   }
 
   /**
- * Returns a hash of a member's keys and their history at the given revision. Members with consistent data return the same hash.
- */
+   * Returns a hash of a member's keys and their history at the given revision. Members with
+   * consistent data return the same hash.
+   */
   public long hash(String endpoint, long revision) {
     return calls.await(
         new Call<>(
@@ -56,8 +54,9 @@ public final class Maintenance {
   }
 
   /**
- * Asks a member to defragment its database. On etcd, this returns the space freed by compaction to the file system. Keelson reclaims that space automatically and needs no defragmentation.
- */
+   * Asks a member to defragment its database. On etcd, this returns the space freed by compaction
+   * to the file system. Keelson reclaims that space automatically and needs no defragmentation.
+   */
   public void defragment(String endpoint) {
     boolean unused =
         calls.await(
@@ -72,11 +71,11 @@ public final class Maintenance {
   }
 
   /**
- * Transfers leadership to another member.
- *
- * @param endpoint the endpoint of the current leader
- * @param toMember the ID of the new leader
- */
+   * Transfers leadership to another member.
+   *
+   * @param endpoint the endpoint of the current leader
+   * @param toMember the ID of the new leader
+   */
   public void moveLeader(String endpoint, long toMember) {
     boolean unused =
         calls.await(

@@ -23,14 +23,14 @@ public record MemberStatus(
     Details details) {
 
   /**
- * Additional status fields of a member.
- *
- * @param raftAppliedIndex the index of the last applied Raft entry
- * @param databaseBytes the size of the store on disk
- * @param databaseBytesInUse the number of bytes that are in use
- * @param learner whether the member is a non-voting learner
- * @param errors the active alarms and other errors
- */
+   * Additional status fields of a member.
+   *
+   * @param raftAppliedIndex the index of the last applied Raft entry
+   * @param databaseBytes the size of the store on disk
+   * @param databaseBytesInUse the number of bytes that are in use
+   * @param learner whether the member is a non-voting learner
+   * @param errors the active alarms and other errors
+   */
   public record Details(
       long raftAppliedIndex,
       long databaseBytes,

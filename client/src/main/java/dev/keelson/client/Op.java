@@ -4,7 +4,8 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
 /**
- * An immutable operation. Execute it with {@link Kv#run(Op)}, or add it to a {@link Txn} and get its result from {@link TxnResult#of(Op)}.
+ * An immutable operation. Execute it with {@link Kv#run(Op)}, or add it to a {@link Txn} and get
+ * its result from {@link TxnResult#of(Op)}.
  *
  * @param <R> the type of the result
  */

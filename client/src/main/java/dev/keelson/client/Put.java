@@ -6,7 +6,8 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
 
 /**
- * An operation that writes one key. Instances are immutable, and option methods return a modified copy.
+ * An operation that writes one key. Instances are immutable, and option methods return a modified
+ * copy.
  */
 public final class Put extends Op<PutResult> {
   private final PutRequest request;
@@ -25,8 +26,9 @@ public final class Put extends Op<PutResult> {
   }
 
   /**
- * Returns an operation that changes the lease of a key and keeps its value. The operation fails if the key does not exist.
- */
+   * Returns an operation that changes the lease of a key and keeps its value. The operation fails
+   * if the key does not exist.
+   */
   public static Put keepingValue(Bytes key, long lease) {
     return new Put(
         PutRequest.newBuilder()
@@ -37,22 +39,22 @@ public final class Put extends Op<PutResult> {
   }
 
   /**
- * Returns a copy that attaches the key to the given lease. A put without a lease detaches the key from its current lease.
- */
+   * Returns a copy that attaches the key to the given lease. A put without a lease detaches the key
+   * from its current lease.
+   */
   public Put withLease(long lease) {
     return new Put(request.toBuilder().setLease(lease).build());
   }
 
   /**
- * Returns a copy that keeps the key's current lease. The operation fails if the key does not exist.
- */
+   * Returns a copy that keeps the key's current lease. The operation fails if the key does not
+   * exist.
+   */
   public Put keepingLease() {
     return new Put(request.toBuilder().setIgnoreLease(true).build());
   }
 
-  /**
- * Returns a copy whose result includes the previous key-value pair.
- */
+  /** Returns a copy whose result includes the previous key-value pair. */
   public Put withPrevious() {
     return new Put(request.toBuilder().setPrevKv(true).build());
   }

@@ -13,16 +13,15 @@ public final class PutResult {
     this.previous = previous;
   }
 
-  /**
- * Returns the revision of the write.
- */
+  /** Returns the revision of the write. */
   public long revision() {
     return revision;
   }
 
   /**
- * Returns the previous key-value pair if the key existed and {@link Put#withPrevious()} was set, otherwise an empty optional.
- */
+   * Returns the previous key-value pair if the key existed and {@link Put#withPrevious()} was set,
+   * otherwise an empty optional.
+   */
   public Optional<KeyValue> previous() {
     return Optional.ofNullable(previous);
   }

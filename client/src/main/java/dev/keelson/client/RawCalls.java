@@ -9,9 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * A low-level API that sends and receives the protobuf messages of the etcd v3 API. Use it for methods and response fields that the rest of this library does not expose. This class is thread-safe.
+ * A low-level API that sends and receives the protobuf messages of the etcd v3 API. Use it for
+ * methods and response fields that the rest of this library does not expose. This class is
+ * thread-safe.
  *
- * <p>Member selection, retries, authentication and exceptions work as for all other calls. The client's namespace is not applied to keys.
+ * <p>Member selection, retries, authentication and exceptions work as for all other calls. The
+ * client's namespace is not applied to keys.
  */
 public final class RawCalls {
   private final Calls calls;
@@ -20,23 +23,17 @@ public final class RawCalls {
     this.calls = calls;
   }
 
-  /**
- * Sends a request that reads the latest state of the cluster to a member that has a leader.
- */
+  /** Sends a request that reads the latest state of the cluster to a member that has a leader. */
   public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
     return start(method, request, CallKind.LINEARIZABLE_READ);
   }
 
-  /**
- * Sends a request that reads the local state of any member.
- */
+  /** Sends a request that reads the local state of any member. */
   public <Q, R> CompletableFuture<R> readLocally(MethodDescriptor<Q, R> method, Q request) {
     return start(method, request, CallKind.LOCAL_READ);
   }
 
-  /**
- * Sends a write request, which is applied at most once.
- */
+  /** Sends a write request, which is applied at most once. */
   public <Q, R> CompletableFuture<R> change(MethodDescriptor<Q, R> method, Q request) {
     return start(method, request, CallKind.WRITE);
   }
@@ -48,24 +45,28 @@ public final class RawCalls {
   }
 
   /**
- * Opens a stream to one member, after waiting for an authentication token if one is required. If the member fails, the stream is closed, and the next stream is opened to another member. The listener runs on the client's I/O thread and must not block.
- */
+   * Opens a stream to one member, after waiting for an authentication token if one is required. If
+   * the member fails, the stream is closed, and the next stream is opened to another member. The
+   * listener runs on the client's I/O thread and must not block.
+   */
   public <Q, R> ClientCall<Q, R> open(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
     return open(calls.pool().next(), method, listener, true);
   }
 
   /**
- * Opens a stream like {@link #open(MethodDescriptor, ClientCall.Listener)}, but does not require the member to have a leader.
- */
+   * Opens a stream like {@link #open(MethodDescriptor, ClientCall.Listener)}, but does not require
+   * the member to have a leader.
+   */
   public <Q, R> ClientCall<Q, R> openLocally(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
     return open(calls.pool().next(), method, listener, false);
   }
 
   /**
- * Opens a stream to the given member. You can also use this method for a unary call, which is then not retried.
- */
+   * Opens a stream to the given member. You can also use this method for a unary call, which is
+   * then not retried.
+   */
   public <Q, R> ClientCall<Q, R> openAt(
       String endpoint, MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
     return open(calls.pool().named(endpoint), method, listener, true);

@@ -11,9 +11,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The TLS configuration of a client. Instances are immutable, and option methods return a modified copy.
+ * The TLS configuration of a client. Instances are immutable, and option methods return a modified
+ * copy.
  *
- * <p>Certificates and keys are read from PEM or DER files. Private keys must be unencrypted, in PKCS #1, SEC 1 or PKCS #8 format.
+ * <p>Certificates and keys are read from PEM or DER files. Private keys must be unencrypted, in
+ * PKCS #1, SEC 1 or PKCS #8 format.
  */
 public final class Tls {
   private final @Nullable Path authorities;
@@ -33,29 +35,29 @@ public final class Tls {
   }
 
   /**
- * Returns a configuration that trusts the CA certificates of the JVM and the operating system.
- */
+   * Returns a configuration that trusts the CA certificates of the JVM and the operating system.
+   */
   public static Tls systemTrust() {
     return new Tls(null, null, null, null);
   }
 
-  /**
- * Returns a configuration that trusts only the CA certificates in the given file.
- */
+  /** Returns a configuration that trusts only the CA certificates in the given file. */
   public static Tls trusting(Path authorities) {
     return new Tls(authorities, null, null, null);
   }
 
   /**
- * Returns a copy that presents the given client certificate, or certificate chain, for mutual TLS.
- */
+   * Returns a copy that presents the given client certificate, or certificate chain, for mutual
+   * TLS.
+   */
   public Tls showing(Path ownCertificate, Path ownKey) {
     return new Tls(authorities, ownCertificate, ownKey, serverName);
   }
 
   /**
- * Returns a copy that verifies server certificates against the given name instead of the host name of the endpoint.
- */
+   * Returns a copy that verifies server certificates against the given name instead of the host
+   * name of the endpoint.
+   */
   public Tls serverName(String name) {
     return new Tls(authorities, certificate, key, name);
   }

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * An atomic transaction. If all conditions hold, it executes the {@link #then} operations, otherwise the {@link #orElse} operations. Either all operations of the branch take effect at one revision, or none does. A branch may contain nested transactions.
+ * An atomic transaction. If all conditions hold, it executes the {@link #then} operations,
+ * otherwise the {@link #orElse} operations. Either all operations of the branch take effect at one
+ * revision, or none does. A branch may contain nested transactions.
  *
  * <p>Instances are immutable, and methods return a modified copy.
  *
@@ -29,9 +31,7 @@ public final class Txn extends Op<TxnResult> {
     this.failure = failure;
   }
 
-  /**
- * Starts a transaction with a condition on a key.
- */
+  /** Starts a transaction with a condition on a key. */
   public static ConditionStep when(String key) {
     return when(Bytes.of(key));
   }
@@ -41,8 +41,9 @@ public final class Txn extends Op<TxnResult> {
   }
 
   /**
- * Starts a transaction with a condition that must hold for every key in the range. If the range contains no keys, it is compared like a key that does not exist.
- */
+   * Starts a transaction with a condition that must hold for every key in the range. If the range
+   * contains no keys, it is compared like a key that does not exist.
+   */
   public static ConditionStep when(KeyRange range) {
     return new ConditionStep(of(), range);
   }
@@ -51,16 +52,12 @@ public final class Txn extends Op<TxnResult> {
     return new Txn(List.of(conditions), List.of(), List.of());
   }
 
-  /**
- * Returns an unconditional transaction that executes all given operations at one revision.
- */
+  /** Returns an unconditional transaction that executes all given operations at one revision. */
   public static Txn of(Op<?>... operations) {
     return new Txn(List.of(), List.of(operations), List.of());
   }
 
-  /**
- * Starts an additional condition on a key.
- */
+  /** Starts an additional condition on a key. */
   public ConditionStep and(String key) {
     return and(Bytes.of(key));
   }
@@ -77,16 +74,12 @@ public final class Txn extends Op<TxnResult> {
     return new Txn(join(conditions, Stream.of(condition)), success, failure);
   }
 
-  /**
- * Returns a copy that also executes the given operations if all conditions hold.
- */
+  /** Returns a copy that also executes the given operations if all conditions hold. */
   public Txn then(Op<?>... operations) {
     return new Txn(conditions, join(success, Stream.of(operations)), failure);
   }
 
-  /**
- * Returns a copy that also executes the given operations if any condition does not hold.
- */
+  /** Returns a copy that also executes the given operations if any condition does not hold. */
   public Txn orElse(Op<?>... operations) {
     return new Txn(conditions, success, join(failure, Stream.of(operations)));
   }
@@ -128,9 +121,7 @@ public final class Txn extends Op<TxnResult> {
     return Stream.<T>concat(some.stream(), more).toList();
   }
 
-  /**
- * An incomplete condition. Call one of the comparison methods to add it to the transaction.
- */
+  /** An incomplete condition. Call one of the comparison methods to add it to the transaction. */
   public static final class ConditionStep extends Condition.Chooser<Txn> {
     private final Txn txn;
 

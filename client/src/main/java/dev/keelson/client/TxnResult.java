@@ -18,25 +18,24 @@ public final class TxnResult {
   }
 
   /**
- * Returns the revision of the store after the transaction. If the transaction modified the store, this is the revision of its writes.
- */
+   * Returns the revision of the store after the transaction. If the transaction modified the store,
+   * this is the revision of its writes.
+   */
   public long revision() {
     return revision;
   }
 
-  /**
- * Returns whether all conditions held.
- */
+  /** Returns whether all conditions held. */
   public boolean succeeded() {
     return succeeded;
   }
 
   /**
- * Returns the result of an operation in the executed branch.
- *
- * @param operation the same instance that was added to the transaction
- * @throws IllegalArgumentException if the operation is not in the executed branch
- */
+   * Returns the result of an operation in the executed branch.
+   *
+   * @param operation the same instance that was added to the transaction
+   * @throws IllegalArgumentException if the operation is not in the executed branch
+   */
   @SuppressWarnings("unchecked") // the same operation's result method has created it
   public <R> R of(Op<R> operation) {
     for (Done one : done) {
@@ -45,6 +44,8 @@ public final class TxnResult {
       }
     }
     throw new IllegalArgumentException(
-        "the operation is not in the executed branch of the transaction (succeeded=" + succeeded + ")");
+        "the operation is not in the executed branch of the transaction (succeeded="
+            + succeeded
+            + ")");
   }
 }

@@ -5,10 +5,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A view of {@link Kv} that converts keys and values to and from application types. This class is thread-safe.
+ * A view of {@link Kv} that converts keys and values to and from application types. This class is
+ * thread-safe.
  *
  * @param <K> the type of the keys, which are ordered by their encoded bytes
- * @param <V> the type of the values; {@link #compareAndSet} requires equal values to have equal encodings
+ * @param <V> the type of the values; {@link #compareAndSet} requires equal values to have equal
+ *     encodings
  */
 public final class TypedKv<K, V> {
   private final Kv kv;
@@ -25,9 +27,7 @@ public final class TypedKv<K, V> {
     return kv.get(keys.encode(key)).map(found -> values.decode(found.value()));
   }
 
-  /**
- * Sets the value of a key and returns the revision of the write.
- */
+  /** Sets the value of a key and returns the revision of the write. */
   public long put(K key, V value) {
     return kv.put(keys.encode(key), values.encode(value));
   }
@@ -44,9 +44,7 @@ public final class TypedKv<K, V> {
     return kv.compareAndSet(keys.encode(key), values.encode(expected), values.encode(value));
   }
 
-  /**
- * Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}.
- */
+  /** Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}. */
   public Stream<Map.Entry<K, V>> stream(KeyRange range) {
     return kv.stream(Get.range(range))
         .map(found -> Map.entry(keys.decode(found.key()), values.decode(found.value())));

@@ -111,7 +111,8 @@ final class UnaryCall<Q, R, T> {
     if (known != null && !aborted) {
       return known;
     }
-    String why = aborted ? "request cancelled before it was sent" : "request timed out before it was sent";
+    String why =
+        aborted ? "request cancelled before it was sent" : "request timed out before it was sent";
     return new UnavailableException(StatusCode.DEADLINE_EXCEEDED, why);
   }
 

@@ -2,9 +2,7 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
 
-/**
- * Thrown if the server does not implement the requested method.
- */
+/** Thrown if the server does not implement the requested method. */
 public final class UnsupportedException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 

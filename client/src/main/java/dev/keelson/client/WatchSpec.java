@@ -4,7 +4,8 @@ import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest.FilterType;
 
 /**
- * The key range, start revision and options of a watch. Instances are immutable, and option methods return a modified copy.
+ * The key range, start revision and options of a watch. Instances are immutable, and option methods
+ * return a modified copy.
  */
 public final class WatchSpec {
   private static final long BUFFER_BYTES = 4L << 20;
@@ -20,8 +21,8 @@ public final class WatchSpec {
   }
 
   /**
- * Returns a specification that watches the range for changes made after the watch is requested.
- */
+   * Returns a specification that watches the range for changes made after the watch is requested.
+   */
   public static WatchSpec of(KeyRange range) {
     var request = WatchCreateRequest.newBuilder().setFragment(true).setProgressNotify(true).build();
     return new WatchSpec(range, request, BUFFER_BYTES);
@@ -36,10 +37,10 @@ public final class WatchSpec {
   }
 
   /**
- * Returns a copy that delivers all changes from the given revision, inclusive.
- *
- * @throws IllegalArgumentException if {@code revision} is not positive
- */
+   * Returns a copy that delivers all changes from the given revision, inclusive.
+   *
+   * @throws IllegalArgumentException if {@code revision} is not positive
+   */
   public WatchSpec fromRevision(long revision) {
     if (revision < 1) {
       throw new IllegalArgumentException("revision must be positive: " + revision);
@@ -47,9 +48,7 @@ public final class WatchSpec {
     return with(request.toBuilder().setStartRevision(revision));
   }
 
-  /**
- * Returns a copy whose changes include the previous key-value pairs.
- */
+  /** Returns a copy whose changes include the previous key-value pairs. */
   public WatchSpec withPrevious() {
     return with(request.toBuilder().setPrevKv(true));
   }
@@ -63,10 +62,12 @@ public final class WatchSpec {
   }
 
   /**
- * Returns a copy with the given buffer size for a slow subscriber. The default is 4 MiB. When the buffer is full, further changes remain on the server until there is space. The changes of one revision or one server message are never split, and may exceed the buffer size.
- *
- * @throws IllegalArgumentException if {@code bytes} is not positive
- */
+   * Returns a copy with the given buffer size for a slow subscriber. The default is 4 MiB. When the
+   * buffer is full, further changes remain on the server until there is space. The changes of one
+   * revision or one server message are never split, and may exceed the buffer size.
+   *
+   * @throws IllegalArgumentException if {@code bytes} is not positive
+   */
   public WatchSpec bufferBytes(long bytes) {
     if (bytes < 1) {
       throw new IllegalArgumentException("buffer size must be positive: " + bytes + " bytes");

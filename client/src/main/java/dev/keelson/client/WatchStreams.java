@@ -216,7 +216,11 @@ final class WatchStreams {
   private void failThoseAhead(long revision) {
     for (WatchSubscription watch : List.copyOf(all)) {
       if (watch.seen() > revision) {
-        String why = "the store's revision decreased, as after a restore from backup, from " + watch.seen() + " to " + revision;
+        String why =
+            "the store's revision decreased, as after a restore from backup, from "
+                + watch.seen()
+                + " to "
+                + revision;
         fail(watch, new CompactedException(0, why));
       }
     }
@@ -500,7 +504,8 @@ final class WatchStreams {
             watch,
             new CompactedException(
                 message.getCompactRevision(),
-                "watch failed: history has been compacted before revision " + message.getCompactRevision()));
+                "watch failed: history has been compacted before revision "
+                    + message.getCompactRevision()));
       } else if (!message.getCancelReason().isEmpty()) {
         refused(this, watch, message.getCancelReason());
       } else {

@@ -198,7 +198,12 @@ final class WatchSubscription implements Flow.Subscription {
     if (count <= 0) {
       streams
           .loop()
-          .execute(() -> streams.fail(this, new IllegalArgumentException("requested number of elements must be positive: " + count)));
+          .execute(
+              () ->
+                  streams.fail(
+                      this,
+                      new IllegalArgumentException(
+                          "requested number of elements must be positive: " + count)));
       return;
     }
     demand.accumulateAndGet(count, (a, b) -> a + b < 0 ? Long.MAX_VALUE : a + b);

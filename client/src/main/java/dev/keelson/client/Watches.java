@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Watches keys for changes. This class is thread-safe.
  *
- * <p>A watch resumes automatically after a connection or member fails. It delivers each revision exactly once and in order, until the watch is cancelled, the client is closed, or history that the watch needs is compacted. All watches of a client share one stream, and a watch does not occupy a thread.
+ * <p>A watch resumes automatically after a connection or member fails. It delivers each revision
+ * exactly once and in order, until the watch is cancelled, the client is closed, or history that
+ * the watch needs is compacted. All watches of a client share one stream, and a watch does not
+ * occupy a thread.
  */
 public final class Watches {
   private final WatchStreams streams;
@@ -21,8 +24,11 @@ public final class Watches {
   }
 
   /**
- * Returns a publisher of changes. Each subscriber gets its own watch, which starts on subscription. Changes are delivered only on demand, and {@link WatchSpec#bufferBytes} limits how many are buffered. The publisher signals the errors listed at {@link WatchListener#failed}, except that it completes normally when the client is closed.
- */
+   * Returns a publisher of changes. Each subscriber gets its own watch, which starts on
+   * subscription. Changes are delivered only on demand, and {@link WatchSpec#bufferBytes} limits
+   * how many are buffered. The publisher signals the errors listed at {@link WatchListener#failed},
+   * except that it completes normally when the client is closed.
+   */
   public Flow.Publisher<Changes> publisher(WatchSpec spec) {
     return subscriber -> {
       var subscription = new WatchSubscription(streams, spec, namespace, subscriber);
@@ -31,9 +37,7 @@ public final class Watches {
     };
   }
 
-  /**
- * Starts a watch that calls the listener until the returned watcher is closed.
- */
+  /** Starts a watch that calls the listener until the returned watcher is closed. */
   public Watcher listen(WatchSpec spec, WatchListener listener) {
     var subscriber = new Listening(listener);
     publisher(spec).subscribe(subscriber);

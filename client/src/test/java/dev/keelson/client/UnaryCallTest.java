@@ -118,7 +118,7 @@ class UnaryCallTest {
                 () ->
                     assertThatThrownBy(() -> client.kv().within(ofMillis(100)).put("a", "1"))
                         .isInstanceOf(UnavailableException.class)
-                        .hasMessageNotContaining("no time was left"));
+                        .hasMessageNotContaining("timed out before it was sent"));
       }
     }
   }

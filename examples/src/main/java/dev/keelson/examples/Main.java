@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/**
- * Runs an example against a three-member cluster in this JVM.
- */
+/** Runs an example against a three-member cluster in this JVM. */
 public final class Main {
   private static final int USAGE = 2;
 
@@ -30,9 +28,7 @@ public final class Main {
             "orchestrator", new OrchestratorStory()));
   }
 
-  /**
- * Runs the example that the first argument names.
- */
+  /** Runs the example that the first argument names. */
   public static void main(String[] arguments) throws Exception {
     if (arguments.length > 0 && arguments[0].equals(KubernetesExample.NAME)) {
       var rest = List.of(arguments).subList(1, arguments.length);

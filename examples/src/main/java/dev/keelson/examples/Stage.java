@@ -10,9 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/**
- * The environment in which an example runs: a cluster and an output for progress messages.
- */
+/** The environment in which an example runs: a cluster and an output for progress messages. */
 public final class Stage {
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration CALL = Duration.ofSeconds(60);
@@ -26,16 +24,14 @@ public final class Stage {
     this.listener = listener;
   }
 
-  /**
- * Returns the cluster, so that an example can inject faults.
- */
+  /** Returns the cluster, so that an example can inject faults. */
   public EmbeddedCluster cluster() {
     return cluster;
   }
 
   /**
- * Returns a new client for one of the example's simulated processes. The caller must close it.
- */
+   * Returns a new client for one of the example's simulated processes. The caller must close it.
+   */
   public KeelsonClient client() {
     var builder = KeelsonClient.builder().endpoints(cluster.endpoints()).callTimeout(CALL);
     cluster
@@ -49,9 +45,7 @@ public final class Stage {
     listener.accept(text);
   }
 
-  /**
- * Kills the cluster's leader, which causes a failover.
- */
+  /** Kills the cluster's leader, which causes a failover. */
   public void killLeader() {
     int leader = cluster.awaitLeader();
     say("killing the cluster's leader (member " + leader + ")");
@@ -59,8 +53,9 @@ public final class Stage {
   }
 
   /**
- * Waits until the condition is true and then prints its description. The timeout is long enough for any lease expiry or election in the examples.
- */
+   * Waits until the condition is true and then prints its description. The timeout is long enough
+   * for any lease expiry or election in the examples.
+   */
   public void await(String what, Callable<Boolean> condition) throws Exception {
     boolean come = waitFor(condition, LOOK);
     if (!come) {
@@ -69,9 +64,7 @@ public final class Stage {
     say(what);
   }
 
-  /**
- * Retries a write until it succeeds. The write must be idempotent.
- */
+  /** Retries a write until it succeeds. The write must be idempotent. */
   public void surely(Runnable change) throws Exception {
     boolean done =
         waitFor(
@@ -86,8 +79,9 @@ public final class Stage {
   }
 
   /**
- * Polls the condition at the given interval and returns whether it became true within two minutes.
- */
+   * Polls the condition at the given interval and returns whether it became true within two
+   * minutes.
+   */
   public static boolean waitFor(Callable<Boolean> condition, Duration pause) throws Exception {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (System.nanoTime() - deadline < 0) {

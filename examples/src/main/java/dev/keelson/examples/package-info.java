@@ -1,6 +1,4 @@
-/**
- * Example applications that use Keelson.
- */
+/** Example applications that use Keelson. */
 @NullMarked
 package dev.keelson.examples;
 

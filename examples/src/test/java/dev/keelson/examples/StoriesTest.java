@@ -18,25 +18,28 @@ import org.junit.jupiter.api.Timeout;
 class StoriesTest {
   @Test
   void servicesFindEachOtherAndFailOver(EmbeddedCluster cluster) throws Exception {
-    assertThat(told("registry", cluster)).contains("callers of billing go to the first one alone");
+    assertThat(told("registry", cluster)).contains("billing requests now go only to instance 1");
   }
 
   @Test
   void workIsDoneOnceWhoeverDies(EmbeddedCluster cluster) throws Exception {
     assertThat(told("worker", cluster))
-        .contains("another one works", "every job was done, each once, in its order");
+        .contains(
+            "a standby worker took over", "every job was completed exactly once and in order");
   }
 
   @Test
   void settingsChangeAsOne(EmbeddedCluster cluster) throws Exception {
     assertThat(told("settings", cluster))
-        .contains("the other program sees 150 settings of version 5");
+        .contains("the subscriber received all 150 settings of version 5");
   }
 
   @Test
   void whatIsWantedRunsWhoeverDies(EmbeddedCluster cluster) throws Exception {
     assertThat(told("orchestrator", cluster))
-        .contains("its tasks run on the other two agents", "one web is all that is wanted");
+        .contains(
+            "the tasks of agent-2 moved to the other two agents",
+            "web was scaled down to 1 task and batch was deleted");
   }
 
   private static List<String> told(String name, EmbeddedCluster cluster) throws Exception {

@@ -35,9 +35,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local copy of a key range that is kept up to date. The cache lists the keys once and then watches them. This class is thread-safe.
+ * A local copy of a key range that is kept up to date. The cache lists the keys once and then
+ * watches them. This class is thread-safe.
  *
- * <p>The cache always shows the range at a single revision. That revision never decreases, unless the store is restored from a backup. If history that the cache needs is compacted, the cache lists the range again and reports the differences, including deletions, to its listeners.
+ * <p>The cache always shows the range at a single revision. That revision never decreases, unless
+ * the store is restored from a backup. If history that the cache needs is compacted, the cache
+ * lists the range again and reports the differences, including deletions, to its listeners.
  *
  * @param <V> the type of the values
  */
@@ -73,9 +76,7 @@ public final class Cache<V> implements AutoCloseable {
     builder.indexes.forEach((name, terms) -> indexes.put(name, new CacheIndex<>(terms)));
   }
 
-  /**
- * Returns a builder for a cache of the given range.
- */
+  /** Returns a builder for a cache of the given range. */
   public static <V> CacheBuilder<V> of(KeelsonClient client, KeyRange range, Codec<V> codec) {
     return new CacheBuilder<>(client, range, codec);
   }
@@ -84,9 +85,7 @@ public final class Cache<V> implements AutoCloseable {
     follow(list());
   }
 
-  /**
- * Returns the cached value of a key, or an empty optional if the key is absent.
- */
+  /** Returns the cached value of a key, or an empty optional if the key is absent. */
   public Optional<V> get(Bytes key) {
     return read(() -> Optional.ofNullable(entries.get(key)).map(Entry::value));
   }
@@ -95,9 +94,7 @@ public final class Cache<V> implements AutoCloseable {
     return get(Bytes.of(key));
   }
 
-  /**
- * Returns a copy of all entries at one revision, in key order.
- */
+  /** Returns a copy of all entries at one revision, in key order. */
   public NavigableMap<Bytes, V> snapshot() {
     return read(
         () -> {
@@ -108,11 +105,11 @@ public final class Cache<V> implements AutoCloseable {
   }
 
   /**
- * Returns the values that an index maps to the given term, in key order.
- *
- * @param index the name passed to {@link CacheBuilder#index}
- * @throws IllegalArgumentException if there is no index with that name
- */
+   * Returns the values that an index maps to the given term, in key order.
+   *
+   * @param index the name passed to {@link CacheBuilder#index}
+   * @throws IllegalArgumentException if there is no index with that name
+   */
   public List<V> lookup(String index, String term) {
     CacheIndex<V> known = indexes.get(index);
     if (known == null) {
@@ -125,25 +122,24 @@ public final class Cache<V> implements AutoCloseable {
     return read(entries::size);
   }
 
-  /**
- * Returns the revision up to which the cache contains all changes to its range.
- */
+  /** Returns the revision up to which the cache contains all changes to its range. */
   public long revision() {
     return read(() -> revision);
   }
 
   /**
- * Returns whether the cache still receives updates. If it does not, its contents become stale.
- */
+   * Returns whether the cache still receives updates. If it does not, its contents become stale.
+   */
   public boolean isFollowing() {
     return read(() -> failure == null && !closed);
   }
 
   /**
- * Waits until the cache has reached the given revision, typically that of a write that the caller has just made to the range. The cache may never reach a revision that did not modify the range.
- *
- * @return {@code false} if the timeout expires or the cache is closed first
- */
+   * Waits until the cache has reached the given revision, typically that of a write that the caller
+   * has just made to the range. The cache may never reach a revision that did not modify the range.
+   *
+   * @return {@code false} if the timeout expires or the cache is closed first
+   */
   public boolean awaitRevision(long wanted, Duration limit) throws InterruptedException {
     long left = limit.toNanos();
     lock.writeLock().lock();
@@ -160,7 +156,8 @@ public final class Cache<V> implements AutoCloseable {
   private V valueOf(Bytes key) {
     Entry<V> entry = entries.get(key);
     if (entry == null) {
-      throw new IllegalStateException("inconsistent cache: key " + key + " is indexed but has no entry");
+      throw new IllegalStateException(
+          "inconsistent cache: key " + key + " is indexed but has no entry");
     }
     return entry.value();
   }
@@ -218,7 +215,8 @@ public final class Cache<V> implements AutoCloseable {
       fail(cause);
       return;
     }
-    LOG.log(Level.INFO, "reloading cache of {0}: the watched history has been compacted", range.key());
+    LOG.log(
+        Level.INFO, "reloading cache of {0}: the watched history has been compacted", range.key());
     while (isFollowing()) {
       try {
         follow(list());
@@ -228,7 +226,11 @@ public final class Cache<V> implements AutoCloseable {
           fail(e); // every further call would fail at once
           return;
         }
-        LOG.log(Level.WARNING, "failed to reload cache of {0}, retrying: {1}", range.key(), e.getMessage());
+        LOG.log(
+            Level.WARNING,
+            "failed to reload cache of {0}, retrying: {1}",
+            range.key(),
+            e.getMessage());
         LockSupport.parkNanos(PAUSE_NANOS);
       } catch (KeelsonException e) {
         fail(e);
@@ -333,9 +335,7 @@ public final class Cache<V> implements AutoCloseable {
     }
   }
 
-  /**
- * Stops updating the cache. Its current contents remain readable.
- */
+  /** Stops updating the cache. Its current contents remain readable. */
   @Override
   public void close() {
     Watcher open;

@@ -29,10 +29,11 @@ public final class CacheBuilder<V> {
   }
 
   /**
- * Adds a secondary index, which you can query with {@link Cache#lookup}.
- *
- * @param terms a function that returns the index terms of a value; it must be deterministic and must not throw
- */
+   * Adds a secondary index, which you can query with {@link Cache#lookup}.
+   *
+   * @param terms a function that returns the index terms of a value; it must be deterministic and
+   *     must not throw
+   */
   public CacheBuilder<V> index(String name, Function<V, Collection<String>> terms) {
     indexes.put(name, terms);
     return this;
@@ -44,8 +45,9 @@ public final class CacheBuilder<V> {
   }
 
   /**
- * Loads the range, calls the listeners for the existing keys, and returns a cache that watches for changes.
- */
+   * Loads the range, calls the listeners for the existing keys, and returns a cache that watches
+   * for changes.
+   */
   public Cache<V> start() {
     var cache = new Cache<V>(this);
     cache.start();

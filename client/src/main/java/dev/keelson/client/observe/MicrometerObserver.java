@@ -7,7 +7,16 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
 /**
- * Records client metrics in a Micrometer registry. This class is thread-safe and requires {@code io.micrometer:micrometer-core}. <ul> <li>{@code keelson.client.calls}: a timer of calls, tagged with {@code method}, {@code code} and {@code indefinite} (whether a failed call may have modified the store). <li>{@code keelson.client.retries}: a counter of retries, tagged with {@code method}. <li>{@code keelson.client.watchers.resumed}: a counter of watches resumed on a new stream. <li>{@code keelson.client.leases.lost}: a counter of leases lost while being kept alive. </ul>
+ * Records client metrics in a Micrometer registry. This class is thread-safe and requires {@code
+ * io.micrometer:micrometer-core}.
+ *
+ * <ul>
+ *   <li>{@code keelson.client.calls}: a timer of calls, tagged with {@code method}, {@code code}
+ *       and {@code indefinite} (whether a failed call may have modified the store).
+ *   <li>{@code keelson.client.retries}: a counter of retries, tagged with {@code method}.
+ *   <li>{@code keelson.client.watchers.resumed}: a counter of watches resumed on a new stream.
+ *   <li>{@code keelson.client.leases.lost}: a counter of leases lost while being kept alive.
+ * </ul>
  */
 public final class MicrometerObserver implements ClientObserver {
   private final MeterRegistry registry;

@@ -9,9 +9,12 @@ import io.opentelemetry.api.trace.StatusCode;
 import io.opentelemetry.api.trace.Tracer;
 
 /**
- * Creates an OpenTelemetry span for each client call, as a child of the caller's current span. This class is thread-safe and requires {@code io.opentelemetry:opentelemetry-api}.
+ * Creates an OpenTelemetry span for each client call, as a child of the caller's current span. This
+ * class is thread-safe and requires {@code io.opentelemetry:opentelemetry-api}.
  *
- * <p>The span records the method, the endpoint of the last attempt, the number of attempts and the status code. For a failed call, the attribute {@code keelson.indefinite} shows whether the call may have modified the store.
+ * <p>The span records the method, the endpoint of the last attempt, the number of attempts and the
+ * status code. For a failed call, the attribute {@code keelson.indefinite} shows whether the call
+ * may have modified the store.
  */
 public final class TracingObserver implements ClientObserver {
   private final Tracer tracer;

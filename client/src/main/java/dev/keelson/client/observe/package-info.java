@@ -1,5 +1,6 @@
 /**
- * Adapters that report client events to metrics and tracing libraries. Those libraries are optional dependencies, so add the library for each adapter that you use.
+ * Adapters that report client events to metrics and tracing libraries. Those libraries are optional
+ * dependencies, so add the library for each adapter that you use.
  */
 @NullMarked
 package dev.keelson.client.observe;

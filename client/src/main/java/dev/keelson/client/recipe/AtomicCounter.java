@@ -5,9 +5,12 @@ import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
 
 /**
- * A distributed counter, stored as decimal text, with an initial value of 0. This class is thread-safe.
+ * A distributed counter, stored as decimal text, with an initial value of 0. This class is
+ * thread-safe.
  *
- * <p>Additions are retried under contention. An addition that throws {@link dev.keelson.client.IndefiniteException} may have been applied, at most once. To avoid counting twice, read the counter before you retry, or count distinct keys instead.
+ * <p>Additions are retried under contention. An addition that throws {@link
+ * dev.keelson.client.IndefiniteException} may have been applied, at most once. To avoid counting
+ * twice, read the counter before you retry, or count distinct keys instead.
  */
 public final class AtomicCounter {
   private final KeelsonClient client;
@@ -23,10 +26,10 @@ public final class AtomicCounter {
   }
 
   /**
- * Atomically adds to the counter and returns the new value.
- *
- * @throws ArithmeticException if the result overflows, in which case the counter is unchanged
- */
+   * Atomically adds to the counter and returns the new value.
+   *
+   * @throws ArithmeticException if the result overflows, in which case the counter is unchanged
+   */
   public long add(long delta) {
     Bytes sum =
         client

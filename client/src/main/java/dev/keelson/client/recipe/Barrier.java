@@ -13,9 +13,12 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * A distributed barrier that blocks waiting processes until it is released. A barrier that is set with a session is also released when the session's lease expires or is revoked. This class is thread-safe.
+ * A distributed barrier that blocks waiting processes until it is released. A barrier that is set
+ * with a session is also released when the session's lease expires or is revoked. This class is
+ * thread-safe.
  *
- * <p>If setting or releasing the barrier throws {@link dev.keelson.client.IndefiniteException}, the operation may have taken effect. It is safe to retry.
+ * <p>If setting or releasing the barrier throws {@link dev.keelson.client.IndefiniteException}, the
+ * operation may have taken effect. It is safe to retry.
  */
 public final class Barrier {
   private final KeelsonClient client;
@@ -27,38 +30,38 @@ public final class Barrier {
   }
 
   /**
- * Sets the barrier.
- *
- * @return {@code false} if the barrier was already set
- */
+   * Sets the barrier.
+   *
+   * @return {@code false} if the barrier was already set
+   */
   public boolean set() {
     return client.kv().putIfAbsent(key, Bytes.EMPTY);
   }
 
   /**
- * Sets the barrier until it is released or the session's lease expires or is revoked.
- *
- * @return {@code false} if the barrier was already set
- */
+   * Sets the barrier until it is released or the session's lease expires or is revoked.
+   *
+   * @return {@code false} if the barrier was already set
+   */
   public boolean set(KeptLease session) {
     Put put = Put.of(key, Bytes.EMPTY).withLease(session.id());
     return client.kv().run(Txn.when(key).isAbsent().then(put)).succeeded();
   }
 
   /**
- * Releases the barrier, which unblocks all waiting processes.
- *
- * @return {@code false} if the barrier was not set
- */
+   * Releases the barrier, which unblocks all waiting processes.
+   *
+   * @return {@code false} if the barrier was not set
+   */
   public boolean release() {
     return client.kv().delete(key);
   }
 
   /**
- * Waits until the barrier is not set.
- *
- * @return {@code false} if the timeout expires first
- */
+   * Waits until the barrier is not set.
+   *
+   * @return {@code false} if the timeout expires first
+   */
   public boolean await(Duration limit) throws InterruptedException {
     Deadline deadline = Deadline.in(limit);
     while (true) {

@@ -14,9 +14,12 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /**
- * A distributed FIFO queue. Elements are ordered by when the store accepted them, and each element is delivered to one consumer. This class is thread-safe.
+ * A distributed FIFO queue. Elements are ordered by when the store accepted them, and each element
+ * is delivered to one consumer. This class is thread-safe.
  *
- * <p>If {@link #add} throws {@link dev.keelson.client.IndefiniteException}, the element may have been added. If {@link #poll} or {@link #take} throws it, the first element may have been removed and is then lost. If you cannot lose elements, store them elsewhere until they are processed.
+ * <p>If {@link #add} throws {@link dev.keelson.client.IndefiniteException}, the element may have
+ * been added. If {@link #poll} or {@link #take} throws it, the first element may have been removed
+ * and is then lost. If you cannot lose elements, store them elsewhere until they are processed.
  *
  * <p>Every removal scans the whole queue, so the queue suits thousands of elements, not millions.
  *
@@ -36,13 +39,12 @@ public final class DistributedQueue<T> {
   public void add(T element) {
     Bytes key = prefix.plus(UUID.randomUUID().toString());
     if (!client.kv().putIfAbsent(key, codec.encode(element))) {
-      throw new IllegalStateException("failed to add the element: its random key already exists: " + key);
+      throw new IllegalStateException(
+          "failed to add the element: its random key already exists: " + key);
     }
   }
 
-  /**
- * Removes and returns the first element, or returns an empty optional if the queue is empty.
- */
+  /** Removes and returns the first element, or returns an empty optional if the queue is empty. */
   public Optional<T> poll() {
     while (true) {
       Optional<KeyValue> first = look().first();
@@ -56,8 +58,9 @@ public final class DistributedQueue<T> {
   }
 
   /**
- * Removes and returns the first element, waiting for one if necessary. Returns an empty optional if the timeout expires first.
- */
+   * Removes and returns the first element, waiting for one if necessary. Returns an empty optional
+   * if the timeout expires first.
+   */
   public Optional<T> take(Duration limit) throws InterruptedException {
     Deadline deadline = Deadline.in(limit);
     while (true) {
@@ -78,9 +81,7 @@ public final class DistributedQueue<T> {
     }
   }
 
-  /**
- * Returns the number of elements in the queue.
- */
+  /** Returns the number of elements in the queue. */
   public long size() {
     return client.kv().run(Get.range(KeyRange.prefix(prefix)).countOnly()).count();
   }

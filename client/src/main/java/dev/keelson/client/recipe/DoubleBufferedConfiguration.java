@@ -31,9 +31,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A configuration of any number of keys that is replaced atomically. The publisher writes the new configuration to an inactive buffer, and then activates that buffer by updating one key. This class is thread-safe.
+ * A configuration of any number of keys that is replaced atomically. The publisher writes the new
+ * configuration to an inactive buffer, and then activates that buffer by updating one key. This
+ * class is thread-safe.
  *
- * <p>Readers see either the old or the new configuration, never a mix, even if a publisher crashes. A publisher that is overtaken by another throws {@link OwnershipLostException} and has published nothing. A publisher that throws {@link dev.keelson.client.IndefiniteException} may have published. Call {@link #current} to find out.
+ * <p>Readers see either the old or the new configuration, never a mix, even if a publisher crashes.
+ * A publisher that is overtaken by another throws {@link OwnershipLostException} and has published
+ * nothing. A publisher that throws {@link dev.keelson.client.IndefiniteException} may have
+ * published. Call {@link #current} to find out.
  */
 public final class DoubleBufferedConfiguration {
   private static final Logger LOG = System.getLogger(DoubleBufferedConfiguration.class.getName());
@@ -52,20 +57,18 @@ public final class DoubleBufferedConfiguration {
   }
 
   /**
- * A published configuration.
- *
- * @param revision the revision of the publication, which increases with each publication
- * @param entries the settings, by name
- */
+   * A published configuration.
+   *
+   * @param revision the revision of the publication, which increases with each publication
+   * @param entries the settings, by name
+   */
   public record Published(long revision, Map<String, Bytes> entries) {
     public Published {
       entries = Map.copyOf(entries);
     }
   }
 
-  /**
- * Returns the most recently published configuration, or an empty optional if there is none.
- */
+  /** Returns the most recently published configuration, or an empty optional if there is none. */
   public Optional<Published> current() {
     while (true) {
       GetResult pointer = client.kv().run(Get.key(active));
@@ -76,16 +79,18 @@ public final class DoubleBufferedConfiguration {
       try {
         return Optional.of(read(slot, pointer.revision()));
       } catch (CompactedException e) {
-        LOG.log(Level.DEBUG, "reading the configuration again: its revision was compacted during the read");
+        LOG.log(
+            Level.DEBUG,
+            "reading the configuration again: its revision was compacted during the read");
       }
     }
   }
 
   /**
- * Atomically replaces the whole configuration with the given entries.
- *
- * @throws OwnershipLostException if a concurrent publisher overtakes this one
- */
+   * Atomically replaces the whole configuration with the given entries.
+   *
+   * @throws OwnershipLostException if a concurrent publisher overtakes this one
+   */
   public void publish(Map<String, Bytes> entries) {
     Optional<KeyValue> before = client.kv().get(active);
     String slot = before.map(KeyValue::text).filter("0"::equals).isPresent() ? "1" : "0";
@@ -111,8 +116,10 @@ public final class DoubleBufferedConfiguration {
   }
 
   /**
- * Subscribes to the configuration. The consumer receives the current configuration, if any, before this method returns. It then receives new configurations one at a time on the client's executor. If configurations are published in quick succession, some may be skipped.
- */
+   * Subscribes to the configuration. The consumer receives the current configuration, if any,
+   * before this method returns. It then receives new configurations one at a time on the client's
+   * executor. If configurations are published in quick succession, some may be skipped.
+   */
   public Watcher follow(Consumer<Published> follower) {
     var following = new Following(follower);
     following.deliver();
@@ -154,7 +161,11 @@ public final class DoubleBufferedConfiguration {
           if (Thread.currentThread().isInterrupted()) {
             throw e; // every further call would fail at once
           }
-          LOG.log(Level.WARNING, "failed to read configuration {0}, retrying: {1}", active, e.getMessage());
+          LOG.log(
+              Level.WARNING,
+              "failed to read configuration {0}, retrying: {1}",
+              active,
+              e.getMessage());
           Retries.pause();
         }
       }
@@ -171,7 +182,8 @@ public final class DoubleBufferedConfiguration {
 
   private void step(Txn transaction) {
     if (!client.kv().run(transaction).succeeded()) {
-      throw new OwnershipLostException("failed to publish the configuration: conflict with a concurrent publisher");
+      throw new OwnershipLostException(
+          "failed to publish the configuration: conflict with a concurrent publisher");
     }
   }
 

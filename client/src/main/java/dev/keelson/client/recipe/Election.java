@@ -16,9 +16,14 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A leader election. Candidates become leader one at a time, in the order in which they campaign. The election uses the same keys as the server's Election service, so both report the same leader. This class is thread-safe.
+ * A leader election. Candidates become leader one at a time, in the order in which they campaign.
+ * The election uses the same keys as the server's Election service, so both report the same leader.
+ * This class is thread-safe.
  *
- * <p>If the leader crashes, the next candidate takes over when the leader's lease expires. A partitioned leader may briefly believe that it still leads, so guard its writes with {@link Leadership#ownership()}. Observers always receive the current leader and see leaders in order, but may miss a leader with a short term.
+ * <p>If the leader crashes, the next candidate takes over when the leader's lease expires. A
+ * partitioned leader may briefly believe that it still leads, so guard its writes with {@link
+ * Leadership#ownership()}. Observers always receive the current leader and see leaders in order,
+ * but may miss a leader with a short term.
  */
 public final class Election {
   private final KeelsonClient client;
@@ -30,12 +35,12 @@ public final class Election {
   }
 
   /**
- * A leader, as seen by observers.
- *
- * @param key the leader's key in the election
- * @param token the leader's fencing token
- * @param value the value that the leader last proclaimed
- */
+   * A leader, as seen by observers.
+   *
+   * @param key the leader's key in the election
+   * @param token the leader's fencing token
+   * @param value the value that the leader last proclaimed
+   */
   public record Leader(Bytes key, long token, Bytes value) {
     private static Leader of(KeyValue kv) {
       return new Leader(kv.key(), kv.createRevision(), kv.value());
@@ -43,17 +48,18 @@ public final class Election {
   }
 
   /**
- * Waits until the session becomes the leader.
- *
- * @throws InterruptedException if the thread is interrupted, which withdraws the candidacy
- */
+   * Waits until the session becomes the leader.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the candidacy
+   */
   public Leadership campaign(KeptLease session, Bytes value) throws InterruptedException {
     return campaign(session, value, Deadline.never()).orElseThrow();
   }
 
   /**
- * Waits until the session becomes the leader. If the timeout expires first, withdraws the candidacy and returns an empty optional.
- */
+   * Waits until the session becomes the leader. If the timeout expires first, withdraws the
+   * candidacy and returns an empty optional.
+   */
   public Optional<Leadership> tryCampaign(KeptLease session, Bytes value, Duration limit)
       throws InterruptedException {
     return campaign(session, value, Deadline.in(limit));
@@ -68,19 +74,19 @@ public final class Election {
         .map(ownership -> new Leadership(ownership, session));
   }
 
-  /**
- * Returns the current leader, or an empty optional if there is none.
- */
+  /** Returns the current leader, or an empty optional if there is none. */
   public Optional<Leader> leader() {
     Get first = Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION).limit(1);
     return client.kv().run(first).first().map(Leader::of);
   }
 
   /**
- * Calls the observer with the current leader, and again whenever the leader or its proclaimed value changes. An empty optional means that there is no longer a leader. Calls are made one at a time, and changes are delivered on the client's executor.
- *
- * @return a handle that stops the observation when it is closed
- */
+   * Calls the observer with the current leader, and again whenever the leader or its proclaimed
+   * value changes. An empty optional means that there is no longer a leader. Calls are made one at
+   * a time, and changes are delivered on the client's executor.
+   *
+   * @return a handle that stops the observation when it is closed
+   */
   public AutoCloseable observe(Consumer<Optional<Leader>> observer) {
     return Cache.of(client, KeyRange.prefix(prefix), Codec.BYTES)
         .listener(new Line(observer))

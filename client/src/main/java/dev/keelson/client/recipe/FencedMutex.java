@@ -7,11 +7,16 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A fair distributed lock with fencing tokens. The lock has one owner at a time and is granted in request order. It uses the same keys as the server's Lock service, so both report the same owner. This class is thread-safe.
+ * A fair distributed lock with fencing tokens. The lock has one owner at a time and is granted in
+ * request order. It uses the same keys as the server's Lock service, so both report the same owner.
+ * This class is thread-safe.
  *
- * <p>If the owner crashes, the lock is released when the owner's lease expires. If a session is lost while it waits, the call throws {@link dev.keelson.client.OwnershipLostException}. See {@link Ownership} for the guarantees that an owner has.
+ * <p>If the owner crashes, the lock is released when the owner's lease expires. If a session is
+ * lost while it waits, the call throws {@link dev.keelson.client.OwnershipLostException}. See
+ * {@link Ownership} for the guarantees that an owner has.
  *
- * <p>The lock is not reentrant. A second {@link #lock} call with the same session throws {@link IllegalStateException}.
+ * <p>The lock is not reentrant. A second {@link #lock} call with the same session throws {@link
+ * IllegalStateException}.
  */
 public final class FencedMutex {
   private final Bytes prefix;
@@ -24,17 +29,18 @@ public final class FencedMutex {
   }
 
   /**
- * Acquires the lock, waiting as long as necessary.
- *
- * @throws InterruptedException if the thread is interrupted, which withdraws the request
- */
+   * Acquires the lock, waiting as long as necessary.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Ownership lock() throws InterruptedException {
     return queued.enter(QueuedSession.mark(), QueuedSession::last, Deadline.never()).orElseThrow();
   }
 
   /**
- * Acquires the lock. If the timeout expires first, withdraws the request and returns an empty optional.
- */
+   * Acquires the lock. If the timeout expires first, withdraws the request and returns an empty
+   * optional.
+   */
   public Optional<Ownership> tryLock(Duration limit) throws InterruptedException {
     return queued.enter(QueuedSession.mark(), QueuedSession::last, Deadline.in(limit));
   }

@@ -6,9 +6,7 @@ import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 
-/**
- * The leadership won in an {@link Election}. This class is thread-safe.
- */
+/** The leadership won in an {@link Election}. This class is thread-safe. */
 public final class Leadership implements AutoCloseable {
   private final Ownership ownership;
   private final KeptLease session;
@@ -18,33 +16,27 @@ public final class Leadership implements AutoCloseable {
     this.session = session;
   }
 
-  /**
- * Returns the ownership with which the leader guards its writes.
- */
+  /** Returns the ownership with which the leader guards its writes. */
   public Ownership ownership() {
     return ownership;
   }
 
-  /**
- * Returns whether this process is still the leader, as far as it knows.
- */
+  /** Returns whether this process is still the leader, as far as it knows. */
   public boolean isLeading() {
     return ownership.isHeld();
   }
 
   /**
- * Updates the value that observers see.
- *
- * @throws dev.keelson.client.OwnershipLostException if this process is no longer the leader
- */
+   * Updates the value that observers see.
+   *
+   * @throws dev.keelson.client.OwnershipLostException if this process is no longer the leader
+   */
   public void proclaim(Bytes value) {
     TxnResult unused =
         ownership.run(Txn.of(Put.of(ownership.key(), value).withLease(session.id())));
   }
 
-  /**
- * Resigns, so that the next candidate becomes the leader.
- */
+  /** Resigns, so that the next candidate becomes the leader. */
   @Override
   public void close() {
     ownership.close();

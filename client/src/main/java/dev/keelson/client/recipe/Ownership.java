@@ -11,7 +11,16 @@ import dev.keelson.client.TxnResult;
 /**
  * The ownership of a lock, permit or leadership. This class is thread-safe.
  *
- * <p>Ownership can be lost at any time. After the session's lease expires, another process may become the owner before this process notices, for example after a long pause. <ul> <li>Use {@link #run} for every write that only the owner may make. The store rejects the write if ownership has been lost. <li>Pass {@link #token} to external resources, which must reject any token lower than the highest that they have seen. <li>Use {@link #isHeld} only as a hint to stop early. It does not provide mutual exclusion. </ul>
+ * <p>Ownership can be lost at any time. After the session's lease expires, another process may
+ * become the owner before this process notices, for example after a long pause.
+ *
+ * <ul>
+ *   <li>Use {@link #run} for every write that only the owner may make. The store rejects the write
+ *       if ownership has been lost.
+ *   <li>Pass {@link #token} to external resources, which must reject any token lower than the
+ *       highest that they have seen.
+ *   <li>Use {@link #isHeld} only as a hint to stop early. It does not provide mutual exclusion.
+ * </ul>
  */
 public final class Ownership implements AutoCloseable {
   private final KeelsonClient client;
@@ -27,39 +36,36 @@ public final class Ownership implements AutoCloseable {
     this.token = token;
   }
 
-  /**
- * Returns the fencing token, which is greater than the token of every previous owner.
- */
+  /** Returns the fencing token, which is greater than the token of every previous owner. */
   public long token() {
     return token;
   }
 
-  /**
- * Returns the key that represents this ownership.
- */
+  /** Returns the key that represents this ownership. */
   public Bytes key() {
     return key;
   }
 
   /**
- * Returns whether the session is known to be alive and this ownership has not been released. The result may be outdated by the time you use it.
- */
+   * Returns whether the session is known to be alive and this ownership has not been released. The
+   * result may be outdated by the time you use it.
+   */
   public boolean isHeld() {
     return !closed && session.isAlive();
   }
 
-  /**
- * Returns a transaction condition that holds as long as this ownership is valid.
- */
+  /** Returns a transaction condition that holds as long as this ownership is valid. */
   public Condition guard() {
     return Condition.on(key).createRevisionIs(token);
   }
 
   /**
- * Executes a transaction if this ownership is still valid. The check and the transaction are atomic.
- *
- * @throws OwnershipLostException if ownership has been lost, in which case the transaction was not executed
- */
+   * Executes a transaction if this ownership is still valid. The check and the transaction are
+   * atomic.
+   *
+   * @throws OwnershipLostException if ownership has been lost, in which case the transaction was
+   *     not executed
+   */
   public TxnResult run(Txn transaction) {
     TxnResult outer = client.kv().run(Txn.when(guard()).then(transaction));
     if (!outer.succeeded()) {
@@ -69,8 +75,10 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
- * Releases this ownership. Blocks until the release is confirmed or the session is lost, even if the thread is interrupted. Otherwise, other processes could wait for as long as the session is alive.
- */
+   * Releases this ownership. Blocks until the release is confirmed or the session is lost, even if
+   * the thread is interrupted. Otherwise, other processes could wait for as long as the session is
+   * alive.
+   */
   @Override
   public void close() {
     closed = true;

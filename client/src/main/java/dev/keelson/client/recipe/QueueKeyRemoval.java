@@ -47,7 +47,12 @@ final class QueueKeyRemoval {
       if (Retries.mayHelp(e) && session.isAlive()) {
         return false;
       }
-      log().log(Level.WARNING, "failed to delete {0}, which may remain until its lease expires: {1}", key, e.getMessage());
+      log()
+          .log(
+              Level.WARNING,
+              "failed to delete {0}, which may remain until its lease expires: {1}",
+              key,
+              e.getMessage());
       return true;
     }
   }

@@ -118,7 +118,10 @@ final class QueuedSession {
         KeyValue found = result.of(own).first().orElseThrow();
         boolean mine = found.value().equals(mark.value()) && found.createRevision() > before;
         if (!mayStand || !mine) {
-          throw new IllegalStateException("session " + hex(session) + " already holds or is waiting for this lock, permit or leadership");
+          throw new IllegalStateException(
+              "session "
+                  + hex(session)
+                  + " already holds or is waiting for this lock, permit or leadership");
         }
         return Optional.of(new Place(found.createRevision()));
       } catch (KeelsonException e) {
@@ -154,7 +157,8 @@ final class QueuedSession {
       boolean standing =
           all.stream().anyMatch(kv -> kv.key().equals(key) && kv.createRevision() == token);
       if (!standing || !session.isAlive()) {
-        throw new OwnershipLostException("session " + hex(session) + " was lost while waiting for ownership");
+        throw new OwnershipLostException(
+            "session " + hex(session) + " was lost while waiting for ownership");
       }
       List<KeyValue> earlier = all.stream().filter(kv -> !kv.key().equals(key)).toList();
       Optional<KeyRange> blocking = rule.blockedBy(earlier);

@@ -10,9 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A fair distributed lock for many readers or one writer. A reader waits for earlier writers, and a writer waits for all earlier requests, so neither starves. This class is thread-safe.
+ * A fair distributed lock for many readers or one writer. A reader waits for earlier writers, and a
+ * writer waits for all earlier requests, so neither starves. This class is thread-safe.
  *
- * <p>A session can have one read request and one write request at a time. Failures are handled as in {@link FencedMutex}.
+ * <p>A session can have one read request and one write request at a time. Failures are handled as
+ * in {@link FencedMutex}.
  */
 public final class ReadWriteLock {
   private static final String READER = "/read";

@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A fair distributed semaphore, which limits the number of concurrent owners and grants permits in request order. This class is thread-safe.
+ * A fair distributed semaphore, which limits the number of concurrent owners and grants permits in
+ * request order. This class is thread-safe.
  *
- * <p>All users of a semaphore must specify the same number of permits. A session can hold one permit. Every release wakes all waiting processes, so the semaphore suits tens of waiters. Failures are handled as in {@link FencedMutex}.
+ * <p>All users of a semaphore must specify the same number of permits. A session can hold one
+ * permit. Every release wakes all waiting processes, so the semaphore suits tens of waiters.
+ * Failures are handled as in {@link FencedMutex}.
  */
 public final class Semaphore {
   private final Bytes prefix;

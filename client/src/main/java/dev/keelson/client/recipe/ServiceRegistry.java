@@ -10,9 +10,12 @@ import dev.keelson.client.cache.CacheBuilder;
 import java.time.Duration;
 
 /**
- * A registry for service discovery. An instance is registered as long as its process is running. This class is thread-safe.
+ * A registry for service discovery. An instance is registered as long as its process is running.
+ * This class is thread-safe.
  *
- * <p>A crashed instance remains registered until its lease expires. An instance that was disconnected for longer than its TTL registers again automatically when it reconnects. While the cluster is unreachable, discovery returns the last known instances.
+ * <p>A crashed instance remains registered until its lease expires. An instance that was
+ * disconnected for longer than its TTL registers again automatically when it reconnects. While the
+ * cluster is unreachable, discovery returns the last known instances.
  *
  * @param <T> the type of the data that describes an instance, such as its address
  */
@@ -28,19 +31,18 @@ public final class ServiceRegistry<T> {
   }
 
   /**
- * Registers an instance until the result is closed or the process exits.
- *
- * @param instance the instance name, which must be unique within the service; the last registration wins
- * @param ttl how long a crashed instance remains registered
- */
+   * Registers an instance until the result is closed or the process exits.
+   *
+   * @param instance the instance name, which must be unique within the service; the last
+   *     registration wins
+   * @param ttl how long a crashed instance remains registered
+   */
   public LeasedKey register(String service, String instance, T about, Duration ttl) {
     Bytes key = prefix.plus(service + "/" + instance);
     return client.leases().keepKey(key, codec.encode(about), ttl);
   }
 
-  /**
- * Returns a builder for a cache of the service's instances, to which you can add listeners.
- */
+  /** Returns a builder for a cache of the service's instances, to which you can add listeners. */
   public CacheBuilder<T> discover(String service) {
     return Cache.of(client, KeyRange.prefix(prefix.plus(service + "/")), codec);
   }

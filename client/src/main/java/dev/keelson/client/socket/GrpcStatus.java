@@ -24,7 +24,8 @@ final class GrpcStatus {
 
   static Status http(Map<String, String> headers) {
     String code = headers.getOrDefault(HeaderReader.STATUS, "");
-    return Status.UNAVAILABLE.withDescription("HTTP status " + code + " instead of a gRPC response");
+    return Status.UNAVAILABLE.withDescription(
+        "HTTP status " + code + " instead of a gRPC response");
   }
 
   static Status status(Map<String, String> trailers) {

@@ -120,7 +120,8 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     headers = sent;
     Deadline limit = options.getDeadline();
     if (limit != null) {
-      Runnable over = () -> abort(Status.DEADLINE_EXCEEDED.withDescription("timed out waiting for a response"));
+      Runnable over =
+          () -> abort(Status.DEADLINE_EXCEEDED.withDescription("timed out waiting for a response"));
       long left = limit.timeRemaining(TimeUnit.NANOSECONDS);
       deadline = loop.schedule(over, left, TimeUnit.NANOSECONDS);
     }
@@ -141,7 +142,9 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     }
     ByteBuffer block = RequestHeaders.of(method, on.authority(), options.getDeadline(), headers);
     if (block.remaining() > Frame.MAX_PAYLOAD_BYTES) {
-      end(Status.INTERNAL.withDescription("request headers are too large: " + block.remaining() + " bytes"));
+      end(
+          Status.INTERNAL.withDescription(
+              "request headers are too large: " + block.remaining() + " bytes"));
       return;
     }
     on.send(Frame.HEADERS, Frame.END_HEADERS, id, block);

@@ -202,7 +202,9 @@ final class Http2Connection {
     Runnable giveUp =
         () -> {
           if (lastFrameNanos == asked) {
-            close(Status.UNAVAILABLE.withDescription(authority() + " did not respond to a keepalive ping"));
+            close(
+                Status.UNAVAILABLE.withDescription(
+                    authority() + " did not respond to a keepalive ping"));
           } else {
             probeAfter(allowed);
           }
@@ -323,7 +325,9 @@ final class Http2Connection {
 
   /** Handles GOAWAY: the server has not processed calls after the last one it names. */
   private void goAway(int last) {
-    var why = Status.UNAVAILABLE.withDescription(authority() + " is closing the connection (HTTP/2 GOAWAY)");
+    var why =
+        Status.UNAVAILABLE.withDescription(
+            authority() + " is closing the connection (HTTP/2 GOAWAY)");
     Map.copyOf(calls)
         .forEach(
             (stream, call) -> {

@@ -3,15 +3,14 @@ package dev.keelson.client.socket;
 import java.io.IOException;
 import java.net.Socket;
 
-/**
- * Adds TLS to connected sockets. Implementations must be thread-safe.
- */
+/** Adds TLS to connected sockets. Implementations must be thread-safe. */
 @FunctionalInterface
 public interface SecureSockets {
   /**
- * Performs the TLS handshake and returns a socket that wraps {@code connected}. Closing the returned socket closes both. The timeout of {@code connected} applies to the handshake.
- *
- * @throws IOException if the handshake fails
- */
+   * Performs the TLS handshake and returns a socket that wraps {@code connected}. Closing the
+   * returned socket closes both. The timeout of {@code connected} applies to the handshake.
+   *
+   * @throws IOException if the handshake fails
+   */
   Socket over(Socket connected, String host, int port) throws IOException;
 }

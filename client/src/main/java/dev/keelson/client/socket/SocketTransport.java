@@ -9,7 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transport that uses blocking sockets and starts quickly, for short-lived programs. Use the client's default transport for a service with many concurrent calls.
+ * A transport that uses blocking sockets and starts quickly, for short-lived programs. Use the
+ * client's default transport for a service with many concurrent calls.
  */
 public final class SocketTransport implements Transport {
   private static final long STOP_SECONDS = 10;
@@ -20,19 +21,19 @@ public final class SocketTransport implements Transport {
   private final Reach reach = new Reach();
 
   /**
- * Creates a transport without TLS.
- *
- * @param connectTimeout the timeout of each connection attempt
- */
+   * Creates a transport without TLS.
+   *
+   * @param connectTimeout the timeout of each connection attempt
+   */
   public SocketTransport(Duration connectTimeout) {
     this(connectTimeout, (connected, host, port) -> connected);
   }
 
   /**
- * Creates a transport with TLS.
- *
- * @param connectTimeout the timeout of each connection attempt and each handshake
- */
+   * Creates a transport with TLS.
+   *
+   * @param connectTimeout the timeout of each connection attempt and each handshake
+   */
   public SocketTransport(Duration connectTimeout, SecureSockets security) {
     this.connectTimeout = connectTimeout;
     this.security = security;
@@ -55,8 +56,9 @@ public final class SocketTransport implements Transport {
   }
 
   /**
- * Returns why the last connection attempt failed. The result is empty if no attempt has failed or any member has responded.
- */
+   * Returns why the last connection attempt failed. The result is empty if no attempt has failed or
+   * any member has responded.
+   */
   public Optional<String> unreachable() {
     return reach.connected ? Optional.empty() : Optional.ofNullable(reach.trouble);
   }

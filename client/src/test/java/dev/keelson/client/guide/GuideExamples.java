@@ -47,7 +47,7 @@ final class GuideExamples {
     try {
       client.kv().put("balance", "100");
     } catch (IndefiniteException e) {
-      // It may have happened. Whether it did, a read tells.
+      // The write may have been applied. Read the key to find out.
       boolean happened =
           client.kv().get("balance").filter(kv -> kv.text().equals("100")).isPresent();
       out.accept("happened: " + happened);

@@ -162,7 +162,7 @@ class SocketTransportTest {
       await().atMost(ofSeconds(60)).until(() -> transport.unreachable().isPresent());
       assertThat(transport.unreachable().orElseThrow())
           .isEqualTo(
-              "127.0.0.1:" + server.getLocalPort() + ": what answers there does not speak gRPC");
+              "127.0.0.1:" + server.getLocalPort() + ": the server does not use the gRPC protocol");
       assertThat(reading).isNotDone();
     }
   }

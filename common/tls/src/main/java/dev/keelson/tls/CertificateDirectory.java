@@ -8,12 +8,14 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A directory that contains a CA and the certificates that it has issued, for clusters that have no other CA. Existing certificates are reused. This class is not thread-safe.
+ * A directory that contains a CA and the certificates that it has issued, for clusters that have no
+ * other CA. Existing certificates are reused. This class is not thread-safe.
  */
 public final class CertificateDirectory {
   /**
- * The user name in the client certificate. This user has all permissions when authentication is enabled.
- */
+   * The user name in the client certificate. This user has all permissions when authentication is
+   * enabled.
+   */
   public static final String CLIENT = "root";
 
   /** Longer than such clusters live, so that none of them ends by a date. */
@@ -31,9 +33,7 @@ public final class CertificateDirectory {
     this.now = now;
   }
 
-  /**
- * Opens a certificate directory, and creates the CA if the directory has none.
- */
+  /** Opens a certificate directory, and creates the CA if the directory has none. */
   public static CertificateDirectory open(Path directory, Instant now)
       throws IOException, TlsException {
     var files = files(directory, AUTHORITY);
@@ -46,25 +46,25 @@ public final class CertificateDirectory {
     return new CertificateDirectory(directory, authority, now);
   }
 
-  /**
- * Returns the path of the CA certificate, with which clients and members verify each other.
- */
+  /** Returns the path of the CA certificate, with which clients and members verify each other. */
   public Path authority() {
     return files(directory, AUTHORITY).certificate();
   }
 
   /**
- * Returns the files of a member certificate, and issues the certificate if it does not exist. The certificate is valid for both server and client authentication.
- *
- * @param hosts the DNS names and IP addresses of the member
- */
+   * Returns the files of a member certificate, and issues the certificate if it does not exist. The
+   * certificate is valid for both server and client authentication.
+   *
+   * @param hosts the DNS names and IP addresses of the member
+   */
   public CertificateFiles member(String name, List<String> hosts) throws IOException {
     return issue(name, CertificateProfile.member(name, hosts, now, VALIDITY));
   }
 
   /**
- * Returns the files of the client certificate for the user {@value #CLIENT}, and issues the certificate if it does not exist.
- */
+   * Returns the files of the client certificate for the user {@value #CLIENT}, and issues the
+   * certificate if it does not exist.
+   */
   public CertificateFiles client() throws IOException {
     return issue(CLIENT, CertificateProfile.client(CLIENT, now, VALIDITY));
   }

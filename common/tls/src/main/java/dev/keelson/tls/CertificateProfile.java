@@ -8,7 +8,8 @@ import java.util.Set;
 /**
  * The attributes of a certificate to be issued.
  *
- * @param commonName the subject's common name, which is a client's user name when authentication is enabled
+ * @param commonName the subject's common name, which is a client's user name when authentication is
+ *     enabled
  * @param hosts the DNS names and IP addresses for which the certificate is valid
  * @param usages the extended key usages
  * @param from the start of the validity period
@@ -25,9 +26,7 @@ public record CertificateProfile(
   /** So that a machine whose clock is slow takes a new certificate too. */
   private static final Duration EARLIER = Duration.ofHours(1);
 
-  /**
- * An extended key usage: server authentication or client authentication.
- */
+  /** An extended key usage: server authentication or client authentication. */
   public enum Usage {
     SERVER("1.3.6.1.5.5.7.3.1"),
     CLIENT("1.3.6.1.5.5.7.3.2");
@@ -49,8 +48,9 @@ public record CertificateProfile(
   }
 
   /**
- * Returns the profile of a member certificate, which is valid for both server and client authentication.
- */
+   * Returns the profile of a member certificate, which is valid for both server and client
+   * authentication.
+   */
   public static CertificateProfile member(
       String name, List<String> hosts, Instant now, Duration validity) {
     return new CertificateProfile(
@@ -62,31 +62,23 @@ public record CertificateProfile(
         KeyKind.EC);
   }
 
-  /**
- * Returns the profile of a client certificate for the given user.
- */
+  /** Returns the profile of a client certificate for the given user. */
   public static CertificateProfile client(String user, Instant now, Duration validity) {
     return new CertificateProfile(
         user, List.of(), Set.of(Usage.CLIENT), now.minus(EARLIER), now.plus(validity), KeyKind.EC);
   }
 
-  /**
- * Returns a copy with the given key type.
- */
+  /** Returns a copy with the given key type. */
   public CertificateProfile with(KeyKind other) {
     return new CertificateProfile(commonName, hosts, usages, from, until, other);
   }
 
-  /**
- * Returns a copy with the given extended key usages.
- */
+  /** Returns a copy with the given extended key usages. */
   public CertificateProfile with(Set<Usage> others) {
     return new CertificateProfile(commonName, hosts, others, from, until, key);
   }
 
-  /**
- * Returns a copy with the given validity period.
- */
+  /** Returns a copy with the given validity period. */
   public CertificateProfile validFrom(Instant start, Instant end) {
     return new CertificateProfile(commonName, hosts, usages, start, end, key);
   }

@@ -4,9 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * The cipher suite names that etcd's flags accept, as defined by IANA and Go's TLS library.
- */
+/** The cipher suite names that etcd's flags accept, as defined by IANA and Go's TLS library. */
 public final class CipherSuites {
   /** Those of TLS 1.3: it has no others, and they are never chosen among. */
   static final List<String> OF_TLS_13 =
@@ -56,8 +54,9 @@ public final class CipherSuites {
   private CipherSuites() {}
 
   /**
- * Returns the IANA name of a cipher suite, or an empty optional if etcd does not accept the given name.
- */
+   * Returns the IANA name of a cipher suite, or an empty optional if etcd does not accept the given
+   * name.
+   */
   public static Optional<String> find(String name) {
     String iana = name.endsWith(OLD_NAME_END) ? name + "_SHA256" : name;
     return OF_TLS_12.contains(iana) || OF_TLS_13.contains(iana)

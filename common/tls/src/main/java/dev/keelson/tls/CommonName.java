@@ -10,7 +10,8 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Extracts the common name (CN) of a certificate's subject, which is the user name for client certificate authentication.
+ * Extracts the common name (CN) of a certificate's subject, which is the user name for client
+ * certificate authentication.
  */
 public final class CommonName {
   static final byte[] IDENTIFIER = Der.oid("2.5.4.3");
@@ -21,8 +22,9 @@ public final class CommonName {
   private CommonName() {}
 
   /**
- * Returns the subject's common name, or an empty optional if it has none. If there are several, returns the last, as Go does.
- */
+   * Returns the subject's common name, or an empty optional if it has none. If there are several,
+   * returns the last, as Go does.
+   */
   public static Optional<String> of(X509Certificate certificate) {
     Optional<String> last = Optional.empty();
     try {

@@ -7,9 +7,7 @@ import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/**
- * Describes TLS handshake failures in the same words for OpenSSL and the JDK.
- */
+/** Describes TLS handshake failures in the same words for OpenSSL and the JDK. */
 public final class HandshakeFailure {
   /**
    * OpenSSL's {@code SSLV3_ALERT_BAD_CERTIFICATE}, the JDK's {@code fatal alert: bad_certificate}.
@@ -26,8 +24,10 @@ public final class HandshakeFailure {
   private HandshakeFailure() {}
 
   /**
- * Returns the reason for a handshake failure as one line that is safe to log. The line is truncated, and control characters and quotes are replaced, because it may contain text from an untrusted certificate.
- */
+   * Returns the reason for a handshake failure as one line that is safe to log. The line is
+   * truncated, and control characters and quotes are replaced, because it may contain text from an
+   * untrusted certificate.
+   */
   public static String reason(Throwable failure) {
     var line = new StringBuilder();
     describe(failure)
@@ -60,7 +60,8 @@ public final class HandshakeFailure {
     var alert = ALERT.matcher(String.valueOf(last.getMessage()));
     if (alert.find()) {
       String name = alert.group(1) == null ? alert.group(2) : alert.group(1);
-      return "the remote side rejected the handshake: " + name.toLowerCase(Locale.ROOT).replace('_', ' ');
+      return "the remote side rejected the handshake: "
+          + name.toLowerCase(Locale.ROOT).replace('_', ' ');
     }
     return String.valueOf(last.getMessage());
   }

@@ -24,7 +24,8 @@ interface HostLookup {
       try {
         return InetAddress.getByAddress(address).getCanonicalHostName();
       } catch (UnknownHostException e) {
-        throw new IllegalArgumentException("invalid IP address length: " + address.length + " bytes", e);
+        throw new IllegalArgumentException(
+            "invalid IP address length: " + address.length + " bytes", e);
       }
     }
 

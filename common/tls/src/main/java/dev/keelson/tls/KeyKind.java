@@ -6,13 +6,9 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.Signature;
 
-/**
- * The key types for generated certificates, each with its signature algorithm.
- */
+/** The key types for generated certificates, each with its signature algorithm. */
 public enum KeyKind {
-  /**
- * ECDSA with the P-256 curve, which all common TLS libraries support.
- */
+  /** ECDSA with the P-256 curve, which all common TLS libraries support. */
   EC("EC", 256, "SHA256withECDSA", "1.2.840.10045.4.3.2"),
   RSA("RSA", 2048, "SHA256withRSA", "1.2.840.113549.1.1.11"),
   ED25519("Ed25519", 255, "Ed25519", "1.3.101.112");

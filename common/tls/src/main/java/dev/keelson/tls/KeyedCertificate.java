@@ -36,8 +36,7 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     var chain = Certificates.read(certificate);
     var privateKey = PrivateKeys.read(key);
     if (!fits(privateKey, chain.get(0).getPublicKey())) {
-      throw key.fault(
-          "the private key does not match the certificate in " + certificate.path());
+      throw key.fault("the private key does not match the certificate in " + certificate.path());
     }
     return new KeyedCertificate(privateKey, chain);
   }
@@ -63,9 +62,7 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     return key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm();
   }
 
-  /**
- * Returns the leaf certificate.
- */
+  /** Returns the leaf certificate. */
   public X509Certificate certificate() {
     return chain.get(0);
   }
@@ -79,10 +76,12 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
   }
 
   /**
- * Writes the chain and the key in PEM format, replacing existing files. On POSIX file systems, only the owner can read the key file.
- *
- * @throws IOException if a file cannot be written, for example because its directory does not exist
- */
+   * Writes the chain and the key in PEM format, replacing existing files. On POSIX file systems,
+   * only the owner can read the key file.
+   *
+   * @throws IOException if a file cannot be written, for example because its directory does not
+   *     exist
+   */
   public void write(CertificateFiles files) throws IOException {
     replace(files.key(), pem("PRIVATE KEY", key.getEncoded()), true);
     writeCertificates(files.certificate(), chain);

@@ -65,7 +65,10 @@ final class PemFile {
           .results()
           .filter(found -> wanted.test(found.group(1)))
           .findFirst()
-          .map(found -> new PemPart(found.group(1), 1, false, Base64.getMimeDecoder().decode(found.group(2))));
+          .map(
+              found ->
+                  new PemPart(
+                      found.group(1), 1, false, Base64.getMimeDecoder().decode(found.group(2))));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }

@@ -96,7 +96,8 @@ final class PrivateKeys {
             .filter(entry -> Arrays.equals(entry.getValue(), oid))
             .map(Map.Entry::getKey)
             .findFirst()
-            .orElseThrow(() -> file.fault("unsupported key algorithm, expected RSA, EC or Ed25519")));
+            .orElseThrow(
+                () -> file.fault("unsupported key algorithm, expected RSA, EC or Ed25519")));
   }
 
   private static TlsException encrypted(SourceFile file) {

@@ -31,7 +31,8 @@ final class SelfSignedCertificate {
       Files.createDirectories(files.certificate().toAbsolutePath().getParent());
       new KeyedCertificate(keys.getPrivate(), List.of(certificate)).write(files);
     } catch (IOException e) {
-      throw new TlsException(files.certificate() + ": failed to write the self-signed certificate: " + e, e);
+      throw new TlsException(
+          files.certificate() + ": failed to write the self-signed certificate: " + e, e);
     }
   }
 

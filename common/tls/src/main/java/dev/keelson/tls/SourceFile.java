@@ -34,7 +34,8 @@ final class SourceFile {
       throw new TlsException(path + ": permission denied", e);
     } catch (IOException | UncheckedIOException e) {
       throw new TlsException(
-          path + (Files.isDirectory(path) ? ": is a directory" : ": failed to read the file: " + e), e);
+          path + (Files.isDirectory(path) ? ": is a directory" : ": failed to read the file: " + e),
+          e);
     }
   }
 

@@ -22,7 +22,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * The TLS contexts for client connections or for peer connections. {@link #refresh} reloads the certificate files when they change. This class is thread-safe.
+ * The TLS contexts for client connections or for peer connections. {@link #refresh} reloads the
+ * certificate files when they change. This class is thread-safe.
  */
 public final class TlsContexts {
   private final TlsSettings settings;
@@ -80,11 +81,13 @@ public final class TlsContexts {
   }
 
   /**
- * Loads all configured files. An expired certificate is not an error, because it can be renewed while it is in use.
- *
- * @param applicationProtocols the ALPN protocols in order of preference, which may be empty
- * @throws TlsException if a file cannot be used; the one-line message names the file and the problem
- */
+   * Loads all configured files. An expired certificate is not an error, because it can be renewed
+   * while it is in use.
+   *
+   * @param applicationProtocols the ALPN protocols in order of preference, which may be empty
+   * @throws TlsException if a file cannot be used; the one-line message names the file and the
+   *     problem
+   */
   public static TlsContexts open(TlsSettings settings, List<String> applicationProtocols)
       throws TlsException {
     return open(settings, applicationProtocols, HostLookup.SYSTEM, InstantSource.system());
@@ -122,39 +125,41 @@ public final class TlsContexts {
   }
 
   private static String expired(Object file, long endEpochSeconds) {
-    return file + ": the certificate expired on " + Instant.ofEpochSecond(endEpochSeconds);
+    return file + ": the certificate has expired: it was valid until " + Instant.ofEpochSecond(endEpochSeconds);
   }
 
   // ---- For connections --------------------------------------------------------------------------
 
-  /**
- * Returns whether a server certificate is configured.
- */
+  /** Returns whether a server certificate is configured. */
   public boolean canListen() {
     return made.listening().isPresent();
   }
 
   /**
- * Returns the context for a newly accepted connection. Create the handler with the remote address as its peer host. If {@link TlsSettings.Allowed#anyAddress} is false, the handler also needs an executor that may block.
- *
- * @throws IllegalStateException if no server certificate is configured
- */
+   * Returns the context for a newly accepted connection. Create the handler with the remote address
+   * as its peer host. If {@link TlsSettings.Allowed#anyAddress} is false, the handler also needs an
+   * executor that may block.
+   *
+   * @throws IllegalStateException if no server certificate is configured
+   */
   public SslContext listening() {
-    return made.listening().orElseThrow(() -> new IllegalStateException("no server certificate is configured"));
+    return made.listening()
+        .orElseThrow(() -> new IllegalStateException("no server certificate is configured"));
   }
 
   /**
- * Returns the context for a new outgoing connection. Create the handler with the target host as its peer host.
- */
+   * Returns the context for a new outgoing connection. Create the handler with the target host as
+   * its peer host.
+   */
   public SslContext dialling() {
     return made.dialling();
   }
 
   /**
- * Performs the client handshake on a connected blocking socket and returns the TLS socket.
- *
- * @throws IOException if the handshake fails
- */
+   * Performs the client handshake on a connected blocking socket and returns the TLS socket.
+   *
+   * @throws IOException if the handshake fails
+   */
   public Socket secure(Socket connected, String host, int port) throws IOException {
     var current = made;
     try {
@@ -172,13 +177,17 @@ public final class TlsContexts {
   }
 
   /**
- * Checks whether a trusted certificate may identify the member at the given hosts. The CA may also issue client certificates, so the certificate must be valid for one of those hosts.
- *
- * <p>The check is skipped if the settings define which certificates are allowed for peers. It is also skipped if this member's own outgoing certificate does not name its hosts, which shows that the cluster does not use such certificates.
- *
- * @param ownHosts the hosts of this member's peer URLs, or an empty list if they are not yet known
- * @return the reason for rejecting the certificate, or an empty optional if it is accepted
- */
+   * Checks whether a trusted certificate may identify the member at the given hosts. The CA may
+   * also issue client certificates, so the certificate must be valid for one of those hosts.
+   *
+   * <p>The check is skipped if the settings define which certificates are allowed for peers. It is
+   * also skipped if this member's own outgoing certificate does not name its hosts, which shows
+   * that the cluster does not use such certificates.
+   *
+   * @param ownHosts the hosts of this member's peer URLs, or an empty list if they are not yet
+   *     known
+   * @return the reason for rejecting the certificate, or an empty optional if it is accepted
+   */
   public Optional<String> refusalAsMember(
       X509Certificate caller, List<String> hosts, List<String> ownHosts) {
     var allowed = settings.allowed();
@@ -209,10 +218,11 @@ public final class TlsContexts {
   // ---- Files that change ------------------------------------------------------------------------
 
   /**
- * Reloads the files that have changed. If a file is invalid, its last valid content remains in use. This method blocks, so do not call it on an event loop.
- *
- * @return {@code true} if new content is now in use
- */
+   * Reloads the files that have changed. If a file is invalid, its last valid content remains in
+   * use. This method blocks, so do not call it on an event loop.
+   *
+   * @return {@code true} if new content is now in use
+   */
   public synchronized boolean refresh() {
     try {
       if (listener.isPresent() && isOver(listener.get().value())) {
@@ -248,8 +258,9 @@ public final class TlsContexts {
   }
 
   /**
- * Returns a description of a file that cannot be used or of an expired certificate that is in use, or an empty optional if there is no problem.
- */
+   * Returns a description of a file that cannot be used or of an expired certificate that is in
+   * use, or an empty optional if there is no problem.
+   */
   public Optional<String> problem() {
     long now = clock.instant().getEpochSecond();
     return fault.or(
@@ -260,9 +271,7 @@ public final class TlsContexts {
                 .findFirst());
   }
 
-  /**
- * Returns the certificate files in use and their expiry times.
- */
+  /** Returns the certificate files in use and their expiry times. */
   public List<CertificateLife> certificates() {
     return made.lives();
   }

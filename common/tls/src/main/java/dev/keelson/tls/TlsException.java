@@ -1,7 +1,8 @@
 package dev.keelson.tls;
 
 /**
- * Thrown if TLS cannot be initialized with the given configuration. The message is one line that is suitable for an operator.
+ * Thrown if TLS cannot be initialized with the given configuration. The message is one line that is
+ * suitable for an operator.
  */
 public final class TlsException extends Exception {
   private static final long serialVersionUID = 1L;

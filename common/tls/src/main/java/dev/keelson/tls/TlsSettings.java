@@ -5,16 +5,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The TLS settings for client connections or for peer connections. Creating the settings does not read any files.
+ * The TLS settings for client connections or for peer connections. Creating the settings does not
+ * read any files.
  *
  * @param listening the server certificate, or empty for plaintext connections
- * @param dialling the certificate for outgoing connections, if it differs from the server certificate
+ * @param dialling the certificate for outgoing connections, if it differs from the server
+ *     certificate
  * @param authorities the trusted CA certificates, or empty to use the system's
  * @param clientCertificates whether clients must present a certificate
  * @param revocations a certificate revocation list in DER or PEM format
  * @param allowed restrictions on the accepted certificates
  * @param protocols the TLS versions and cipher suites
- * @param selfSigned how to generate the server certificate if its files are missing; if present, remote certificates are not verified
+ * @param selfSigned how to generate the server certificate if its files are missing; if present,
+ *     remote certificates are not verified
  */
 public record TlsSettings(
     Optional<CertificateFiles> listening,
@@ -26,9 +29,7 @@ public record TlsSettings(
     Protocols protocols,
     Optional<SelfSigned> selfSigned) {
 
-  /**
- * The settings for plaintext connections.
- */
+  /** The settings for plaintext connections. */
   public static final TlsSettings NONE =
       new TlsSettings(
           Optional.empty(),
@@ -39,9 +40,7 @@ public record TlsSettings(
           Allowed.ALL,
           Protocols.DEFAULT);
 
-  /**
- * Creates settings that use existing certificates.
- */
+  /** Creates settings that use existing certificates. */
   public TlsSettings(
       Optional<CertificateFiles> listening,
       Optional<CertificateFiles> dialling,
@@ -62,10 +61,10 @@ public record TlsSettings(
   }
 
   /**
- * Returns settings that use a generated self-signed certificate, as {@code --auto-tls} does.
- *
- * @param directory the directory in which {@code cert.pem} and {@code key.pem} are stored
- */
+   * Returns settings that use a generated self-signed certificate, as {@code --auto-tls} does.
+   *
+   * @param directory the directory in which {@code cert.pem} and {@code key.pem} are stored
+   */
   public static TlsSettings selfSigned(
       Path directory, SelfSigned certificate, Protocols protocols) {
     var files = new CertificateFiles(directory.resolve("cert.pem"), directory.resolve("key.pem"));
@@ -81,11 +80,11 @@ public record TlsSettings(
   }
 
   /**
- * The attributes of a self-signed certificate, which is generated when the listener opens.
- *
- * @param hosts the DNS names and IP addresses for which the certificate is valid
- * @param years the validity period in years
- */
+   * The attributes of a self-signed certificate, which is generated when the listener opens.
+   *
+   * @param hosts the DNS names and IP addresses for which the certificate is valid
+   * @param years the validity period in years
+   */
   public record SelfSigned(List<String> hosts, int years) {
     public SelfSigned {
       hosts = List.copyOf(hosts);
@@ -93,12 +92,13 @@ public record TlsSettings(
   }
 
   /**
- * Restrictions that a certificate must meet in addition to having a trusted signature.
- *
- * @param commonNames the allowed common names, matched exactly, or empty to allow any
- * @param hostNames the host names of which the certificate must match at least one, or empty to allow any
- * @param anyAddress whether a peer may connect from an address that its certificate does not name
- */
+   * Restrictions that a certificate must meet in addition to having a trusted signature.
+   *
+   * @param commonNames the allowed common names, matched exactly, or empty to allow any
+   * @param hostNames the host names of which the certificate must match at least one, or empty to
+   *     allow any
+   * @param anyAddress whether a peer may connect from an address that its certificate does not name
+   */
   public record Allowed(List<String> commonNames, List<String> hostNames, boolean anyAddress) {
     public static final Allowed ALL = new Allowed(List.of(), List.of(), true);
 
@@ -109,11 +109,12 @@ public record TlsSettings(
   }
 
   /**
- * The enabled TLS versions and cipher suites.
- *
- * @param versions the JDK names of the versions, such as {@code TLSv1.2} and {@code TLSv1.3}
- * @param cipherSuites the IANA names of the TLS 1.2 cipher suites in order of preference, or empty for the defaults
- */
+   * The enabled TLS versions and cipher suites.
+   *
+   * @param versions the JDK names of the versions, such as {@code TLSv1.2} and {@code TLSv1.3}
+   * @param cipherSuites the IANA names of the TLS 1.2 cipher suites in order of preference, or
+   *     empty for the defaults
+   */
   public record Protocols(List<String> versions, List<String> cipherSuites) {
     public static final Protocols DEFAULT = new Protocols(List.of("TLSv1.2", "TLSv1.3"), List.of());
 

@@ -18,7 +18,8 @@ import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Creates TLS client sockets with the JDK's TLS implementation, for short-lived programs. The certificate files are read once. This class is thread-safe.
+ * Creates TLS client sockets with the JDK's TLS implementation, for short-lived programs. The
+ * certificate files are read once. This class is thread-safe.
  */
 public final class TlsSockets {
   private static final String[] PROTOCOLS = {"h2"};
@@ -32,13 +33,14 @@ public final class TlsSockets {
   }
 
   /**
- * Loads the certificate files.
- *
- * @param authorities the trusted CA certificates, or empty to use the system's
- * @param own the client certificate to present to servers
- * @param verifies whether to verify server certificates
- * @throws TlsException if a file cannot be used; the one-line message names the file and the problem
- */
+   * Loads the certificate files.
+   *
+   * @param authorities the trusted CA certificates, or empty to use the system's
+   * @param own the client certificate to present to servers
+   * @param verifies whether to verify server certificates
+   * @throws TlsException if a file cannot be used; the one-line message names the file and the
+   *     problem
+   */
   public static TlsSockets open(
       Optional<Path> authorities, Optional<CertificateFiles> own, boolean verifies)
       throws TlsException {
@@ -51,10 +53,7 @@ public final class TlsSockets {
                   SourceFile.read(files.certificate()), SourceFile.read(files.key())));
     }
     try {
-      var trust =
-          verifies
-              ? trusted(authorities)
-              : new TrustManager[] {new TrustingAll()};
+      var trust = verifies ? trusted(authorities) : new TrustManager[] {new TrustingAll()};
       var context = SSLContext.getInstance("TLS");
       context.init(new KeyManager[] {new OwnKeyManager(certificate)}, trust, null);
       return new TlsSockets(context.getSocketFactory(), verifies);
@@ -74,10 +73,10 @@ public final class TlsSockets {
   }
 
   /**
- * Performs the TLS handshake on a connected socket and returns the TLS socket.
- *
- * @throws IOException if the handshake fails
- */
+   * Performs the TLS handshake on a connected socket and returns the TLS socket.
+   *
+   * @throws IOException if the handshake fails
+   */
   public Socket over(Socket connected, String host, int port) throws IOException {
     var secured = (SSLSocket) factory.createSocket(connected, host, port, true);
     var parameters = secured.getSSLParameters();
@@ -121,9 +120,7 @@ public final class TlsSockets {
         : said;
   }
 
-  /**
- * Returns the socket factory, for callers that perform the handshake themselves.
- */
+  /** Returns the socket factory, for callers that perform the handshake themselves. */
   public SSLSocketFactory factory() {
     return factory;
   }

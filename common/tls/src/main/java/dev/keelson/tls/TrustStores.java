@@ -14,9 +14,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
-/**
- * Creates key stores of CA certificates for the JDK's trust managers.
- */
+/** Creates key stores of CA certificates for the JDK's trust managers. */
 public final class TrustStores {
   /** Where Debian, Red Hat, SUSE, and Alpine or macOS keep the system's CA certificates. */
   private static final List<String> SYSTEM_BUNDLES =
@@ -28,17 +26,18 @@ public final class TrustStores {
 
   private TrustStores() {}
 
-  /**
- * Returns a trust store that contains only the certificates in the given file.
- */
+  /** Returns a trust store that contains only the certificates in the given file. */
   public static KeyStore ofFile(Path file)
       throws TlsException, GeneralSecurityException, IOException {
     return of(Certificates.read(SourceFile.read(file)));
   }
 
   /**
- * Returns a trust store with the CA certificates of both the Java runtime and the operating system. The packaged runtime has its own list, which lacks CAs installed by an administrator. {@code SSL_CERT_FILE} replaces the operating system's file, and {@code -Djavax.net.ssl.trustStore} replaces both lists.
- */
+   * Returns a trust store with the CA certificates of both the Java runtime and the operating
+   * system. The packaged runtime has its own list, which lacks CAs installed by an administrator.
+   * {@code SSL_CERT_FILE} replaces the operating system's file, and {@code
+   * -Djavax.net.ssl.trustStore} replaces both lists.
+   */
   public static KeyStore ofSystem(Map<String, String> environment)
       throws GeneralSecurityException, IOException {
     var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

@@ -1,5 +1,6 @@
 /**
- * Loads TLS certificates, keys, CA bundles and revocation lists from files, and reloads them when they change.
+ * Loads TLS certificates, keys, CA bundles and revocation lists from files, and reloads them when
+ * they change.
  */
 @NullMarked
 package dev.keelson.tls;

@@ -66,27 +66,26 @@ class CertificateFilesTest {
 
     assertThatThrownBy(() -> read(one + "\0\0\0\n" + two))
         .isInstanceOf(TlsException.class)
-        .hasMessage("ca.crt: line " + (lines + 1) + " is neither text nor part of a certificate");
+        .hasMessage("ca.crt: line " + (lines + 1) + " contains binary data");
     assertThatThrownBy(() -> read(one + cut))
-        .hasMessage("ca.crt: the CERTIFICATE that begins in line " + (lines + 1) + " has no end");
+        .hasMessage("ca.crt: the CERTIFICATE at line " + (lines + 1) + " has no END marker");
     assertThatThrownBy(() -> read(one + cut + one))
-        .hasMessage("ca.crt: the CERTIFICATE that begins in line " + (lines + 1) + " has no end");
+        .hasMessage("ca.crt: the CERTIFICATE at line " + (lines + 1) + " has no END marker");
     assertThatThrownBy(() -> read(one + two.substring(1)))
-        .hasMessage("ca.crt: line " + all + " ends a part that has no beginning");
+        .hasMessage("ca.crt: line " + all + " has a PEM END marker without a BEGIN marker");
     assertThatThrownBy(() -> read(one + two.replaceFirst("\nM", "\n?")))
         .hasMessage("ca.crt: line " + (lines + 2) + " is not Base64");
     assertThatThrownBy(() -> read(one + two.replaceFirst("\nM", "\nN")))
-        .hasMessage("ca.crt: the certificate that begins in line " + (lines + 1) + " is damaged");
+        .hasMessage("ca.crt: the certificate at line " + (lines + 1) + " is corrupt");
   }
 
   @Test
   void whatHoldsNoCertificateIsNamed(@TempDir Path directory) {
     for (String text : List.of("", "hello\n", KeyedCertificate.pem("PRIVATE KEY", new byte[9]))) {
-      assertThatThrownBy(() -> read(text)).hasMessage("ca.crt: holds no certificate");
+      assertThatThrownBy(() -> read(text)).hasMessage("ca.crt: no certificate found");
     }
     var missing = directory.resolve("none.crt");
-    assertThatThrownBy(() -> SourceFile.read(missing))
-        .hasMessage(missing + ": there is no such file");
+    assertThatThrownBy(() -> SourceFile.read(missing)).hasMessage(missing + ": no such file");
     assertThatThrownBy(() -> SourceFile.read(directory)).hasMessage(directory + ": is a directory");
   }
 }

@@ -26,6 +26,6 @@ class HandshakeFailureTest {
       })
   void aMissingCertificateIsCalledThat(String message) {
     assertThat(HandshakeFailure.reason(new SSLHandshakeException(message)))
-        .isEqualTo("the other side shows no certificate");
+        .isEqualTo("the remote side presented no certificate");
   }
 }

@@ -60,7 +60,7 @@ class PrivateKeysTest {
 
     assertThat(((ECPrivateKey) read).getS()).isEqualTo(((ECPrivateKey) key).getS());
     assertThatThrownBy(() -> read(Der.sequence(Der.integer(1), secret)))
-        .hasMessage("server.key: the private key does not name its curve");
+        .hasMessage("server.key: the EC private key does not specify a named curve");
   }
 
   /** The second version of PKCS #8 has the public key too. */
@@ -97,7 +97,7 @@ class PrivateKeysTest {
       assertThatThrownBy(() -> read(content))
           .isInstanceOf(TlsException.class)
           .hasMessage(
-              "server.key: the private key is encrypted; write it without a password:"
+              "server.key: the private key is encrypted; decrypt it with:"
                   + " openssl pkey -in server.key -out NEW-FILE");
     }
   }
@@ -109,14 +109,14 @@ class PrivateKeysTest {
     var certificate = Material.authority("ca").certificate();
 
     assertThatThrownBy(() -> read(pem("CERTIFICATE", certificate.getEncoded())))
-        .hasMessage("server.key: holds no private key");
+        .hasMessage("server.key: no private key found");
     assertThatThrownBy(() -> read(certificate.getEncoded()))
-        .hasMessage("server.key: holds no private key");
-    assertThatThrownBy(() -> read(new byte[0])).hasMessage("server.key: holds no private key");
+        .hasMessage("server.key: no private key found");
+    assertThatThrownBy(() -> read(new byte[0])).hasMessage("server.key: no private key found");
     assertThatThrownBy(() -> read(pem("PRIVATE KEY", PROBE)))
-        .hasMessageStartingWith("server.key: the private key is damaged");
+        .hasMessageStartingWith("server.key: the private key is corrupt");
     byte[] unknown = Der.sequence(Der.oid("1.2.840.10040.4.1")); // DSA
     assertThatThrownBy(() -> read(Der.sequence(Der.integer(0), unknown, Der.octets(PROBE))))
-        .hasMessage("server.key: the private key is not for RSA, EC or Ed25519");
+        .hasMessage("server.key: unsupported key algorithm, expected RSA, EC or Ed25519");
   }
 }

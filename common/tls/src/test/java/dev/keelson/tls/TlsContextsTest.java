@@ -98,7 +98,7 @@ class TlsContextsTest {
             TlsSettings.Protocols.DEFAULT);
 
     assertDone(client(authority.issue(Material.client("app"))), server);
-    assertServerRefuses(client(stranger), server, "not signed by a trusted authority");
+    assertServerRefuses(client(stranger), server, "not signed by a trusted CA");
     assertServerRefuses(open(without), server, "");
   }
 
@@ -260,14 +260,14 @@ class TlsContextsTest {
     Files.writeString(own.key(), "broken");
     server.refresh();
     assertDone(app, server);
-    assertThat(server.problem()).contains(own.key() + ": holds no private key");
+    assertThat(server.problem()).contains(own.key() + ": no private key found");
 
     // Another file still counts at once.
     var other = Material.authority("other");
     material.bundle("ca.crt", other);
     server.refresh();
-    assertServerRefuses(app, server, "not signed by a trusted authority");
-    assertThat(server.problem()).contains(own.key() + ": holds no private key");
+    assertServerRefuses(app, server, "not signed by a trusted CA");
+    assertThat(server.problem()).contains(own.key() + ": no private key found");
 
     Files.write(own.key(), key);
     server.refresh();
@@ -284,7 +284,7 @@ class TlsContextsTest {
           .isInstanceOf(TlsException.class)
           .hasMessage(
               two.key()
-                  + ": the private key does not belong to the certificate of "
+                  + ": the private key does not match the certificate in "
                   + one.certificate());
     }
   }
@@ -306,7 +306,7 @@ class TlsContextsTest {
 
     assertThat(server.problem().orElseThrow())
         .isEqualTo(
-            own.certificate() + ": the certificate has expired on " + Instant.ofEpochSecond(end));
+            own.certificate() + ": the certificate has expired: it was valid until " + Instant.ofEpochSecond(end));
     assertDone(server, server);
   }
 

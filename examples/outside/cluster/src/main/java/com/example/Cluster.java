@@ -3,7 +3,7 @@ package com.example;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.io.IOException;
 
-/** Runs three members in this process until its standard input ends. */
+/** Runs three members in this process until its standard input is closed. */
 public final class Cluster {
   private Cluster() {}
 

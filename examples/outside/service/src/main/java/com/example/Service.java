@@ -3,7 +3,7 @@ package com.example;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
 
-/** Writes a greeting to the store at the given endpoints, and reads it again. */
+/** Writes a greeting to the cluster at the given endpoints and reads it back. */
 public final class Service {
   private Service() {}
 

@@ -21,7 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * An agent that runs the tasks assigned to it. In this example, running a task means writing a key.
  *
- * <p>All of the agent's keys are attached to one lease. If the lease is lost, the agent stops all tasks, because they may have been reassigned, and restarts with a new lease.
+ * <p>All of the agent's keys are attached to one lease. If the lease is lost, the agent stops all
+ * tasks, because they may have been reassigned, and restarts with a new lease.
  */
 public final class Agent implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Agent.class.getName());
@@ -35,11 +36,11 @@ public final class Agent implements AutoCloseable {
   private volatile Set<String> running = Set.of();
 
   /**
- * Starts the agent.
- *
- * @param client a dedicated client, which is closed with the agent
- * @param ttl the maximum time until a crash is detected
- */
+   * Starts the agent.
+   *
+   * @param client a dedicated client, which is closed with the agent
+   * @param ttl the maximum time until a crash is detected
+   */
   public Agent(KeelsonClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
@@ -47,9 +48,7 @@ public final class Agent implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("agent-" + name).start(this::live);
   }
 
-  /**
- * Returns the tasks that this agent is currently running.
- */
+  /** Returns the tasks that this agent is currently running. */
   public Set<String> running() {
     return running;
   }
@@ -120,18 +119,14 @@ public final class Agent implements AutoCloseable {
             .run(Txn.when(Keys.RUNNING + task).valueIs(name).then(Delete.key(Keys.RUNNING + task)));
   }
 
-  /**
- * Simulates a crash. The agent's tasks are reassigned when its lease expires.
- */
+  /** Simulates a crash. The agent's tasks are reassigned when its lease expires. */
   public void crash() {
     stopped = true;
     client.close();
     LockSupport.unpark(thread);
   }
 
-  /**
- * Stops the agent and revokes its lease, so that its tasks are reassigned immediately.
- */
+  /** Stops the agent and revokes its lease, so that its tasks are reassigned immediately. */
   @Override
   public void close() {
     stopped = true;

@@ -25,9 +25,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * A controller that assigns every desired task to a live agent and reassigns the tasks of failed agents. If several controllers run, one is the leader and the others are on standby.
+ * A controller that assigns every desired task to a live agent and reassigns the tasks of failed
+ * agents. If several controllers run, one is the leader and the others are on standby.
  *
- * <p>The leader reconciles the desired and actual state after each change, and also periodically. It always starts from the state in the store, so work that a previous leader left incomplete does no harm. Every write is conditional on the leadership and on the task state that was read.
+ * <p>The leader reconciles the desired and actual state after each change, and also periodically.
+ * It always starts from the state in the store, so work that a previous leader left incomplete does
+ * no harm. Every write is conditional on the leadership and on the task state that was read.
  */
 public final class Controller implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Controller.class.getName());
@@ -42,11 +45,11 @@ public final class Controller implements AutoCloseable {
   private volatile boolean leading;
 
   /**
- * Starts the controller, as the leader or on standby.
- *
- * @param client a dedicated client, which is closed with the controller
- * @param ttl the maximum time until a crash is detected
- */
+   * Starts the controller, as the leader or on standby.
+   *
+   * @param client a dedicated client, which is closed with the controller
+   * @param ttl the maximum time until a crash is detected
+   */
   public Controller(KeelsonClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
@@ -54,9 +57,7 @@ public final class Controller implements AutoCloseable {
     this.thread = Thread.ofVirtual().name("controller-" + name).start(this::live);
   }
 
-  /**
- * Returns whether this controller is the leader, as far as it knows.
- */
+  /** Returns whether this controller is the leader, as far as it knows. */
   public boolean isLeading() {
     return leading;
   }
@@ -77,7 +78,8 @@ public final class Controller implements AutoCloseable {
           reconcile(leadership);
           boolean woken = changes.tryAcquire(LOOK_MILLIS, TimeUnit.MILLISECONDS);
           changes.drainPermits();
-          LOG.log(Level.DEBUG, "{0} is reconciling again (triggered by a change: {1})", name, woken);
+          LOG.log(
+              Level.DEBUG, "{0} is reconciling again (triggered by a change: {1})", name, woken);
         }
       } catch (KeelsonException e) {
         LOG.log(Level.INFO, "{0} is returning to standby: {1}", name, e.getMessage());
@@ -145,9 +147,7 @@ public final class Controller implements AutoCloseable {
     return found;
   }
 
-  /**
- * Simulates a crash.
- */
+  /** Simulates a crash. */
   public void crash() {
     stopped = true;
     client.close();

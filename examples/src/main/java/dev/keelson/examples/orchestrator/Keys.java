@@ -1,25 +1,17 @@
 package dev.keelson.examples.orchestrator;
 
-/**
- * The key layout of the orchestrator.
- */
+/** The key layout of the orchestrator. */
 final class Keys {
-  /**
- * {@code apps/<application>}: the desired number of replicas.
- */
+  /** {@code apps/<application>}: the desired number of replicas. */
   static final String APPS = "apps/";
 
-  /**
- * {@code agents/<agent>}: exists while the agent is alive.
- */
+  /** {@code agents/<agent>}: exists while the agent is alive. */
   static final String AGENTS = "agents/";
 
   /** {@code tasks/<application>/<replica>}: the agent that the task is assigned to. */
   static final String TASKS = "tasks/";
 
-  /**
- * {@code running/<application>/<replica>}: the agent that runs the task, while it is running.
- */
+  /** {@code running/<application>/<replica>}: the agent that runs the task, while it is running. */
   static final String RUNNING = "running/";
 
   static final String CONTROLLER = "controller";

@@ -14,7 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Three agents and two controllers keep the desired tasks running while an agent, the leading controller and a cluster member crash.
+ * Three agents and two controllers keep the desired tasks running while an agent, the leading
+ * controller and a cluster member crash.
  */
 public final class OrchestratorStory implements Story {
   private static final Duration TTL = Duration.ofSeconds(5);
@@ -54,7 +55,9 @@ public final class OrchestratorStory implements Story {
 
     requireNonNull(agents.remove("agent-2")).crash();
     stage.say("agent-2 crashed");
-    stage.await("the tasks of agent-2 moved to the other two agents", () -> runs(client, 4, 2, agents.keySet()));
+    stage.await(
+        "the tasks of agent-2 moved to the other two agents",
+        () -> runs(client, 4, 2, agents.keySet()));
 
     String leader = awaitLeader(stage, controllers);
     requireNonNull(controllers.remove(leader)).crash();
@@ -67,13 +70,16 @@ public final class OrchestratorStory implements Story {
 
     stage.surely(() -> client.kv().delete(Keys.APPS + "batch"));
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "1"));
-    stage.await("web was scaled down to 1 task and batch was deleted", () -> runs(client, 1, 0, agents.keySet()));
+    stage.await(
+        "web was scaled down to 1 task and batch was deleted",
+        () -> runs(client, 1, 0, agents.keySet()));
   }
 
   private static String awaitLeader(Stage stage, Map<String, Controller> controllers)
       throws Exception {
     stage.await(
-        "a controller was elected leader", () -> controllers.values().stream().anyMatch(Controller::isLeading));
+        "a controller was elected leader",
+        () -> controllers.values().stream().anyMatch(Controller::isLeading));
     return controllers.entrySet().stream()
         .filter(controller -> controller.getValue().isLeading())
         .map(Map.Entry::getKey)
@@ -82,8 +88,8 @@ public final class OrchestratorStory implements Story {
   }
 
   /**
- * Returns whether exactly the given numbers of tasks are running on their assigned, live agents.
- */
+   * Returns whether exactly the given numbers of tasks are running on their assigned, live agents.
+   */
   private static boolean runs(KeelsonClient client, int web, int batch, Set<String> living) {
     Map<String, String> running = read(client, Keys.RUNNING);
     return running.equals(read(client, Keys.TASKS))

@@ -13,30 +13,25 @@ import java.util.TreeSet;
 public final class Plan {
   private Plan() {}
 
-  /**
- * A change to one task.
- */
+  /** A change to one task. */
   public sealed interface Step {
     String task();
 
-    /**
- * Assigns a new task, or a task of a failed agent, to the given agent.
- */
+    /** Assigns a new task, or a task of a failed agent, to the given agent. */
     record Assign(String task, String agent) implements Step {}
 
-    /**
- * Removes a task that is no longer desired.
- */
+    /** Removes a task that is no longer desired. */
     record Remove(String task) implements Step {}
   }
 
   /**
- * Returns the steps that remove unwanted tasks, and assign new tasks and the tasks of failed agents to the least loaded agents. Other tasks are not moved.
- *
- * @param wanted the desired number of replicas, by application name
- * @param agents the live agents
- * @param tasks the agent to which each task is assigned, whether or not that agent is alive
- */
+   * Returns the steps that remove unwanted tasks, and assign new tasks and the tasks of failed
+   * agents to the least loaded agents. Other tasks are not moved.
+   *
+   * @param wanted the desired number of replicas, by application name
+   * @param agents the live agents
+   * @param tasks the agent to which each task is assigned, whether or not that agent is alive
+   */
   public static List<Step> of(
       Map<String, Integer> wanted, Set<String> agents, Map<String, String> tasks) {
     var steps = new ArrayList<Step>();

@@ -16,16 +16,14 @@ public final class Caller implements AutoCloseable {
   private final AtomicInteger turn = new AtomicInteger();
 
   /**
- * Starts watching the service's instances. Selecting an instance then needs no network request.
- */
+   * Starts watching the service's instances. Selecting an instance then needs no network request.
+   */
   public Caller(KeelsonClient client, String service) {
     this.instances =
         new ServiceRegistry<>(client, "services", Codec.UTF8).discover(service).start();
   }
 
-  /**
- * Returns the next address, or an empty optional if no instance is registered.
- */
+  /** Returns the next address, or an empty optional if no instance is registered. */
   public Optional<String> next() {
     var addresses = addresses();
     return addresses.isEmpty()
@@ -33,9 +31,7 @@ public final class Caller implements AutoCloseable {
         : Optional.of(addresses.get(Math.floorMod(turn.getAndIncrement(), addresses.size())));
   }
 
-  /**
- * Returns all registered addresses, ordered by instance name.
- */
+  /** Returns all registered addresses, ordered by instance name. */
   public List<String> addresses() {
     return List.copyOf(instances.snapshot().values());
   }

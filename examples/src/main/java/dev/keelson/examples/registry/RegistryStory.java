@@ -7,9 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/**
- * Discovers two services, one of which fails over while a cluster member is killed.
- */
+/** Discovers two services, one of which fails over while a cluster member is killed. */
 public final class RegistryStory implements Story {
   private static final Duration TTL = Duration.ofSeconds(5);
 
@@ -42,7 +40,8 @@ public final class RegistryStory implements Story {
             () -> billing.addresses().equals(List.of("10.0.2.1:80", "10.0.2.3:80")));
       }
       stage.await(
-          "billing instance 3 shut down and was deregistered", () -> billing.addresses().size() == 1);
+          "billing instance 3 shut down and was deregistered",
+          () -> billing.addresses().size() == 1);
     }
   }
 

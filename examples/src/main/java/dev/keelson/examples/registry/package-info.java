@@ -1,6 +1,4 @@
-/**
- * Service registration and discovery.
- */
+/** Service registration and discovery. */
 @NullMarked
 package dev.keelson.examples.registry;
 

@@ -10,7 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Settings that are updated atomically in all subscribed applications, so that no application sees a mix of old and new values. Reads are served from memory. This class is thread-safe.
+ * Settings that are updated atomically in all subscribed applications, so that no application sees
+ * a mix of old and new values. Reads are served from memory. This class is thread-safe.
  */
 public final class LiveSettings implements AutoCloseable {
   private final DoubleBufferedConfiguration configuration;
@@ -18,17 +19,13 @@ public final class LiveSettings implements AutoCloseable {
       new AtomicReference<>(new Published(0, Map.of()));
   private final Watcher watcher;
 
-  /**
- * Loads the current settings, if any, and subscribes to updates.
- */
+  /** Loads the current settings, if any, and subscribes to updates. */
   public LiveSettings(KeelsonClient client, String name) {
     this.configuration = new DoubleBufferedConfiguration(client, name);
     this.watcher = configuration.follow(current::set);
   }
 
-  /**
- * Returns all settings of the most recently received version.
- */
+  /** Returns all settings of the most recently received version. */
   public Published current() {
     return current.get();
   }
@@ -37,9 +34,7 @@ public final class LiveSettings implements AutoCloseable {
     return Optional.ofNullable(current().entries().get(setting)).map(Bytes::utf8);
   }
 
-  /**
- * Publishes the given settings to all subscribed applications.
- */
+  /** Publishes the given settings to all subscribed applications. */
   public void publish(Map<String, Bytes> settings) {
     configuration.publish(settings);
   }

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Two applications share settings and never see a mix of versions, even when a cluster member is killed.
+ * Two applications share settings and never see a mix of versions, even when a cluster member is
+ * killed.
  */
 public final class SettingsStory implements Story {
   private static final int SETTINGS = 150;

@@ -1,6 +1,4 @@
-/**
- * Configuration that is updated at run time.
- */
+/** Configuration that is updated at run time. */
 @NullMarked
 package dev.keelson.examples.settings;
 

@@ -15,9 +15,11 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A worker that processes numbered jobs in order and exactly once, while other workers are on standby for failover.
+ * A worker that processes numbered jobs in order and exactly once, while other workers are on
+ * standby for failover.
  *
- * <p>The worker writes each result and its job number in one transaction that is conditional on its leadership. A worker that was paused and replaced without noticing therefore cannot repeat a job.
+ * <p>The worker writes each result and its job number in one transaction that is conditional on its
+ * leadership. A worker that was paused and replaced without noticing therefore cannot repeat a job.
  */
 public final class Worker implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Worker.class.getName());
@@ -31,11 +33,11 @@ public final class Worker implements AutoCloseable {
   private volatile boolean stopped;
 
   /**
- * Starts the worker, as the leader or on standby.
- *
- * @param client a dedicated client, which is closed with the worker
- * @param ttl the maximum time until a crash is detected
- */
+   * Starts the worker, as the leader or on standby.
+   *
+   * @param client a dedicated client, which is closed with the worker
+   * @param ttl the maximum time until a crash is detected
+   */
   public Worker(KeelsonClient client, String name, Duration ttl) {
     this.client = client;
     this.name = name;
@@ -75,18 +77,14 @@ public final class Worker implements AutoCloseable {
     }
   }
 
-  /**
- * Simulates a crash. Another worker takes over when this worker's lease expires.
- */
+  /** Simulates a crash. Another worker takes over when this worker's lease expires. */
   public void crash() {
     stopped = true;
     client.close();
     thread.interrupt();
   }
 
-  /**
- * Resigns, so that another worker takes over immediately.
- */
+  /** Resigns, so that another worker takes over immediately. */
   @Override
   public void close() {
     stopped = true;

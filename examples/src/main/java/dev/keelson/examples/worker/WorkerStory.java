@@ -72,7 +72,8 @@ public final class WorkerStory implements Story {
     }
     var inOrderOfTime = List.copyOf(byRevision.values());
     if (!wrong.isEmpty() || !inOrderOfTime.equals(inOrderOfTime.stream().sorted().toList())) {
-      throw new IllegalStateException("jobs were skipped, repeated or completed out of order: " + wrong);
+      throw new IllegalStateException(
+          "jobs were skipped, repeated or completed out of order: " + wrong);
     }
   }
 }

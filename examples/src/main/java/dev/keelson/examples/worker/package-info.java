@@ -1,6 +1,4 @@
-/**
- * Leader election among workers, of which one is active at a time.
- */
+/** Leader election among workers, of which one is active at a time. */
 @NullMarked
 package dev.keelson.examples.worker;
 

@@ -66,7 +66,8 @@ final class Certificates implements AutoCloseable {
           "peer-trusted-ca-file", authority,
           "peer-client-cert-auth", "true");
     } catch (IOException e) {
-      throw new EmbeddedException("failed to create a TLS certificate for " + member + ": " + e.getMessage(), e);
+      throw new EmbeddedException(
+          "failed to create a TLS certificate for " + member + ": " + e.getMessage(), e);
     }
   }
 

@@ -11,9 +11,11 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * A Keelson cluster that runs in this JVM. The members run the production server code on loopback ports, and store their data in memory or in a directory. This class is thread-safe.
+ * A Keelson cluster that runs in this JVM. The members run the production server code on loopback
+ * ports, and store their data in memory or in a directory. This class is thread-safe.
  *
- * <p>You can stop, kill, pause and partition individual members. A restarted member keeps its data. Members are numbered from 0.
+ * <p>You can stop, kill, pause and partition individual members. A restarted member keeps its data.
+ * Members are numbered from 0.
  *
  * <pre>{@code
  * try (var cluster = EmbeddedCluster.start(3);
@@ -49,15 +51,14 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
- * Starts an in-memory cluster with the given number of members, and waits until it serves requests.
- */
+   * Starts an in-memory cluster with the given number of members, and waits until it serves
+   * requests.
+   */
   public static EmbeddedCluster start(int members) {
     return builder().members(members).start();
   }
 
-  /**
- * Returns a builder, which by default creates an in-memory cluster with one member.
- */
+  /** Returns a builder, which by default creates an in-memory cluster with one member. */
   public static EmbeddedClusterBuilder builder() {
     return new EmbeddedClusterBuilder();
   }
@@ -71,8 +72,9 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
- * Returns the client endpoints of all members, whether or not they are running, in member order. Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
- */
+   * Returns the client endpoints of all members, whether or not they are running, in member order.
+   * Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
+   */
   public List<String> endpoints() {
     return endpoints;
   }
@@ -81,9 +83,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return endpoints.get(member);
   }
 
-  /**
- * Returns the certificate files that clients need, or an empty optional if TLS is disabled.
- */
+  /** Returns the certificate files that clients need, or an empty optional if TLS is disabled. */
   public Optional<ClientCertificate> clientCertificate() {
     return certificates.map(Certificates::client);
   }
@@ -92,16 +92,15 @@ public final class EmbeddedCluster implements AutoCloseable {
     return members.size();
   }
 
-  /**
- * Returns whether the member is running. A paused member counts as running.
- */
+  /** Returns whether the member is running. A paused member counts as running. */
   public boolean isUp(int member) {
     return members.get(member).isUp();
   }
 
   /**
- * Returns the number of the leader that a majority follows, or an empty optional if there is none. Only running members that are not paused are considered.
- */
+   * Returns the number of the leader that a majority follows, or an empty optional if there is
+   * none. Only running members that are not paused are considered.
+   */
   public OptionalInt leader() {
     return IntStream.range(0, size()).filter(this::isFollowedByMost).findFirst();
   }
@@ -121,20 +120,20 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
- * Waits until a majority follows one leader, and returns that leader's number.
- *
- * @throws EmbeddedException if the timeout expires or the thread is interrupted
- */
+   * Waits until a majority follows one leader, and returns that leader's number.
+   *
+   * @throws EmbeddedException if the timeout expires or the thread is interrupted
+   */
   public int awaitLeader() {
     await("leader", () -> leader().isPresent(), () -> true);
     return leader().orElseGet(this::awaitLeader);
   }
 
   /**
- * Waits until every running member that is not paused knows the leader and all other members.
- *
- * @throws EmbeddedException if the timeout expires or the thread is interrupted
- */
+   * Waits until every running member that is not paused knows the leader and all other members.
+   *
+   * @throws EmbeddedException if the timeout expires or the thread is interrupted
+   */
   public void awaitServing() {
     await("ready cluster", () -> leader().isPresent(), this::allServe);
   }
@@ -170,30 +169,28 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /**
- * Shuts a member down gracefully. A leader transfers its leadership first.
- */
+  /** Shuts a member down gracefully. A leader transfers its leadership first. */
   public void stop(int member) {
     members.get(member).stop();
   }
 
   /**
- * Stops a member abruptly, without transferring leadership or completing calls. This simulates a process crash, not a power failure, so everything that the member wrote to its disk is kept.
- */
+   * Stops a member abruptly, without transferring leadership or completing calls. This simulates a
+   * process crash, not a power failure, so everything that the member wrote to its disk is kept.
+   */
   public void kill(int member) {
     members.get(member).kill();
   }
 
-  /**
- * Restarts a stopped or killed member with its previous data and ports.
- */
+  /** Restarts a stopped or killed member with its previous data and ports. */
   public void restart(int member) {
     members.get(member).start();
   }
 
   /**
- * Heals all partitions, resumes paused members, restarts stopped members, and waits until all members serve requests.
- */
+   * Heals all partitions, resumes paused members, restarts stopped members, and waits until all
+   * members serve requests.
+   */
   public void restore() {
     heal();
     members.forEach(EmbeddedMember::resume);
@@ -202,8 +199,9 @@ public final class EmbeddedCluster implements AutoCloseable {
   }
 
   /**
- * Suspends all threads of a member and keeps its connections open, like SIGSTOP. The member's clock keeps running.
- */
+   * Suspends all threads of a member and keeps its connections open, like SIGSTOP. The member's
+   * clock keeps running.
+   */
   public void pause(int member) {
     members.get(member).pause();
   }
@@ -212,23 +210,17 @@ public final class EmbeddedCluster implements AutoCloseable {
     members.get(member).resume();
   }
 
-  /**
- * Drops all messages from one member to another, in that direction only.
- */
+  /** Drops all messages from one member to another, in that direction only. */
   public void cut(int from, int to) {
     links.cut(id(from), id(to));
   }
 
-  /**
- * Partitions a member from all other members, in both directions. Clients can still reach it.
- */
+  /** Partitions a member from all other members, in both directions. Clients can still reach it. */
   public void isolate(int member) {
     partition(List.of(member));
   }
 
-  /**
- * Partitions the given members from the remaining members, in both directions.
- */
+  /** Partitions the given members from the remaining members, in both directions. */
   public void partition(Collection<Integer> side) {
     for (int one = 0; one < size(); one++) {
       for (int other = 0; other < size(); other++) {
@@ -239,16 +231,15 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
   }
 
-  /**
- * Heals all partitions and cut links.
- */
+  /** Heals all partitions and cut links. */
   public void heal() {
     links.heal();
   }
 
   /**
- * Returns the number of messages dropped by partitions and cut links. A test can use it to verify that a partition had an effect.
- */
+   * Returns the number of messages dropped by partitions and cut links. A test can use it to verify
+   * that a partition had an effect.
+   */
   public long lostMessages() {
     return links.lostMessages();
   }
@@ -257,9 +248,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return members.get(member).id();
   }
 
-  /**
- * Stops all members immediately. In-memory data is discarded.
- */
+  /** Stops all members immediately. In-memory data is discarded. */
   @Override
   public void close() {
     members.forEach(EmbeddedMember::kill);

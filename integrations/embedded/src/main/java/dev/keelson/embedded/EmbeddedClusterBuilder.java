@@ -17,9 +17,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * A builder for {@link EmbeddedCluster}. This class is not thread-safe.
- */
+/** A builder for {@link EmbeddedCluster}. This class is not thread-safe. */
 public final class EmbeddedClusterBuilder {
   private static final Path IN_MEMORY = Path.of("/keelson");
 
@@ -53,10 +51,10 @@ public final class EmbeddedClusterBuilder {
   }
 
   /**
- * Sets the number of members, which should be odd. The default is 1.
- *
- * @throws IllegalArgumentException if {@code count} is not positive
- */
+   * Sets the number of members, which should be odd. The default is 1.
+   *
+   * @throws IllegalArgumentException if {@code count} is not positive
+   */
   public EmbeddedClusterBuilder members(int count) {
     if (count < 1) {
       throw new IllegalArgumentException("a cluster needs at least one member, but got " + count);
@@ -66,51 +64,54 @@ public final class EmbeddedClusterBuilder {
   }
 
   /**
- * Stores the data in the given directory instead of in memory. A cluster that is later started in that directory, with the same number of members, has the same data and ports.
- */
+   * Stores the data in the given directory instead of in memory. A cluster that is later started in
+   * that directory, with the same number of members, has the same data and ports.
+   */
   public EmbeddedClusterBuilder onDisk(Path data) {
     this.directory = Optional.of(data);
     return this;
   }
 
   /**
- * Enables mutual TLS for all connections, with certificates generated for this cluster. Clients must present the {@linkplain EmbeddedCluster#clientCertificate client certificate}.
- *
- * <p>Flags set with {@link #flag} take precedence. With {@code client-cert-auth=false}, client certificates are still required but do not identify users.
- */
+   * Enables mutual TLS for all connections, with certificates generated for this cluster. Clients
+   * must present the {@linkplain EmbeddedCluster#clientCertificate client certificate}.
+   *
+   * <p>Flags set with {@link #flag} take precedence. With {@code client-cert-auth=false}, client
+   * certificates are still required but do not identify users.
+   */
   public EmbeddedClusterBuilder tls() {
     this.tls = true;
     return this;
   }
 
   /**
- * Sets a server flag for all members.
- *
- * @param name the flag name without leading dashes, such as {@code "auto-compaction-retention"}
- * @throws IllegalArgumentException if the cluster manages the flag itself, as it does for names, directories and URLs
- */
+   * Sets a server flag for all members.
+   *
+   * @param name the flag name without leading dashes, such as {@code "auto-compaction-retention"}
+   * @throws IllegalArgumentException if the cluster manages the flag itself, as it does for names,
+   *     directories and URLs
+   */
   public EmbeddedClusterBuilder flag(String name, String value) {
     if (OWN_FLAGS.contains(name)) {
-      throw new IllegalArgumentException("cannot set a flag that the embedded cluster manages: --" + name);
+      throw new IllegalArgumentException(
+          "cannot set a flag that the embedded cluster manages: --" + name);
     }
     flags.put(name, value);
     return this;
   }
 
-  /**
- * Sets the timeout of the cluster's methods that wait. The default is one minute.
- */
+  /** Sets the timeout of the cluster's methods that wait. The default is one minute. */
   public EmbeddedClusterBuilder patience(Duration limit) {
     this.patience = limit;
     return this;
   }
 
   /**
- * Starts the members and waits until they serve requests.
- *
- * @throws EmbeddedException if a member fails to start, in which case all members are stopped
- * @throws IllegalArgumentException if a flag is invalid
- */
+   * Starts the members and waits until they serve requests.
+   *
+   * @throws EmbeddedException if a member fails to start, in which case all members are stopped
+   * @throws IllegalArgumentException if a flag is invalid
+   */
   public EmbeddedCluster start() {
     var ports = Ports.of(members, directory);
     var links = new Links();

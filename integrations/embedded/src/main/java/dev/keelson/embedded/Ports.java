@@ -54,7 +54,8 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(file + " is corrupt: expected one port number per line", e);
+      throw new IllegalArgumentException(
+          file + " is corrupt: expected one port number per line", e);
     }
   }
 

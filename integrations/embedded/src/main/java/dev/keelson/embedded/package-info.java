@@ -1,5 +1,6 @@
 /**
- * Runs a Keelson cluster inside an application, for tests, demonstrations or the application's own state.
+ * Runs a Keelson cluster inside an application, for tests, demonstrations or the application's own
+ * state.
  */
 @NullMarked
 package dev.keelson.embedded;

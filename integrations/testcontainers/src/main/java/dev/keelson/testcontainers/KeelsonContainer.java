@@ -7,7 +7,8 @@ import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A container that runs a single-member Keelson cluster. The member serves requests when {@link #start} returns. For several members, use {@link KeelsonContainerCluster}.
+ * A container that runs a single-member Keelson cluster. The member serves requests when {@link
+ * #start} returns. For several members, use {@link KeelsonContainerCluster}.
  *
  * <pre>{@code
  * try (var store = new KeelsonContainer()) {
@@ -18,24 +19,21 @@ import org.testcontainers.utility.DockerImageName;
  */
 public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
   /**
- * The default image name. {@code docker compose build} builds this image from Keelson's Dockerfile.
- */
+   * The default image name. {@code docker compose build} builds this image from Keelson's
+   * Dockerfile.
+   */
   public static final String IMAGE = "keelson:local";
 
   static final int CLIENT_PORT = 2379;
   static final int PEER_PORT = 2380;
   private static final Duration STARTS_WITHIN = Duration.ofMinutes(2);
 
-  /**
- * Creates a container from the default image, {@link #IMAGE}.
- */
+  /** Creates a container from the default image, {@link #IMAGE}. */
   public KeelsonContainer() {
     this(DockerImageName.parse(IMAGE));
   }
 
-  /**
- * Creates a container from the given image, which must be built from Keelson's Dockerfile.
- */
+  /** Creates a container from the given image, which must be built from Keelson's Dockerfile. */
   public KeelsonContainer(DockerImageName image) {
     super(image);
     withExposedPorts(CLIENT_PORT);
@@ -45,17 +43,18 @@ public final class KeelsonContainer extends GenericContainer<KeelsonContainer> {
   }
 
   /**
- * Sets a server flag.
- *
- * @param name the flag name without leading dashes
- */
+   * Sets a server flag.
+   *
+   * @param name the flag name without leading dashes
+   */
   public KeelsonContainer withFlag(String name, String value) {
     return withEnv("KEELSON_" + name.toUpperCase(Locale.ROOT).replace('-', '_'), value);
   }
 
   /**
- * Returns the client endpoint that is reachable from the host, as {@code host:port}. The container must be started.
- */
+   * Returns the client endpoint that is reachable from the host, as {@code host:port}. The
+   * container must be started.
+   */
   public String endpoint() {
     return getHost() + ":" + getMappedPort(CLIENT_PORT);
   }

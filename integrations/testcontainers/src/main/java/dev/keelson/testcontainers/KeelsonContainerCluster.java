@@ -9,26 +9,27 @@ import org.testcontainers.lifecycle.Startables;
 import org.testcontainers.utility.DockerImageName;
 
 /**
- * A Keelson cluster whose members run in containers on a dedicated network. All members serve requests when {@link #start} returns.
+ * A Keelson cluster whose members run in containers on a dedicated network. All members serve
+ * requests when {@link #start} returns.
  */
 public final class KeelsonContainerCluster implements Startable {
   private final Network network = Network.newNetwork();
   private final List<KeelsonContainer> members;
 
   /**
- * Creates a cluster from the default image, {@link KeelsonContainer#IMAGE}.
- *
- * @param members the number of members, which should be odd
- */
+   * Creates a cluster from the default image, {@link KeelsonContainer#IMAGE}.
+   *
+   * @param members the number of members, which should be odd
+   */
   public KeelsonContainerCluster(int members) {
     this(DockerImageName.parse(KeelsonContainer.IMAGE), members);
   }
 
   /**
- * Creates a cluster from the given image, which must be built from Keelson's Dockerfile.
- *
- * @throws IllegalArgumentException if {@code members} is not positive
- */
+   * Creates a cluster from the given image, which must be built from Keelson's Dockerfile.
+   *
+   * @throws IllegalArgumentException if {@code members} is not positive
+   */
   public KeelsonContainerCluster(DockerImageName image, int members) {
     if (members < 1) {
       throw new IllegalArgumentException("a cluster needs at least one member, but got " + members);
@@ -62,31 +63,28 @@ public final class KeelsonContainerCluster implements Startable {
     return "http://" + host + ":" + KeelsonContainer.PEER_PORT;
   }
 
-  /**
- * Sets a server flag for all members.
- */
+  /** Sets a server flag for all members. */
   public KeelsonContainerCluster withFlag(String name, String value) {
     members.forEach(member -> member.withFlag(name, value));
     return this;
   }
 
   /**
- * Returns the containers in the order of {@link #endpoints}, for example so that a test can pause one.
- */
+   * Returns the containers in the order of {@link #endpoints}, for example so that a test can pause
+   * one.
+   */
   public List<KeelsonContainer> members() {
     return members;
   }
 
-  /**
- * Returns the client endpoints that are reachable from the host, as {@code host:port}.
- */
+  /** Returns the client endpoints that are reachable from the host, as {@code host:port}. */
   public List<String> endpoints() {
     return members.stream().map(KeelsonContainer::endpoint).toList();
   }
 
   /**
- * Starts all members in parallel, because no member serves requests until a majority is running.
- */
+   * Starts all members in parallel, because no member serves requests until a majority is running.
+   */
   @Override
   public void start() {
     Startables.deepStart(members).join();

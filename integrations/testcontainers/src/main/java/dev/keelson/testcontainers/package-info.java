@@ -1,5 +1,6 @@
 /**
- * Runs Keelson members in containers with Testcontainers. Requires Java 17 or later, Docker and the Keelson image.
+ * Runs Keelson members in containers with Testcontainers. Requires Java 17 or later, Docker and the
+ * Keelson image.
  */
 @NullMarked
 package dev.keelson.testcontainers;

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * The JUnit extension that implements {@link KeelsonCluster}. A cluster is closed after the annotated class or test. An injected client is closed after the class or test that received it.
+ * The JUnit extension that implements {@link KeelsonCluster}. A cluster is closed after the
+ * annotated class or test. An injected client is closed after the class or test that received it.
  */
 public final class ClusterExtension implements BeforeEachCallback, ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(ClusterExtension.class);

@@ -7,7 +7,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a {@code List<String>} parameter that receives the members' client endpoints, in member order. Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
+ * Marks a {@code List<String>} parameter that receives the members' client endpoints, in member
+ * order. Each endpoint is {@code host:port}, or an {@code https} URL if TLS is enabled.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

@@ -13,9 +13,20 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /**
  * Starts an in-memory Keelson cluster in this JVM for a test class or test method.
  *
- * <p>Test methods, lifecycle methods and constructors can declare these parameters: <ul> <li>{@link dev.keelson.embedded.EmbeddedCluster}: the cluster, with methods to kill, restart, pause and partition members. <li>{@link dev.keelson.client.KeelsonClient}: a client for all members, which the extension closes. <li>{@code List<String>} annotated with {@link Endpoints}: the client endpoints. </ul>
+ * <p>Test methods, lifecycle methods and constructors can declare these parameters:
  *
- * <p>On a method, the annotation gives that test its own cluster. On a class, all tests share one cluster and never run in parallel. Before each test, the extension restarts stopped members and clears all injected faults. It also deletes all keys and revokes all leases, unless {@link #keepData} is set.
+ * <ul>
+ *   <li>{@link dev.keelson.embedded.EmbeddedCluster}: the cluster, with methods to kill, restart,
+ *       pause and partition members.
+ *   <li>{@link dev.keelson.client.KeelsonClient}: a client for all members, which the extension
+ *       closes.
+ *   <li>{@code List<String>} annotated with {@link Endpoints}: the client endpoints.
+ * </ul>
+ *
+ * <p>On a method, the annotation gives that test its own cluster. On a class, all tests share one
+ * cluster and never run in parallel. Before each test, the extension restarts stopped members and
+ * clears all injected faults. It also deletes all keys and revokes all leases, unless {@link
+ * #keepData} is set.
  *
  * <pre>{@code
  * @KeelsonCluster(members = 3)
@@ -39,17 +50,18 @@ public @interface KeelsonCluster {
   int members() default 1;
 
   /**
- * Whether to enable TLS for all connections. An injected {@code KeelsonClient} is configured automatically. Other clients need {@link dev.keelson.embedded.EmbeddedCluster#clientCertificate()}.
- */
+   * Whether to enable TLS for all connections. An injected {@code KeelsonClient} is configured
+   * automatically. Other clients need {@link
+   * dev.keelson.embedded.EmbeddedCluster#clientCertificate()}.
+   */
   boolean tls() default false;
 
   /**
- * The server flags for all members, each as {@code name=value}, such as {@code "auto-compaction-retention=1h"}.
- */
+   * The server flags for all members, each as {@code name=value}, such as {@code
+   * "auto-compaction-retention=1h"}.
+   */
   String[] flags() default {};
 
-  /**
- * Whether to keep keys and leases between the tests of a class.
- */
+  /** Whether to keep keys and leases between the tests of a class. */
   boolean keepData() default false;
 }

@@ -221,7 +221,7 @@ class EmbeddedClusterTest {
 
     assertThatThrownBy(() -> EmbeddedCluster.builder().members(3).onDisk(directory).start())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("holds 1 members, not 3");
+        .hasMessageContaining("contains the data of 1 members, but 3 were requested");
   }
 
   @Test

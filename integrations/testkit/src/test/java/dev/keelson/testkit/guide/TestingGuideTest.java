@@ -36,7 +36,7 @@ class TestingGuideTest {
         var client = KeelsonClient.builder().endpoints(cluster.endpoints()).build()) {
       client.kv().put("greeting", "hello");
       cluster.kill(cluster.awaitLeader());
-      client.kv().get("greeting"); // the others answer
+      client.kv().get("greeting"); // the remaining members respond
     }
     // end
   }
