@@ -1,17 +1,37 @@
 #!/usr/bin/env bash
-# Builds and runs the projects of examples/outside as their users do: with the libraries that the
-# guides' command installs, with Maven and Gradle, on Java 17 and 25. What is missing here is skipped.
+# Builds and runs the projects in examples/outside as their users do, and runs a program that was
+# compiled against a release with this build's libraries. Checks whose tools are missing are skipped.
 #
-#   tools/system-tests/scripts/outside-projects.sh [GIT_URL]     from this tree, or from a clone of that repository
+#   tools/system-tests/scripts/outside-projects.sh [--all] [--built | GIT_URL]
 #
-# Exit codes: 0 all that could be tried works, 1 a project fails, 2 the libraries cannot be installed.
+#   --all     adds the first release, Gradle, and the client on Java 25
+#   --built   uses the jars that were built in this tree, instead of the manual's install command
+#   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
+#
+# Exit codes: 0 success, 1 a check failed, 2 wrong usage or the libraries could not be installed.
 set -uo pipefail
+
+all=false built=false url=
+for argument; do
+  case $argument in
+    --all) all=true ;;
+    --built) built=true ;;
+    -*)
+      echo "outside-projects.sh: unknown option $argument" >&2
+      exit 2
+      ;;
+    *) url=$argument ;;
+  esac
+done
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
 work=$(mktemp -d)
 repository=$work/repository
 passed=0 failed=0 skipped=0
 cluster=
+source=$root
+# These JVMs exit too soon to benefit from the optimizing compiler.
+export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1'
 
 finish() {
   exec 3>&-
@@ -60,18 +80,18 @@ with_gradle() {
   gradle --no-daemon --console=plain -q "-Dmaven.repo.local=$repository" "$@"
 }
 
-# What was compiled against the release runs with the libraries that are installed here.
+# try_released COMMIT: a program compiled against that release runs with the installed libraries.
 try_released() {
-  local name='program of the release, Java 25' project=$work/released status=0
-  {
-    (cd "$project" && JAVA_HOME=$jdk25 \
-      maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
-      "-Dmdep.outputFile=$work/class-path") &&
-      JAVA_HOME=$jdk25 MAVEN_REPOSITORY=$repository "$root/tools/system-tests/scripts/compile-released.sh" \
-        "$project" "$(cat "$work/class-path")"
-  } >"$work/log" 2>&1 || status=$?
+  local name="program compiled against $1, Java 25" status=0
+  local distribution=("$source"/cli/target/dist/lib/*.jar)
+  JAVA_HOME=$jdk25 MAVEN_REPOSITORY=$repository "$root/tools/system-tests/scripts/compile-released.sh" \
+    "$1" "$work/released" "$(cat "$work/class-path")$(printf ':%s' "${distribution[@]}")" \
+    >"$work/log" 2>&1 || status=$?
   case $status in
-    0) expect "$name" '' "$jdk25" released maven surefire:test -Dtest=ReleasedApiTest ;;
+    0)
+      printf 'ok       %s\n' "$(tail -n 1 "$work/log")"
+      expect "$name" '' "$jdk25" released maven surefire:test '-Dtest=Released*Test'
+      ;;
     3) skip "$name" 'this clone lacks the released commit' ;;
     *)
       printf 'FAILED   %s\n' "$name"
@@ -81,27 +101,58 @@ try_released() {
   esac
 }
 
+# Does what `mvn install` does with the pom and the jar of each module.
+install_built() {
+  local version pom artifact target jar
+  version=$(sed -n 's,^  <version>\(.*\)</version>,\1,p' "$root/pom.xml")
+  for pom in "$root"/pom.xml "$root"/*/pom.xml "$root"/{common,integrations}/*/pom.xml; do
+    artifact=$(sed -n 's,^  <artifactId>\(.*\)</artifactId>,\1,p' "$pom")
+    target=$repository/dev/keelson/$artifact/$version/$artifact-$version
+    install -D -m 644 "$pom" "$target.pom" || return
+    # A -Dquick build has its own directory. The newer jar wins.
+    for jar in "${pom%pom.xml}"target/{,quick/}"$artifact-$version.jar"; do
+      [ ! "$jar" -nt "$target.jar" ] || cp -p "$jar" "$target.jar" || return
+    done
+  done
+  [ -f "$repository/dev/keelson/keelson-testkit/$version/keelson-testkit-$version.jar" ] || {
+    echo 'outside-projects.sh: --built needs the jars of "mvn package"' >&2
+    return 1
+  }
+}
+
 install_libraries() {
-  local source=$root
-  if [ $# -gt 0 ]; then
-    source=$work/keelson
-    git clone -q "$1" "$source" || return
-  fi
-  # What Maven has already need not come again; what it has of ours would hide what is built now.
+  # Reuse Maven's downloads, but not earlier builds of Keelson.
   if [ -d "$HOME/.m2/repository" ]; then
     mkdir "$repository"
     cp -al "$HOME/.m2/repository/." "$repository" 2>/dev/null ||
       cp -a "$HOME/.m2/repository/." "$repository"
     rm -rf "$repository/dev/keelson"
   fi
-  (cd "$source" && maven install -Dquick -Dproduct -pl :keelson-bom,:keelson-testkit,:keelson-testcontainers -am)
+  if $built; then
+    install_built
+    return
+  fi
+  if [ -n "$url" ]; then
+    source=$work/keelson
+    git clone -q "$url" "$source" || return
+  fi
+  (cd "$source" && JAVA_HOME=$jdk25 \
+    maven install -Dquick -Dproduct -pl :keelson-bom,:keelson-testkit,:keelson-testcontainers -am)
 }
 
-# Three members in a program of somebody's, until the descriptor 3 is closed.
+run_cluster() {
+  if $all; then
+    JAVA_HOME=$jdk25 MAVEN_OPTS=--enable-native-access=ALL-UNNAMED maven compile exec:java
+  else
+    "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED \
+      -cp "target/classes:$(cat "$work/class-path")" com.example.Cluster
+  fi
+}
+
+# Runs the example with three embedded members until file descriptor 3 is closed.
 start_cluster() {
   mkfifo "$work/input"
-  (cd "$work/cluster" && JAVA_HOME=$jdk25 MAVEN_OPTS=--enable-native-access=ALL-UNNAMED \
-    maven compile exec:java <"$work/input" >"$work/endpoints" 2>"$work/cluster.log") &
+  (cd "$work/cluster" && run_cluster <"$work/input" >"$work/endpoints" 2>"$work/cluster.log") &
   cluster=$!
   exec 3>"$work/input"
   local end=$((SECONDS + 120))
@@ -117,37 +168,50 @@ start_cluster() {
 
 jdk25=$(jdk 25)
 if [ -z "$jdk25" ]; then
-  echo 'outside-projects.sh: no JDK 25 found, which builds the libraries' >&2
+  echo 'outside-projects.sh: JDK 25 is required but was not found' >&2
   exit 2
 fi
 since=$SECONDS
-if ! install_libraries "$@"; then
-  echo 'outside-projects.sh: the libraries cannot be installed' >&2
+if ! install_libraries; then
+  echo 'outside-projects.sh: failed to install the libraries' >&2
   exit 2
 fi
 printf 'installed in %s s\n' $((SECONDS - since))
 cp -R "$root/examples/outside/." "$root/tools/system-tests/released" "$work"
 
-gradle_version=$(gradle --version 2>/dev/null | sed -n 's/^Gradle //p')
-no_gradle=
-case $gradle_version in
-  '') no_gradle='Gradle is not installed' ;;
-  [1-8].* | 9.0*) no_gradle="Gradle $gradle_version does not run on Java 25" ;;
-esac
+# expect_gradle: like expect, but only with --all, and only if a suitable Gradle is installed.
+expect_gradle() {
+  local version
+  $all || return 0
+  version=$(gradle --version 2>/dev/null | sed -n 's/^Gradle //p')
+  case $version in
+    '') skip "$1" 'Gradle is not installed' ;;
+    [1-8].* | 9.0*) skip "$1" "Gradle $version does not run on Java 25" ;;
+    *) expect "$@" ;;
+  esac
+}
 
-expect 'test kit, Maven, Java 25' '' "$jdk25" cluster maven test
-if [ -n "$no_gradle" ]; then
-  skip 'test kit, Gradle, Java 25' "$no_gradle"
-else
-  expect 'test kit, Gradle, Java 25' '' "$jdk25" cluster with_gradle test
+releases=(34c18d46) versions=(17)
+if $all; then
+  releases+=(915c460)
+  versions+=(25)
+elif [ -z "$(jdk 17)" ]; then
+  versions+=(25)
 fi
 
-try_released
+expect 'test kit, Maven, Java 25' '' "$jdk25" cluster maven test
+expect_gradle 'test kit, Gradle, Java 25' '' "$jdk25" cluster with_gradle test
+
+expect 'dependencies of all libraries, Maven' '' "$jdk25" released \
+  maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath "-Dmdep.outputFile=$work/class-path"
+for release in "${releases[@]}"; do
+  try_released "$release"
+done
 
 if start_cluster; then
-  printf 'ok       embedded cluster, Maven, Java 25\n'
+  printf 'ok       embedded cluster, Java 25\n'
   passed=$((passed + 1))
-  for version in 17 25; do
+  for version in "${versions[@]}"; do
     home=$(jdk "$version")
     greeting="hello from Java $version"
     if [ -z "$home" ]; then
@@ -156,15 +220,11 @@ if start_cluster; then
     fi
     expect "client, Maven, Java $version" "$greeting" "$home" service \
       maven compile exec:java "-Dexec.args=$endpoints"
-    if [ -n "$no_gradle" ]; then
-      skip "client, Gradle, Java $version" "$no_gradle"
-    else
-      expect "client, Gradle, Java $version" "$greeting" "$home" service \
-        with_gradle run "--args=$endpoints"
-    fi
+    expect_gradle "client, Gradle, Java $version" "$greeting" "$home" service \
+      with_gradle run "--args=$endpoints"
   done
 else
-  printf 'FAILED   embedded cluster, Maven, Java 25\n'
+  printf 'FAILED   embedded cluster, Java 25\n'
   failed=$((failed + 1))
 fi
 
