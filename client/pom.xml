@@ -8,7 +8,7 @@
   </parent>
   <artifactId>keelson-client</artifactId>
   <name>Keelson client</name>
-  <description>The Java client of Keelson and of any store that speaks the etcd v3 API</description>
+  <description>A Java client for Keelson and other servers that implement the etcd v3 API</description>
 
   <properties>
     <java.module.name>dev.keelson.client</java.module.name>

@@ -7,7 +7,7 @@
   <version>0.1.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Keelson BOM</name>
-  <description>The versions of what services embed, and of the Netty, gRPC and protobuf that they were tested with</description>
+  <description>The versions of the Keelson libraries, and the Netty, gRPC and protobuf versions that they are tested with</description>
 
   <!-- Those of the root pom.xml, which cannot hand them down: BomTest compares them. -->
   <properties>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>keelson-embedded</artifactId>
   <name>Keelson embedded</name>
-  <description>Members of a cluster inside another program, in memory or on disk</description>
+  <description>Runs a Keelson cluster inside an application, in memory or on disk</description>
 
   <properties>
     <java.module.name>dev.keelson.embedded</java.module.name>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>keelson-testcontainers</artifactId>
   <name>Keelson testcontainers</name>
-  <description>Members in containers, for the tests of services that run on an older JVM than the members do</description>
+  <description>Runs Keelson in containers for tests on Java 17 or later</description>
 
   <properties>
     <java.module.name>dev.keelson.testcontainers</java.module.name>

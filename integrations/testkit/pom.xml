@@ -9,7 +9,7 @@
   </parent>
   <artifactId>keelson-testkit</artifactId>
   <name>Keelson test kit</name>
-  <description>A JUnit extension that gives tests a cluster to use, and to break</description>
+  <description>A JUnit extension that provides a Keelson cluster with fault injection</description>
 
   <properties>
     <java.module.name>dev.keelson.testkit</java.module.name>

@@ -125,7 +125,9 @@ public final class TlsContexts {
   }
 
   private static String expired(Object file, long endEpochSeconds) {
-    return file + ": the certificate has expired: it was valid until " + Instant.ofEpochSecond(endEpochSeconds);
+    return file
+        + ": the certificate has expired: it was valid until "
+        + Instant.ofEpochSecond(endEpochSeconds);
   }
 
   // ---- For connections --------------------------------------------------------------------------

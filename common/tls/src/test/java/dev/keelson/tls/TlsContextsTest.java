@@ -306,7 +306,9 @@ class TlsContextsTest {
 
     assertThat(server.problem().orElseThrow())
         .isEqualTo(
-            own.certificate() + ": the certificate has expired: it was valid until " + Instant.ofEpochSecond(end));
+            own.certificate()
+                + ": the certificate has expired: it was valid until "
+                + Instant.ofEpochSecond(end));
     assertDone(server, server);
   }
 

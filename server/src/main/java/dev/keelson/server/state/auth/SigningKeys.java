@@ -39,8 +39,7 @@ record SigningKeys(Optional<Key> signing, Key verifying) {
       var verifying =
           pub.isPresent()
               ? publicKey(method, pub.get())
-              : derived(
-                  signing.orElseThrow(() -> invalid("priv-key or pub-key is required")));
+              : derived(signing.orElseThrow(() -> invalid("priv-key or pub-key is required")));
       requireCurve(method, verifying);
       if (signing.isPresent()
           && !method.verify(verifying, PROBE, method.sign(signing.get(), PROBE))) {
