@@ -49,8 +49,6 @@ final class CommandCache {
     try {
       var command = new ArrayList<>(AotCache.java(home, "command.jvm"));
       command.add("-XX:AOTCacheOutput=" + cache);
-      // Where commands remember servers with TLS; none is known there yet.
-      command.add("-Duser.home=" + scratch);
       command.addAll(
           List.of(
               "-cp",

@@ -97,9 +97,9 @@ class SecurityTest {
 
   @ParameterizedTest
   @CsvSource({
-    "https://ENDPOINT --cacert=DIR/others.crt, its certificate is not signed by a trusted"
-        + " authority",
-    "https://ENDPOINT, its certificate is not signed by a trusted authority",
+    "https://ENDPOINT --cacert=DIR/others.crt, the server's certificate is not signed by a trusted"
+        + " CA",
+    "https://ENDPOINT, the server's certificate is not signed by a trusted CA",
     "ENDPOINT --cacert=DIR/ca.crt, Received fatal alert|rejected the client certificate",
     "ENDPOINT --cacert=DIR/ca.crt --cert=DIR/bob.crt --key=DIR/bob.key, Received fatal"
         + " alert|rejected the client certificate"
@@ -116,8 +116,8 @@ class SecurityTest {
   @Test
   void aFileThatCannotBeUsedIsNamed() {
     assertThat(run("get a --cacert=DIR/none.crt", "3s"))
-        .isEqualTo(new Run(128, "Error: " + folder + "/none.crt: there is no such file\n"));
+        .isEqualTo(new Run(128, "Error: " + folder + "/none.crt: no such file\n"));
     assertThat(run("get a --cert=DIR/ann.crt --key=DIR/bob.key", "3s").said())
-        .contains("bob.key: the private key does not belong to the certificate of");
+        .contains("bob.key: the private key does not match the certificate in");
   }
 }

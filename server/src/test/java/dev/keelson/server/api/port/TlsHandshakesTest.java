@@ -47,7 +47,7 @@ class TlsHandshakesTest {
 
   private static String line(int suppressed) {
     return "TLS handshake with a client failed remote=embedded"
-        + " reason=\"the other side does not speak TLS\" suppressed="
+        + " reason=\"the remote side does not use TLS\" suppressed="
         + suppressed;
   }
 

@@ -138,7 +138,7 @@ class SecurePeersTest {
     assertThat(log.containing("failed to establish TLS with peer member=1 peer=2"))
         .singleElement()
         .asString()
-        .contains("not signed by a trusted authority; its issuer is 'CN=other'");
+        .contains("not signed by a trusted CA; its issuer is 'CN=other'");
     assertThat(atOne.events).isEmpty();
     assertThat(atTwo.events).isEmpty();
   }
@@ -150,7 +150,8 @@ class SecurePeersTest {
     await().until(() -> !log.containing("peer handshake failed member=1").isEmpty());
 
     assertThat(log.containing("peer handshake failed member=1").getFirst())
-        .contains("remote=/127.0.0.1:", "valid for 10.0.0.2, but comes from 127.0.0.1");
+        .contains(
+            "remote=/127.0.0.1:", "valid for 10.0.0.2, but the connection comes from 127.0.0.1");
     assertThat(atOne.events).isEmpty();
   }
 
@@ -199,7 +200,7 @@ class SecurePeersTest {
       stranger.send(FrameKind.HELLO, RawPeer.hello(3, 1).build());
       assertThat(stranger.isClosedByPeer()).isTrue();
     }
-    await().until(() -> !log.containing("does not speak TLS").isEmpty());
+    await().until(() -> !log.containing("does not use TLS").isEmpty());
   }
 
   @Test

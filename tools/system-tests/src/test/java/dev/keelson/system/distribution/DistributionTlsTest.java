@@ -59,7 +59,8 @@ class DistributionTlsTest {
       // Both authorities have the same name.
       var refusing = run("get a --cacert=" + others + shown + flags);
       assertThat(refusing.lines().getLast())
-          .contains(clients.endpoint() + ": its certificate is not signed by a trusted authority");
+          .contains(
+              clients.endpoint() + ": the server's certificate is not signed by a trusted CA");
       assertThat(refusing.classes()).contains(OF_THE_JDK);
 
       var refused = run("get a --cacert=" + ours + flags);

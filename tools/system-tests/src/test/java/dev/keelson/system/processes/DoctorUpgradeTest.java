@@ -26,6 +26,7 @@ class DoctorUpgradeTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("extended")
   void doctorAndStatusReportAnUpgradeUntilItIsFinished() {
     var released = ReleasedProgram.compiled();
     assumeTrue(released.isPresent(), "needs the released commit in this clone");

@@ -1,35 +1,45 @@
 package dev.keelson.system.processes;
 
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.member.testing.Program;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Members as the released commit has them, compiled from git with today's libraries of others. */
-final class ReleasedProgram {
+/** The server of a released commit, compiled from git with today's third-party libraries. */
+enum ReleasedProgram {
+  FIRST("915c460"),
+  LATEST("34c18d46");
+
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
-  private static final Path CLASSES = ROOT.resolve("target/released");
 
   /** The script's exit code where the clone lacks the commit. */
   private static final int MISSING = 3;
 
-  private ReleasedProgram() {}
+  private final String commit;
 
-  /** Compiles it; empty if this clone lacks the commit. */
+  ReleasedProgram(String commit) {
+    this.commit = commit;
+  }
+
+  /** Compiles the first release; empty if this clone lacks the commit. */
   static Optional<Program> compiled() {
+    return FIRST.program();
+  }
+
+  /** Compiles this release; empty if this clone lacks the commit. */
+  Optional<Program> program() {
     String others =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !Path.of(entry).startsWith(ROOT))
-            .collect(Collectors.joining(File.pathSeparator));
+            .collect(Collectors.joining(File.pathSeparator, api() + File.pathSeparator, ""));
     if (!compile(others)) {
       return Optional.empty();
     }
@@ -41,22 +51,25 @@ final class ReleasedProgram {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED"));
-    java.addAll(List.of("-cp", CLASSES + File.pathSeparator + others, "dev.keelson.cli.Main"));
+    Path classes = ROOT.resolve("target/released").resolve(commit);
+    java.addAll(List.of("-cp", classes + File.pathSeparator + others, "dev.keelson.cli.Main"));
     return Optional.of(new Program.Keelson(java));
   }
 
-  private static FileChannel lockFile() throws IOException {
-    Path file = Files.createDirectories(ROOT.resolve("target")).resolve("released.lock");
-    return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+  /** Supplies the protobuf classes that have not changed since the release. */
+  private static Path api() {
+    try {
+      return Path.of(StatusCode.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    } catch (URISyntaxException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
-  private static boolean compile(String others) {
+  private boolean compile(String others) {
     var script = ROOT.resolve("tools/system-tests/scripts/released-classes.sh").toString();
-    var builder = new ProcessBuilder(script, CLASSES.toString(), others, "programs").inheritIO();
+    var builder = new ProcessBuilder(script, commit, others).inheritIO();
     builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
-    // Test classes in other JVMs compile into the same directory.
-    try (var file = lockFile();
-        var _ = file.lock()) {
+    try {
       int exitCode = builder.start().waitFor();
       if (exitCode != 0 && exitCode != MISSING) {
         throw new IllegalStateException(script + " ended with " + exitCode);
