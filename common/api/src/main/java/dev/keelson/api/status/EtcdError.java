@@ -1,8 +1,8 @@
 package dev.keelson.api.status;
 
 /**
- * The errors of the etcd v3 API. Clients compare the text byte for byte, so it is part of the
- * protocol.
+ * The errors of the etcd v3 API. The messages are part of the protocol, because clients compare
+ * them byte for byte.
  */
 public enum EtcdError {
   EMPTY_KEY(StatusCode.INVALID_ARGUMENT, "etcdserver: key is not provided"),
@@ -23,15 +23,16 @@ public enum EtcdError {
   ANSWER_TOO_LARGE(
       StatusCode.RESOURCE_EXHAUSTED,
       "etcdserver: answer is too large for this member, ask for fewer keys at once"),
-  /** The request took effect; only its response cannot be sent. */
+  /** The request was applied, but its response is too large to send. */
   APPLIED_ANSWER_TOO_LARGE(
       StatusCode.RESOURCE_EXHAUSTED,
       "etcdserver: answer is too large for this member, but the request was applied and its"
           + " changes took effect"),
   REQUEST_TOO_MANY_REQUESTS(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: too many requests"),
   /**
-   * Overload in calls that etcd never refuses for it. etcd's Go client ends its watches when a
-   * login or a stream fails, unless the error has this code and a text that is none of etcd's.
+   * Reports overload for calls that etcd never rejects because of load. If authentication or a
+   * stream fails, etcd's Go client cancels its watches, unless the error has this status code and a
+   * message that etcd does not define.
    */
   BUSY(StatusCode.UNAVAILABLE, "etcdserver: too many requests at the moment, try again"),
   LEASE_NOT_FOUND(StatusCode.NOT_FOUND, "etcdserver: requested lease not found"),

@@ -1,6 +1,6 @@
 package dev.keelson.api.status;
 
-/** The gRPC status codes, by their numbers on the wire. */
+/** The gRPC status codes, with their numeric values on the wire. */
 public enum StatusCode {
   OK(0),
   CANCELLED(1),
