@@ -81,7 +81,7 @@ class CertificateWatchTest {
     Files.writeString(files.key(), "broken");
     worker.run();
     assertThat(log.list).as("it may be written at this moment").isEmpty();
-    assertThat(watch.problem()).contains(files.key() + ": holds no private key");
+    assertThat(watch.problem()).contains(files.key() + ": no private key found");
     worker.run();
     worker.run();
     assertThat(log.list)
@@ -90,7 +90,7 @@ class CertificateWatchTest {
         .isEqualTo(
             "certificate problem detected for=clients reason=\""
                 + files.key()
-                + ": holds no private key\"");
+                + ": no private key found\"");
 
     Files.write(files.key(), key);
     worker.run();
@@ -126,6 +126,6 @@ class CertificateWatchTest {
   @Test
   void fileThatIsMissingAtTheStartIsNamed() throws Exception {
     Files.delete(files.certificate());
-    assertThatThrownBy(this::open).hasMessage(files.certificate() + ": there is no such file");
+    assertThatThrownBy(this::open).hasMessage(files.certificate() + ": no such file");
   }
 }
