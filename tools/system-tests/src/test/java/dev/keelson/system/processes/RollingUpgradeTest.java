@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members of the released commit are exchanged for today's one after the other, and back again,
- * while clients write. Where the clone lacks that commit, the members are only restarted.
+ * Members of a release are replaced with this build one at a time, and then rolled back, while
+ * clients write. If the clone lacks the released commit, the members are only restarted.
  */
 @Tag("full")
 class RollingUpgradeTest {
@@ -32,7 +32,19 @@ class RollingUpgradeTest {
   @Tag("RF3")
   @Tag("UP-mixed")
   void noWriteFailsOfWhichAClientCannotTellWhetherItWasDone() {
-    var released = ReleasedProgram.compiled().orElseGet(Programs::underTest);
+    upgradeAndRollBack(ReleasedProgram.LATEST);
+  }
+
+  @Test
+  @Tag("extended")
+  @Tag("RF3")
+  @Tag("UP-mixed")
+  void firstReleaseUpgradesAndDowngradesWithoutIndefiniteWrites() {
+    upgradeAndRollBack(ReleasedProgram.FIRST);
+  }
+
+  private static void upgradeAndRollBack(ReleasedProgram release) {
+    var released = release.program().orElseGet(Programs::underTest);
     Clusters.with(
         released,
         3,
@@ -41,7 +53,8 @@ class RollingUpgradeTest {
           try (clients) {
             for (boolean back : List.of(false, true)) {
               Program next = back ? released : Programs.underTest();
-              if (back) {
+              // Only the first release has an older cluster version.
+              if (back && release == ReleasedProgram.FIRST) {
                 goBack(cluster);
               }
               for (MemberProcess member : cluster.members()) {
@@ -69,6 +82,7 @@ class RollingUpgradeTest {
 
   /** The steps of docs/operate/upgrade.md for data directories that this build has created. */
   @Test
+  @Tag("extended")
   @Tag("UP-mixed")
   void membersCreatedByThisBuildDowngradeWithTheDataDirThatTheyLog() {
     var released = ReleasedProgram.compiled().orElseGet(Programs::underTest);
