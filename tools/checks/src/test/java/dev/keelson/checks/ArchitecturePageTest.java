@@ -31,6 +31,9 @@ class ArchitecturePageTest {
   private static final List<String> NO_THREADS =
       List.of("keelson-lane", "keelson-member", "keelson-certificate-user");
 
+  /** The classes of the command line that start threads in a member's process. */
+  private static final List<String> MEMBER_PROCESS = List.of("MemberCommand.java", "HeapTrim.java");
+
   /** With {@code -Dkeelson.rewrite=true} it writes the table instead. */
   @Test
   void everyPackageStandsThereWithItsFirstSentence() throws IOException {
@@ -55,7 +58,11 @@ class ArchitecturePageTest {
 
   private static SortedSet<String> threads() throws IOException {
     var threads = new TreeSet<String>();
-    for (Path file : sources("common/machine", "server", "storage")) {
+    List<Path> files = sources("common/machine", "server", "storage");
+    sources("cli").stream()
+        .filter(file -> MEMBER_PROCESS.contains(file.getFileName().toString()))
+        .forEach(files::add);
+    for (Path file : files) {
       String code = COMMENT.matcher(Files.readString(file)).replaceAll("");
       NAME.matcher(code).results().forEach(name -> threads.add(name.group(1)));
     }
@@ -74,7 +81,7 @@ class ArchitecturePageTest {
     }
     return sentences.entrySet().stream()
         .map(entry -> "| `" + entry.getKey() + "` | " + entry.getValue() + " |\n")
-        .collect(joining("", "| package | holds |\n|---|---|\n", ""));
+        .collect(joining("", "| Package | Contents |\n|---|---|\n", ""));
   }
 
   private static String firstSentence(String source) {

@@ -35,11 +35,8 @@ class RulesTest {
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]+)\"\\)");
   private static final Pattern COMMENT = Pattern.compile("(?s)//[^\n]*|/\\*.*?\\*/");
 
-  /**
-   * Tags that are no rules: cases, which the conformance suite describes, and the tier of long
-   * tests.
-   */
-  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full");
+  /** Tags that are not rules: conformance cases and test tiers. */
+  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended");
 
   @Test
   void everyRuleThatIsCitedIsDefined() throws IOException {
@@ -72,7 +69,7 @@ class RulesTest {
     }
 
     assertThat(current.lines().filter(row -> !page.contains(row + "\n")))
-        .as("rows that -Dkeelson.rewrite=true writes anew")
+        .as("rows that -Dkeelson.rewrite=true would regenerate")
         .isEmpty();
   }
 
