@@ -60,13 +60,6 @@ public final class KeyStates {
     return changesByKey.getOrDefault(key, List.of());
   }
 
-  /** All keys of a range that ever existed. */
-  public List<Bytes> keysEver(KeyRange keys) {
-    return keys.isSingle()
-        ? (changesByKey.containsKey(keys.from()) ? List.of(keys.from()) : List.of())
-        : List.copyOf(tail(keys).keySet());
-  }
-
   private NavigableMap<Bytes, List<Change>> tail(KeyRange keys) {
     if (keys.isOpen()) {
       return changesByKey.tailMap(keys.from(), true);

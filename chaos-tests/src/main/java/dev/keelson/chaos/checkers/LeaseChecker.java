@@ -40,11 +40,4 @@ public final class LeaseChecker implements Checker {
     }
     findings.checked("leases", lives.size());
   }
-
-  /** Whether a history has any leases. */
-  public static boolean concerns(History history) {
-    return history.operations().stream()
-        .map(Operation::request)
-        .anyMatch(Request.LeaseGrant.class::isInstance);
-  }
 }

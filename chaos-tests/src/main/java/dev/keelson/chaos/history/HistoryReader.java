@@ -20,7 +20,6 @@ public final class HistoryReader implements AutoCloseable {
 
   private final DataInputStream in;
   private long left;
-  private boolean torn;
 
   private HistoryReader(DataInputStream in, long left) {
     this.in = in;
@@ -53,7 +52,6 @@ public final class HistoryReader implements AutoCloseable {
   /** The next item; empty at the end. */
   public Optional<Item> next() throws IOException {
     if (left < HEADER_BYTES) {
-      torn |= left > 0;
       return Optional.empty();
     }
     int length = in.readInt();
@@ -61,7 +59,6 @@ public final class HistoryReader implements AutoCloseable {
     left -= HEADER_BYTES;
     if (length < 0 || length > left) {
       // An impossible length cannot be distinguished from a torn record: both end the history.
-      torn = true;
       left = 0;
       return Optional.empty();
     }
@@ -73,7 +70,6 @@ public final class HistoryReader implements AutoCloseable {
       if (left > 0) {
         throw new IOException("a record before the last is damaged");
       }
-      torn = true;
       return Optional.empty();
     }
     var decoder = new Decoder(content);
@@ -82,11 +78,6 @@ public final class HistoryReader implements AutoCloseable {
       throw new IOException("a record is longer than its content");
     }
     return Optional.of(item);
-  }
-
-  /** Whether the last record was incomplete. */
-  public boolean endedTorn() {
-    return torn;
   }
 
   @Override
