@@ -1,20 +1,20 @@
 #!/usr/bin/env bash
-# kubeadm installs control planes on Keelson by the files of docs/start/kubernetes.md. The machines are
-# containers with containerd and a kubelet, in a network that has no way out. Needs root.
+# Installs control planes on Keelson with kubeadm and the files in docs/start/kubernetes.md. The nodes are
+# containers with containerd and a kubelet, on an isolated network. Needs root.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
 cd "$root"
 
 usage() {
   cat <<'TXT'
-tools/system-tests/scripts/kubeadm-test.sh [step ...]     without steps: external stacked
+Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: external stacked)
 
-  external  three members of their own, and a node; the leader is killed
-  stacked   three nodes with a member each: init, join, the leader killed, upgrade, reset
+  external  install one node with three external members, then kill the leader
+  stacked   install three nodes with one member each: init, join, kill the leader, upgrade, reset
 
-It takes a quarter of an hour, and needs docker (deploy/compose.sh install daemon) and micromamba. Ends with 0
-if all worked, with 1 if something did not, and with 77 and one line if this machine cannot run it.
-KEEP=1: the containers stay, to look into them; the next run removes them.
+Takes about 15 minutes. Requires Docker (deploy/compose.sh install daemon) and micromamba.
+Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
+Set KEEP=1 to keep the containers for inspection. The next run removes them.
 TXT
 }
 
@@ -50,7 +50,7 @@ block() {
   awk -v word="$1" '
     /^```yaml/ { text = ""; inside = 1; next }
     /^```/ && inside { inside = 0; if (index(text, word)) { printf "%s", text; exit } }
-    inside { text = text $0 "\n" }' "$page" | grep . || fail "$page has no file with $1"
+    inside { text = text $0 "\n" }' "$page" | grep . || fail "$page has no code block that contains $1"
 }
 
 # The names that the page gives to Keelson's image: the first build, then the next.
@@ -72,7 +72,7 @@ images() {
   printf '%s\n' 'FROM keelson-base:local' 'CMD ["sleep", "infinity"]' | quietly docker build -t "$pause" -
   for release in "$older" "$newest"; do
     tools/system-tests/scripts/kubernetes-test.sh programs "$release"
-    [ -d ".keelson/kubernetes-$release" ] || skip 'takes Kubernetes from conda-forge, not from the path'
+    [ -d ".keelson/kubernetes-$release" ] || skip 'needs Kubernetes from conda-forge, not from the PATH'
     for program in kube-apiserver kube-controller-manager kube-scheduler; do
       all+=("$registry/$program:v$release")
       component_image "${all[-1]}" "$root/.keelson/kubernetes-$release/bin" "$program"
@@ -212,11 +212,11 @@ external() {
   { printf 'apiVersion: kubeadm.k8s.io/v1beta4\nkind: InitConfiguration\n---\n' && block 'external:'; } |
     sed "s/10\.0\.0\./$subnet.1/g" | for_this_test "$newest" | init
   deploy
-  say "kubeadm $newest has installed a node on members of their own, and pods run"
-  number=$(leader 11 12 13) || fail 'no member leads'
+  say "kubeadm $newest installed a node with external members, and pods are running"
+  number=$(leader 11 12 13) || fail 'no leader found'
   docker kill "$name-$number" >/dev/null
   scale 4
-  say 'the leader was killed, and more pods run'
+  say 'the leader was killed, and new pods are running'
 }
 
 # --- A member on each node
@@ -265,25 +265,25 @@ stacked() {
   within 60 voters_are 3
   within 120 members_run "$first"
   deploy
-  say "kubeadm $older has installed three nodes with a member each, and pods run"
+  say "kubeadm $older installed three nodes with one member each, and pods are running"
 
-  number=$(leader 21 22 23) || fail 'no member leads'
+  number=$(leader 21 22 23) || fail 'no leader found'
   id=$(kube get pod -n kube-system "etcd-n$number" -o 'jsonpath={.status.containerStatuses[0].containerID}')
   on "$number" ctr -n k8s.io tasks kill --signal KILL "${id##*/}"
   scale 4
   within 120 members_run "$first"
-  say 'the leader was killed, more pods run, and its kubelet has started it again'
+  say 'the leader was killed, new pods are running, and its kubelet restarted it'
 
   upgrade "$next"
   within 120 members_run "$next"
   scale 5
-  say "kubeadm has upgraded the nodes to $newest, and their members to $next"
+  say "kubeadm upgraded the nodes to $newest, and their members to $next"
 
   quietly kube drain n23 --ignore-daemonsets --timeout 120s
   quietly on 23 kubeadm reset --force
   within 60 voters_are 2
   scale 6
-  say 'kubeadm has reset a node, and removed its member'
+  say 'kubeadm reset a node and removed its member'
 }
 
 # --- The whole
@@ -298,7 +298,7 @@ quietly() {
 within() {
   local end=$((SECONDS + $1))
   until "${@:2}" >"$state/tried" 2>&1 </dev/null; do
-    ((SECONDS < end)) || fail "not within $1 s: ${*:2}: $(tail -n 1 "$state/tried")"
+    ((SECONDS < end)) || fail "timed out after $1 s: ${*:2}: $(tail -n 1 "$state/tried")"
     sleep 1
   done
 }
@@ -314,11 +314,11 @@ for step in "$@"; do
   case $step in
     external | stacked) ;;
     -h | --help | help) usage && exit ;;
-    *) usage >&2 && fail "no step $step" ;;
+    *) usage >&2 && fail "unknown step $step" ;;
   esac
 done
 [ "$(id -u)" -eq 0 ] || skip 'needs root'
-docker info >/dev/null 2>&1 || skip 'needs docker: deploy/compose.sh install daemon'
+docker info >/dev/null 2>&1 || skip 'needs Docker; run deploy/compose.sh install daemon'
 
 export DOCKER_BUILDKIT=0
 state=$root/.keelson/kubeadm

@@ -1,22 +1,24 @@
 #!/usr/bin/env bash
-# The API server of Kubernetes on three members that stand in etcd's place: certificates, flags and the way
-# to join are those of kubeadm, and all connections have mutual TLS.
+# Runs the Kubernetes API server on three Keelson members. The members use kubeadm's certificates, flags and
+# join procedure, and all connections use mutual TLS.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
 
 usage() {
   cat <<'TXT'
-tools/system-tests/scripts/kubernetes-test.sh               objects of every kind, while leaders are killed, stopped and paused
-tools/system-tests/scripts/kubernetes-test.sh test VERSION  the same with another version of Kubernetes than the newest
-tools/system-tests/scripts/kubernetes-test.sh up            leaves all of it running until Ctrl-C, for kubectl
-tools/system-tests/scripts/kubernetes-test.sh programs      only gets the programs of Kubernetes
-tools/system-tests/scripts/kubernetes-test.sh storage       the storage layer of a newer API server, by Kubernetes' own tests of it
-tools/system-tests/scripts/kubernetes-test.sh k3s           kine, by which k3s connects and keeps its bootstrap data
+Usage: tools/system-tests/scripts/kubernetes-test.sh [COMMAND]
 
-The programs are taken from the path, or by micromamba from conda-forge; the last two are compiled with Go,
-which takes minutes at first. Ends with 0 if all worked, with 1 if something did not, and with 77 and one line
-if this machine cannot run it.
-PORT_BASE=N: the ports are N to N+32 (default 23790; with another version 23830).
+  test [VERSION]  write objects of every kind while leaders are killed, stopped and paused
+                  (the default command; VERSION defaults to the newest tested Kubernetes)
+  up              keep the members and the API server running for kubectl until Ctrl-C
+  programs        only install the Kubernetes binaries
+  storage         run Kubernetes' own storage tests from a newer API server
+  k3s             test kine, which k3s uses to connect and to store its bootstrap data
+
+The binaries come from the PATH, or from conda-forge through micromamba. The commands storage and k3s
+compile Go code, which takes minutes the first time.
+Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
+Set PORT_BASE=N to use the ports N to N+32 (default 23790, or 23830 with another VERSION).
 TXT
 }
 
@@ -70,15 +72,15 @@ programs() {
     return
   fi
   command -v micromamba >/dev/null ||
-    skip 'needs the programs of Kubernetes on the path, or micromamba to get them'
-  say "getting Kubernetes $release from conda-forge"
+    skip 'needs the Kubernetes binaries on the PATH, or micromamba to install them'
+  say "installing Kubernetes $release from conda-forge"
   mkdir -p "$root/.keelson"
   if ! micromamba create -y -q -p "$place" --override-channels -c conda-forge \
     "kubernetes-server=$release" "kubernetes-client=$release" >"$place.log" 2>&1; then
     rm -rf --one-file-system "${place:?}"
-    skip "micromamba cannot get Kubernetes: $(tail -n 1 "$place.log")"
+    skip "failed to install Kubernetes with micromamba: $(tail -n 1 "$place.log")"
   fi
-  has_programs || fail "kubernetes-server $release lacks a program"
+  has_programs || fail "kubernetes-server $release is missing a required binary"
 }
 
 # compile_go_tests MODULE
@@ -86,7 +88,7 @@ compile_go_tests() {
   command -v go >/dev/null || skip 'needs Go'
   mkdir -p "$root/.keelson"
   cd "$root/tools/system-tests/kubernetes/$1"
-  go list -m >"$go_tests.log" 2>&1 || skip "needs another Go: $(tail -n 1 "$go_tests.log")"
+  go list -m >"$go_tests.log" 2>&1 || skip "needs a different Go version: $(tail -n 1 "$go_tests.log")"
   CGO_ENABLED=0 go test -c -ldflags='-s -w' -o "$go_tests" . || fail "the tests of $1 do not compile"
   cd "$root"
 }
@@ -145,7 +147,7 @@ certificates() {
       kubeadm init phase certs etcd-server --config "$node/kubeadm.yaml"
       kubeadm init phase certs etcd-peer --config "$node/kubeadm.yaml"
     fi
-  done >"$state/kubeadm.log" 2>&1 || fail 'kubeadm makes no certificates'
+  done >"$state/kubeadm.log" 2>&1 || fail 'kubeadm failed to create certificates'
 }
 
 # --- Members
@@ -216,7 +218,7 @@ members() {
     within 60 is_ready "$number"
   done
   endpoints=$(client_url 1),$(client_url 2),$(client_url 3)
-  say "three members serve: $endpoints"
+  say "three members are ready: $endpoints"
 }
 
 # Prints the number of the member that leads; fails while none does.
@@ -260,7 +262,7 @@ api_server() {
   processes[0]=$!
   # Not only its first answer: the controller manager gives up after ten seconds.
   within 90 kube get --raw /readyz
-  say "the API server serves: KUBECONFIG=$state/super-admin.conf"
+  say "the API server is ready: KUBECONFIG=$state/super-admin.conf"
 }
 
 controllers() {
@@ -289,13 +291,13 @@ objects() {
   local number
   for number in $(seq 20); do
     printf '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"o%s","labels":{"of":"test"}}}\n' "$number"
-  done | kube create --validate=false -f - >"$state/created.log" 2>&1 || fail 'objects are not created'
+  done | kube create --validate=false -f - >"$state/created.log" 2>&1 || fail 'failed to create objects'
   # In pages of seven.
-  [ "$(kube get configmaps -l of=test --chunk-size=7 -o name | wc -l)" = 20 ] || fail 'a list is not whole'
+  [ "$(kube get configmaps -l of=test --chunk-size=7 -o name | wc -l)" = 20 ] || fail 'a list is incomplete'
   kube delete configmaps -l of=test --wait=false >/dev/null
-  [ -z "$(kube get configmaps -l of=test -o name)" ] || fail 'deleted objects are listed'
-  kube create configmap survivor >/dev/null || fail 'no object is created'
-  ! kube create configmap survivor >/dev/null 2>&1 || fail 'an object is created twice'
+  [ -z "$(kube get configmaps -l of=test -o name)" ] || fail 'deleted objects are still listed'
+  kube create configmap survivor >/dev/null || fail 'failed to create an object'
+  ! kube create configmap survivor >/dev/null 2>&1 || fail 'creating a duplicate object succeeded'
 }
 
 # Prints what kubectl tells of the types whose objects can be written and listed.
@@ -323,18 +325,18 @@ kinds() {
   within 60 kube apply --server-side -f "$objects"
   types=$(types -o name | paste -s -d,)
   missing=$(comm -23 <(types --no-headers | awk '{ print $NF }' | sort -u) <(listed '{.kind}' | sort -u))
-  [ -z "$missing" ] || fail "no object is listed of $missing"
+  [ -z "$missing" ] || fail "no objects are listed for $missing"
   # A field belongs to who has applied it.
   if sed 's/first/second/' "$objects" | kube apply --server-side --field-manager=other -f - >"$state/tried" 2>&1; then
-    fail 'a field was taken from its owner'
+    fail 'server-side apply overwrote a field that another manager owns'
   fi
-  grep -Eq 'conflicts? with "kubectl"' "$state/tried" || fail "no conflict is told: $(tail -n 1 "$state/tried")"
+  grep -Eq 'conflicts? with "kubectl"' "$state/tried" || fail "no conflict was reported: $(tail -n 1 "$state/tried")"
   # As a stream, which tells where the list ends and goes on with changes.
   streamed=$(kube get --raw "/api/v1/secrets?watch=true&sendInitialEvents=true&allowWatchBookmarks=true\
 &resourceVersionMatch=NotOlderThan&timeoutSeconds=1")
   [ "$(grep -c '"type":"ADDED"' <<<"$streamed")" = "$(kube get secrets --all-namespaces -o name | wc -l)" ] ||
-    fail 'a streamed list is not whole'
-  grep -q 'k8s.io/initial-events-end' <<<"$streamed" || fail 'a streamed list does not end'
+    fail 'a streamed list is incomplete'
+  grep -q 'k8s.io/initial-events-end' <<<"$streamed" || fail 'a streamed list has no end bookmark'
 }
 
 # Compares what the API server lists with the members' keys, by the revision of the last change: each
@@ -351,7 +353,7 @@ caches_are_right() {
 fault() {
   local kind=$1 victim from=$SECONDS cluster
   cluster=m1=$(peer_url 1),m2=$(peer_url 2),m3=$(peer_url 3)
-  victim=$(leader) || fail 'no member leads'
+  victim=$(leader) || fail 'no leader found'
   case $kind in
     killed) end "$victim" ;;
     stopped)
@@ -361,7 +363,7 @@ fault() {
     paused) kill -STOP "${processes[victim]}" ;;
   esac
   within 60 write "$kind"
-  say "m$victim, the leader, was $kind; writes went on after $((SECONDS - from)) s at most"
+  say "m$victim, the leader, was $kind; writes resumed within $((SECONDS - from)) s"
   if [ "$kind" = paused ]; then
     kill -CONT "${processes[victim]}"
   else
@@ -376,7 +378,7 @@ fault() {
 
 use() {
   local kind
-  [ "$(kube get --raw /readyz/etcd)" = ok ] || fail 'the API server does not call the members healthy'
+  [ "$(kube get --raw /readyz/etcd)" = ok ] || fail 'the API server reports the members as unhealthy'
   objects
   kinds
   # As a list: for one named object, kubectl drops a change made between its read and its watch.
@@ -387,14 +389,14 @@ use() {
   within 30 write before
   within 30 saw before
   within 30 caches_are_right
-  say "$(wc -l <"$state/listed") objects of $(tr , '\n' <<<"$types" | wc -l) types are written and listed"
+  say "$(wc -l <"$state/listed") objects of $(tr , '\n' <<<"$types" | wc -l) types were written and listed"
   for kind in killed stopped paused; do
     fault "$kind"
   done
   within 60 event_has_ended
   kube delete namespace kinds --timeout=90s >"$state/tried" 2>&1 || fail "$(tail -n 1 "$state/tried")"
-  [[ $(ctl get /registry/ --prefix --keys-only) != */kinds* ]] || fail 'a deleted namespace has left keys'
-  say 'an event ended with its lease, and a namespace was deleted with its content'
+  [[ $(ctl get /registry/ --prefix --keys-only) != */kinds* ]] || fail 'keys remain after a namespace was deleted'
+  say 'an event expired with its lease, and a namespace was deleted with its content'
 }
 
 run_go_tests() {
@@ -425,7 +427,7 @@ within() {
     fi
     sleep 0.5
   done
-  fail "not within $seconds s: $*: $(tail -n 1 "$state/tried")"
+  fail "timed out after $seconds s: $*: $(tail -n 1 "$state/tried")"
 }
 
 stop() {
@@ -459,7 +461,7 @@ case ${1:-test} in
   up)
     programs
     start
-    say 'Ctrl-C stops it'
+    say 'press Ctrl-C to stop'
     wait
     ;;
   test)
@@ -479,5 +481,5 @@ case ${1:-test} in
     run_go_tests
     ;;
   -h | --help | help) usage ;;
-  *) usage >&2 && fail "no step $1" ;;
+  *) usage >&2 && fail "unknown command $1" ;;
 esac

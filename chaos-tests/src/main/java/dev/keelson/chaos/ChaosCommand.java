@@ -23,13 +23,11 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/**
- * {@code keelson chaos}: injects faults into clusters under load and checks the recorded history.
- */
+/** {@code ./dev chaos}: injects faults into clusters under load and checks the recorded history. */
 @Command(
     name = "chaos",
     mixinStandardHelpOptions = true,
-    description = "Breaks a cluster while clients work, and judges what they were told.")
+    description = "Inject faults into a cluster under load and check the clients' history.")
 final class ChaosCommand implements Callable<Integer> {
   private static final Duration QUIET = Duration.ofSeconds(5);
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -59,38 +57,44 @@ final class ChaosCommand implements Callable<Integer> {
       return Stream.of(FaultKind.values())
           .filter(kind -> kind.word().equals(word))
           .findFirst()
-          .orElseThrow(() -> new CommandLine.TypeConversionException("no fault " + word));
+          .orElseThrow(() -> new CommandLine.TypeConversionException("unknown fault: " + word));
     }
   }
 
-  @Option(names = "--env", description = "processes, compose or simulation")
+  @Option(
+      names = "--env",
+      description = "where members run: processes (default), compose or simulation")
   private Place env = Place.PROCESSES;
 
-  @Option(names = "--scenario", description = "a name, or all")
+  @Option(names = "--scenario", description = "scenario to run, or all (default: all)")
   private String scenario = "all";
 
   @Option(
       names = "--faults",
       split = ",",
       converter = FaultWords.class,
-      description = "kinds of faults, in the words of reports; by default those of the scenario")
+      description = "comma-separated faults to inject (default: those of the scenario)")
   private List<FaultKind> faults = List.of();
 
-  @Option(names = "--minutes", description = "of faults, over all runs together")
+  @Option(
+      names = "--minutes",
+      description = "total minutes of faults over all runs (default: ${DEFAULT-VALUE})")
   private double minutes = 7;
 
   @Option(
       names = "--seed",
-      description = "of schedules and clients; each round over the scenarios has the next")
+      description = "first seed; each round of scenarios uses the next (default: ${DEFAULT-VALUE})")
   private long seed = 1;
 
-  @Option(names = "--report", description = "a directory for pages, histories and logs")
+  @Option(
+      names = "--report",
+      description = "directory for reports, histories and logs (default: ${DEFAULT-VALUE})")
   private Path report = Path.of("chaos-report");
 
   @Option(
       names = "--program",
       split = ",",
-      description = "keelson, etcd, or both: keelson,etcd, by turns with the same seeds")
+      description = "keelson (default), etcd, or keelson,etcd to run both with the same seeds")
   private List<Product> programs = List.of(Product.KEELSON);
 
   private final PrintStream out;
@@ -110,18 +114,18 @@ final class ChaosCommand implements Callable<Integer> {
             .toList();
     if (chosen.isEmpty()) {
       out.println(
-          "no scenario "
+          "unknown scenario "
               + scenario
-              + "; there are "
+              + "; available scenarios: "
               + Scenario.all().stream().map(Scenario::name).toList());
       return CommandLine.ExitCode.USAGE;
     }
     if (!chosen.stream().allMatch(this::fits)) {
-      out.println("docker-compose.yml has three members");
+      out.println("--env compose supports only scenarios with three members");
       return CommandLine.ExitCode.USAGE;
     }
     if (env != Place.PROCESSES && programs.contains(Product.ETCD)) {
-      out.println("members of etcd are processes");
+      out.println("--program etcd requires --env processes");
       return CommandLine.ExitCode.USAGE;
     }
     var directory = new ReportDirectory(report);
@@ -137,7 +141,7 @@ final class ChaosCommand implements Callable<Integer> {
       }
     }
     out.println(directory.totals());
-    out.println("the report is in " + report.resolve("index.html"));
+    out.println("report written to " + report.resolve("index.html"));
     return passed ? CommandLine.ExitCode.OK : CONVICTED;
   }
 

@@ -122,6 +122,6 @@ final class Answers {
   }
 
   private static Optional<String> wrong(String what, Object expected, Object actual) {
-    return Optional.of("%s should be %s and is %s".formatted(what, expected, actual));
+    return Optional.of("%s should be %s but is %s".formatted(what, expected, actual));
   }
 }

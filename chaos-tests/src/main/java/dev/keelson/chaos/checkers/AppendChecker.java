@@ -39,7 +39,7 @@ public final class AppendChecker implements Checker {
                 Integer other =
                     writers.computeIfAbsent(key, _ -> new HashMap<>()).put(word, number);
                 if (other != null) {
-                  findings.gap("the word " + word + " was appended by two");
+                  findings.gap("the word " + word + " was appended twice");
                 }
               });
     }
@@ -83,7 +83,7 @@ public final class AppendChecker implements Checker {
         if (!order.subList(0, words.size()).equals(words)) {
           findings.violation(
               "append-order",
-              "%s is %s to one and %s to another".formatted(key, words, order),
+              "%s was read as %s by one client and as %s by another".formatted(key, words, order),
               one.operation(),
               readers.getOrDefault(key, one).operation());
         }
@@ -118,11 +118,11 @@ public final class AppendChecker implements Checker {
                 Integer writer = known.get(word);
                 if (writer == null) {
                   findings.violation(
-                      "append-stranger", "nobody appended " + word, reader.operation());
+                      "append-stranger", "no client appended " + word, reader.operation());
                 } else if (all.get(writer).fate() == ListAppend.Fate.NOT_DONE) {
                   findings.violation(
                       "append-aborted",
-                      word + " was refused and read",
+                      word + " was read although its append was rejected",
                       all.get(writer).operation(),
                       reader.operation());
                 }

@@ -65,7 +65,7 @@ final class Attribution {
       if (other != null) {
         findings.violation(
             "revision-twice",
-            "revision %d was acknowledged to two".formatted(made.get()),
+            "revision %d was acknowledged to two writes".formatted(made.get()),
             other,
             operation);
       }
@@ -112,9 +112,9 @@ final class Attribution {
         var put = new Writes.Written(first.version().key(), first.version().value());
         Operation refusal = first.isPut() ? refused.get(put) : null;
         if (refusal == null) {
-          findings.violation("phantom", "nobody can have made " + changes, List.of());
+          findings.violation("phantom", "no request explains " + changes, List.of());
         } else {
-          findings.violation("definite-applied", "it was refused and made " + changes, refusal);
+          findings.violation("definite-applied", "a rejected request produced " + changes, refusal);
         }
       } else {
         suspects.put(revision, candidates);
@@ -177,7 +177,8 @@ final class Attribution {
       if (!isLock && !assign(entry.getKey(), taken, new HashSet<>())) {
         findings.violation(
             "indefinite-twice",
-            "revision %d can only be a second effect".formatted(entry.getKey()),
+            "revision %d can only result from a request that was applied twice"
+                .formatted(entry.getKey()),
             List.copyOf(entry.getValue()));
       }
     }

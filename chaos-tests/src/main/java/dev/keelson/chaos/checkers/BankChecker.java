@@ -43,7 +43,7 @@ public final class BankChecker implements Checker {
     }
     findings.checked("bank reads", reads);
     if (reads == 0) {
-      findings.gap("nobody read all accounts");
+      findings.gap("no client read all accounts");
     }
   }
 }

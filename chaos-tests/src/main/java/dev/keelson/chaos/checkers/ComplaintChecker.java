@@ -36,11 +36,11 @@ public final class ComplaintChecker implements Checker {
           && ledger.history().faults().stream().noneMatch(fault -> explains(fault, one))) {
         findings.violation(
             "unexplained-error",
-            "the log of member %d complains, and no fault says why".formatted(one.member()),
+            "member %d logged a problem that no injected fault explains".formatted(one.member()),
             one);
       }
     }
-    findings.checked("complaints in logs", complaints.size());
+    findings.checked("problems in server logs", complaints.size());
   }
 
   /**

@@ -62,7 +62,7 @@ public final class ElectionChecker implements Checker {
     if (elections > allowed) {
       findings.violation(
           "elections",
-          "%d new terms, but %s and the machine explain %d"
+          "%d new terms, but %s and machine load explain only %d"
               .formatted(elections, episode.faults().stream().map(Fault::kind).toList(), allowed),
           known,
           last);

@@ -31,15 +31,15 @@ public final class EndChecker implements Checker {
       if (ledger.history().faults().stream().noneMatch(fault -> explains(fault, end))) {
         findings.violation(
             "unexplained-exit",
-            "member %d ended with %d, and no fault says why"
+            "member %d exited with code %d, which no injected fault explains"
                 .formatted(end.member(), end.exitCode()),
             end);
       }
     }
     for (BrokenOff broken : ledger.history().observations(BrokenOff.class)) {
-      findings.violation("broken-off", "the run could not go on", broken);
+      findings.violation("broken-off", "the run was aborted", broken);
     }
-    findings.checked("ends of members", ends.size());
+    findings.checked("member exits", ends.size());
   }
 
   private boolean explains(Fault fault, Ended end) {

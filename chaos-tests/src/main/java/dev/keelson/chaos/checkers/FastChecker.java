@@ -34,7 +34,7 @@ public final class FastChecker implements Checker {
     findings.checked("operations", judged);
     findings.checked("revisions", ledger.log().last());
     if (ledger.log().witnesses() == 0) {
-      findings.gap("no watcher saw everything");
+      findings.gap("no watcher received the complete history");
     }
   }
 
@@ -63,7 +63,7 @@ public final class FastChecker implements Checker {
     if (!expected.changes().equals(actual)) {
       findings.violation(
           "acked-changes",
-          "it should make %s and made %s".formatted(expected.changes(), actual),
+          "expected the changes %s, found %s".formatted(expected.changes(), actual),
           operation);
       return;
     }

@@ -62,7 +62,10 @@ final class Floors {
         .ifPresent(
             compaction ->
                 findings.violation(
-                    "compact-floor", "it read what was compacted", compaction, operation));
+                    "compact-floor",
+                    "the request read a compacted revision",
+                    compaction,
+                    operation));
   }
 
   private static void notTooEarly(
@@ -78,7 +81,7 @@ final class Floors {
                     compaction.callNanos() <= operation.returnNanos()
                         && floorOf(compaction) > range.options().revision());
     if (!possible) {
-      findings.violation("compact-early", "nobody had compacted that far", operation);
+      findings.violation("compact-early", "no compaction had reached that revision", operation);
     }
   }
 

@@ -12,7 +12,9 @@ public final class Judge {
     Ledger ledger = Ledger.of(history, findings);
     boolean covered = ledger.isCovered();
     if (!covered) {
-      findings.gap("the full watches end before what clients were told: at " + ledger.log().last());
+      findings.gap(
+          "the watched history ends before the last acknowledged revision, at "
+              + ledger.log().last());
     }
     checkers.stream()
         .filter(checker -> covered || !checker.needsLog())

@@ -87,7 +87,7 @@ public final class KeyStates {
       }
     }
     if (known && !change.isPut() && (changes.isEmpty() || !changes.getLast().isPut())) {
-      findings.violation("U8", change + " ends a key that is not there", List.of());
+      findings.violation("U8", change + " deletes a key that does not exist", List.of());
     }
     changes.add(change);
   }

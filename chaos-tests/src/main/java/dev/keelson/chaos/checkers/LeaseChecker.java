@@ -1,8 +1,5 @@
 package dev.keelson.chaos.checkers;
 
-import dev.keelson.chaos.history.History;
-import dev.keelson.chaos.history.Operation;
-import dev.keelson.chaos.history.Request;
 import java.time.Duration;
 import java.util.Map;
 

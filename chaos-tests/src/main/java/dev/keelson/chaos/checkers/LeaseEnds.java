@@ -69,7 +69,8 @@ final class LeaseEnds {
       if (!deleted.equals(keys)) {
         findings.violation(
             "LE-keys",
-            "the end of lease %x deleted %s of %s".formatted(lease, deleted, keys),
+            "the expiry or revocation of lease %x deleted %s instead of %s"
+                .formatted(lease, deleted, keys),
             teller);
       }
     }

@@ -145,7 +145,7 @@ final class LeaseLife {
     if (seenNanos - last.callNanos() < least) {
       findings.violation(
           "LE-min",
-          "lease %x of %d s was gone after %d ms"
+          "lease %x with a TTL of %d s expired after %d ms"
               .formatted(lease, ttlSeconds, (seenNanos - last.callNanos()) / 1_000_000),
           last,
           evidence);
@@ -158,7 +158,8 @@ final class LeaseLife {
         .findFirst()
         .ifPresent(
             operation ->
-                findings.violation("LE-once", "lease %x is back".formatted(lease), end, operation));
+                findings.violation(
+                    "LE-once", "lease %x reappeared".formatted(lease), end, operation));
   }
 
   /** LE-max: a lease that no client renews is gone soon after its TTL. */
@@ -181,7 +182,7 @@ final class LeaseLife {
     if (operation.callNanos() - last.returnNanos() > most) {
       findings.violation(
           "LE-max",
-          "lease %x of %d s lives %d ms after its last renewal"
+          "lease %x with a TTL of %d s still exists %d ms after its last renewal"
               .formatted(
                   lease, ttlSeconds, (operation.callNanos() - last.returnNanos()) / 1_000_000),
           last,

@@ -59,7 +59,7 @@ public final class LinearizabilityChecker implements Checker {
           decided++;
           findings.violation(
               "linearizability",
-              "no order of the calls of " + key + " explains these",
+              "no linearization of the calls on " + key + " explains these results",
               List.copyOf(search.stuckAt()));
         }
       }

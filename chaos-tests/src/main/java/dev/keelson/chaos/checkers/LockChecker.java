@@ -59,7 +59,8 @@ public final class LockChecker implements Checker {
       if (operation.outcome() instanceof Outcome.Ok(_, _, Response.Lock lock)) {
         Optional<KeyVersion> own = ledger.states().at(lock.key(), lock.revision());
         if (own.isEmpty()) {
-          findings.violation("LK-order", "it was granted without its key " + lock.key(), operation);
+          findings.violation(
+              "LK-order", "the lock was granted without its key " + lock.key(), operation);
           continue;
         }
         tokens.put(operation, own.get().createRevision());
@@ -89,7 +90,7 @@ public final class LockChecker implements Checker {
       if (highest.isPresent()
           && tokens.containsKey(operation)
           && tokens.get(operation) < tokens.getOrDefault(highest.get(), 0L)) {
-        findings.violation("LK-fence", "a token is less", highest.get(), operation);
+        findings.violation("LK-fence", "a fencing token decreased", highest.get(), operation);
       }
     }
   }
@@ -105,7 +106,7 @@ public final class LockChecker implements Checker {
           .ifPresent(
               owner ->
                   findings.violation(
-                      "LK-guard", "it wrote while the lock was " + owner, write.operation()));
+                      "LK-guard", "a client wrote while the lock was " + owner, write.operation()));
       if (i > 0 && write.token() < writes.get(i - 1).token()) {
         findings.violation(
             "LK-interleave",

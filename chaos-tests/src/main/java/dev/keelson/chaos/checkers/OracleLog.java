@@ -59,7 +59,7 @@ public final class OracleLog {
       Findings findings) {
     long revision = changes.getFirst().revision();
     if (revision < 2 || revision > Integer.MAX_VALUE) {
-      findings.violation("oracle", "a revision that cannot be", message);
+      findings.violation("oracle", "an impossible revision", message);
       return;
     }
     while (revisions.size() <= revision) {
@@ -76,7 +76,7 @@ public final class OracleLog {
       WatchStream other = tellers.get((int) revision);
       findings.violation(
           "oracle-agree",
-          "revision %d is %s to member %d and %s to member %d"
+          "revision %d is %s on member %d but %s on member %d"
               .formatted(revision, known, other.member(), changes, stream.member()),
           other.opened(),
           message);

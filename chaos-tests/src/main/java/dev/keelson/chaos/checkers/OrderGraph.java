@@ -93,7 +93,7 @@ final class OrderGraph {
   }
 
   String explain(List<Integer> cycle) {
-    var text = new StringBuilder("each must be before the next:");
+    var text = new StringBuilder("ordering cycle; each operation must precede the next:");
     for (int i = 0; i < cycle.size(); i++) {
       int from = cycle.get(i);
       int to = cycle.get((i + 1) % cycle.size());

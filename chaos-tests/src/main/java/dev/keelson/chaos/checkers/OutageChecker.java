@@ -53,7 +53,7 @@ public final class OutageChecker implements Checker {
     if (until - begun > Math.min(PROMISED_NANOS + took, patience.toNanos())) {
       findings.violation(
           "outage",
-          "no write was acknowledged for %d ms, of which the machine took %d at most"
+          "no write was acknowledged for %d ms; machine load explains at most %d ms"
               .formatted((until - begun) / 1_000_000, took / 1_000_000),
           List.copyOf(held));
     }

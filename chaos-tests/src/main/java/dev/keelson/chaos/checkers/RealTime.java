@@ -68,7 +68,7 @@ final class RealTime {
       if (revision < least) {
         findings.violation(
             "real-time-stale",
-            "revision %d was known before it was called, and it was told %d"
+            "revision %d was known before the call began, but the call returned %d"
                 .formatted(known, revision),
             highest.get().item(),
             operation);
@@ -127,7 +127,7 @@ final class RealTime {
       if (witness.nanos() < earliest[revision]) {
         findings.violation(
             "real-time-future",
-            "it tells of revision %d before a write up to that was asked for"
+            "the call returned revision %d before any write that could produce it began"
                 .formatted(witness.revision()),
             causes.get(causedBy[revision] - 1),
             witness.item());

@@ -32,7 +32,7 @@ public final class RecoveryChecker implements Checker {
             .orElse(Long.MAX_VALUE);
     var ended = ledger.history().moment(Item.Moment.WORK_ENDED);
     if (over == Long.MAX_VALUE || ended.isEmpty()) {
-      findings.gap("there was no fault to recover from, or no end");
+      findings.gap("the run has no fault to recover from, or did not finish");
       return;
     }
     long deadline = over + within.toNanos();
@@ -44,11 +44,11 @@ public final class RecoveryChecker implements Checker {
     for (int member = 0; member < members; member++) {
       int asked = member;
       if (after.stream().noneMatch(one -> one.member() == asked)) {
-        lacks("member " + member + " served nobody", ended.getAsLong() >= deadline, findings);
+        lacks("member " + member + " served no request", ended.getAsLong() >= deadline, findings);
       }
     }
     if (after.stream().noneMatch(RecoveryChecker::wrote)) {
-      lacks("no write was taken", ended.getAsLong() >= deadline, findings);
+      lacks("no write was accepted", ended.getAsLong() >= deadline, findings);
     }
     findings.checked("operations in time after the last fault", after.size());
   }

@@ -42,7 +42,7 @@ public final class RunChecker implements Checker {
     var began = ledger.history().moment(Item.Moment.FAULTS_STARTED);
     var healed = ledger.history().moment(Item.Moment.HEALED);
     if (began.isEmpty() || healed.isEmpty()) {
-      findings.gap("the run has no beginning or no end of its faults");
+      findings.gap("the history lacks the start or the end of the fault phase");
       return;
     }
     long from = began.getAsLong();
@@ -53,7 +53,7 @@ public final class RunChecker implements Checker {
     for (Fault fault : ledger.history().faults()) {
       if (!fault.verified()) {
         findings.gap(
-            "%s of %s took no effect: %s".formatted(fault.kind(), fault.target(), fault.detail()));
+            "%s of %s had no effect: %s".formatted(fault.kind(), fault.target(), fault.detail()));
       }
     }
     var machine = BusyMachine.of(ledger.history());
@@ -61,7 +61,7 @@ public final class RunChecker implements Checker {
         .filter(fault -> tookOffice(fault, machine))
         .findFirst()
         .filter(_ -> terms(ledger).size() < 2)
-        .ifPresent(fault -> findings.gap("the leader never changed, in spite of " + fault.kind()));
+        .ifPresent(fault -> findings.gap("the leader never changed despite " + fault.kind()));
     readAtTheEnd(ledger, until, findings);
     findings.checked("faults", ledger.history().faults().size());
   }

@@ -46,7 +46,7 @@ public final class SetChecker implements Checker {
           .forEach(
               (key, word) -> {
                 if (!lastReads.containsKey(key)) {
-                  findings.gap("nobody read " + key + " at the end");
+                  findings.gap("no client read " + key + " at the end");
                   return;
                 }
                 ListAppend read = lastReads.get(key);
@@ -86,10 +86,10 @@ public final class SetChecker implements Checker {
     Set<String> seen = new HashSet<>();
     for (String word : read.reads().getOrDefault(key, List.of())) {
       if (!seen.add(word)) {
-        findings.violation("set-twice", word + " is there twice", read.operation());
+        findings.violation("set-twice", word + " appears twice", read.operation());
       }
       if (!wanted.getOrDefault(key, Set.of()).contains(word)) {
-        findings.violation("set-stranger", "nobody added " + word, read.operation());
+        findings.violation("set-stranger", "no client added " + word, read.operation());
       }
     }
   }

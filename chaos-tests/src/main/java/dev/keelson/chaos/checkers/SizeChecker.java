@@ -46,7 +46,7 @@ public final class SizeChecker implements Checker {
     if (half > 0 && second - first > measure.mayGrow()) {
       findings.violation(
           "growth",
-          "member %d took %d %s, then never less than %d"
+          "member %d used %d %s at first, and later never less than %d"
               .formatted(sizes.getFirst().member(), first, measure.name(), second),
           sizes.getFirst(),
           sizes.getLast());

@@ -57,7 +57,7 @@ public final class StateChecker implements Checker {
     long together = agreed.values().stream().filter(who -> who.size() >= members).count();
     findings.checked("hashes of all members", together);
     if (together == 0) {
-      findings.gap("there is no revision of which every member told its hash");
+      findings.gap("there is no revision for which every member reported its hash");
     }
   }
 }

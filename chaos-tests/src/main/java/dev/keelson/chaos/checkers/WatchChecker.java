@@ -77,7 +77,7 @@ public final class WatchChecker implements Checker {
     seen = Math.max(seen, compacted.getOrDefault(before, 0L) - 1);
     if (before != 0 && seen > 0 && stream.spec().startRevision() > seen + 1) {
       findings.gap(
-          "watcher %d goes on at %d where %d stopped at %d"
+          "watcher %d resumes at %d, but watcher %d stopped at %d"
               .formatted(stream.id(), stream.spec().startRevision(), before, seen));
     }
   }
@@ -124,12 +124,12 @@ public final class WatchChecker implements Checker {
     for (long revision = first; revision <= known; revision++) {
       if (ledger.log().at(revision).stream().anyMatch(stream.spec()::wants)) {
         String missing =
-            "watcher %d of member %d had not revision %d in time"
+            "watcher %d of member %d did not receive revision %d in time"
                 .formatted(stream.id(), stream.member(), revision);
         if (judged) {
           findings.violation("WA-fresh", missing, stream.opened());
         } else {
-          findings.gap(missing + ", but the run ended too soon to judge that");
+          findings.gap(missing + ", but the run ended too soon to check this");
         }
         return;
       }

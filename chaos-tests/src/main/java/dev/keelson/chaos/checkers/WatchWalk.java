@@ -65,7 +65,7 @@ final class WatchWalk {
 
   private void take(WatchMessage message) {
     if (canceled) {
-      convict("WA-compact", "it was told more after its end", message);
+      convict("WA-compact", "received a response after the watch was closed", message);
       return;
     }
     if (fragmentOpen && message.kind() != WatchMessage.Kind.EVENTS) {
@@ -86,7 +86,7 @@ final class WatchWalk {
 
   private void events(WatchMessage message) {
     if (message.changes().isEmpty()) {
-      convict("WA-reliable", "a response without events that says nothing", message);
+      convict("WA-reliable", "an empty response", message);
       return;
     }
     // The last revision of a fragment may continue in the next one, so the header may name the one
@@ -104,7 +104,7 @@ final class WatchWalk {
     }
     fragmentOpen = message.fragment();
     if (!fragmentOpen && !nothingLeftOf(revision)) {
-      convict("WA-atomic", "revision %d is cut in two".formatted(revision), message);
+      convict("WA-atomic", "revision %d was split across responses".formatted(revision), message);
     }
   }
 
@@ -140,7 +140,7 @@ final class WatchWalk {
       boolean again = wanted.subList(0, delivered).contains(change.withoutPrevious());
       convict(
           again ? "WA-unique" : "WA-reliable",
-          "%s where %s was due".formatted(change, expected),
+          "received %s, expected %s".formatted(change, expected),
           message);
       return;
     }
@@ -201,7 +201,7 @@ final class WatchWalk {
     if (!forgotten) {
       convict(
           "WA-prev",
-          "%s comes with %s where %s was before".formatted(change, change.previous(), before),
+          "%s has prev_kv %s, expected %s".formatted(change, change.previous(), before),
           message);
     }
   }
@@ -209,7 +209,10 @@ final class WatchWalk {
   private void progress(WatchMessage message) {
     long told = message.revision();
     if (told < progress) {
-      convict("WA-bookmark", "progress goes back from " + progress + " to " + told, message);
+      convict(
+          "WA-bookmark",
+          "the progress revision decreased from " + progress + " to " + told,
+          message);
       return;
     }
     if (told < stream.spec().startRevision()) {
@@ -245,7 +248,7 @@ final class WatchWalk {
     if (next >= floor) {
       convict("WA-compact", "%d was compacted, but %d is next".formatted(floor, next), message);
     } else if (Floors.highestAskedBefore(compactions, message.nanos()) < floor) {
-      convict("WA-compact", "nobody compacted to " + floor, message);
+      convict("WA-compact", "no client compacted to " + floor, message);
     }
   }
 

@@ -19,10 +19,10 @@ public final class WholeStateChecker implements Checker {
     for (Compared one : all) {
       if (one.differences() > 0) {
         findings.violation(
-            "DV-hash", "member %d was told of another state".formatted(one.member()), one);
+            "DV-hash", "member %d reported a state mismatch".formatted(one.member()), one);
       } else if (one.agreedIndex() < one.wantedIndex()) {
         findings.gap(
-            "member %d compared its whole state at %d last, not at %d"
+            "member %d last compared its whole state at %d, expected %d"
                 .formatted(one.member(), one.agreedIndex(), one.wantedIndex()));
       }
     }

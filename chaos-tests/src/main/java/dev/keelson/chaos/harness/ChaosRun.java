@@ -169,7 +169,7 @@ public final class ChaosRun {
     WholeStates.compare(environment, recorder, plan.patience());
     recorder.mark(Item.Moment.WORK_ENDED);
     if (!broken.isEmpty()) {
-      throw new IllegalStateException("a client broke down", broken.peek());
+      throw new IllegalStateException("a client failed unexpectedly", broken.peek());
     }
   }
 
@@ -276,7 +276,7 @@ public final class ChaosRun {
       await(() -> !environment.isRunning(asked) || serves(recorder, asked));
       if (!environment.isRunning(member)) {
         throw new IllegalStateException(
-            "member %d ended at its start: see %s".formatted(member, environment.log(member)));
+            "member %d exited during startup; see %s".formatted(member, environment.log(member)));
       }
     }
   }
@@ -311,7 +311,7 @@ public final class ChaosRun {
   private void join() {
     for (Time.Worker client : clients) {
       if (!client.join(plan.patience().plus(Duration.ofMinutes(2)))) {
-        throw new IllegalStateException(client.name() + " does not end");
+        throw new IllegalStateException(client.name() + " did not finish");
       }
     }
   }

@@ -63,12 +63,13 @@ public final class ComposeEnvironment implements Environment {
   }
 
   private void checkMachine() {
-    require(List.of("docker", "info"), "no docker daemon answers: deploy/compose.sh daemon");
+    require(
+        List.of("docker", "info"), "cannot reach a Docker daemon; run deploy/compose.sh daemon");
     require(
         List.of("docker", "image", "inspect", image()),
-        "no image " + image() + ": deploy/compose.sh images");
-    require(List.of("nsenter", "--version"), "partitions take nsenter (Debian: util-linux)");
-    require(List.of("iptables", "--version"), "partitions take iptables (Debian: iptables)");
+        "missing image " + image() + "; run deploy/compose.sh images");
+    require(List.of("nsenter", "--version"), "partitions require nsenter (Debian: util-linux)");
+    require(List.of("iptables", "--version"), "partitions require iptables (Debian: iptables)");
   }
 
   private void require(List<String> command, String otherwise) {
@@ -169,11 +170,11 @@ public final class ComposeEnvironment implements Environment {
   @Override
   public Optional<String> lacks(FaultKind kind) {
     return switch (kind) {
-      case SLOW_LINKS, NARROW_LINKS -> Optional.of("packets are held back by the kernel's netem");
+      case SLOW_LINKS, NARROW_LINKS -> Optional.of("delaying packets requires the kernel's netem");
       case REPLACE_FOLLOWER, EXCHANGE_LEADER, EXCHANGE_FOLLOWER, LOSE_DISK, LOSE_QUORUM ->
           Optional.of("the members of docker-compose.yml are fixed");
       case POWER_LOSS_LEADER, POWER_LOSS_ALL ->
-          Optional.of("what was not synced cannot be taken out of a container's volume");
+          Optional.of("unsynced data cannot be discarded from a container's volume");
       default -> machines.lacks(kind);
     };
   }

@@ -68,12 +68,12 @@ final class ComposeLinks implements Links {
   /** Delaying packets needs the kernel's netem, which not every kernel has. */
   @Override
   public void delay(int from, int to, Duration by) {
-    throw new UnsupportedOperationException("links of containers are not slowed");
+    throw new UnsupportedOperationException("link delays are not supported for containers");
   }
 
   @Override
   public void throttle(int from, int to, int bytesPerSecond) {
-    throw new UnsupportedOperationException("links of containers are not narrowed");
+    throw new UnsupportedOperationException("bandwidth limits are not supported for containers");
   }
 
   /** Also cuts the member off from clients. */

@@ -75,12 +75,12 @@ final class Docker {
         Process process = builder.start();
         if (!process.waitFor(ENDS_WITHIN_SECONDS, TimeUnit.SECONDS)) {
           process.destroyForcibly();
-          throw new IllegalStateException("does not end: " + command);
+          throw new IllegalStateException("timed out: " + command);
         }
         String printed = Files.readString(output, StandardCharsets.UTF_8).strip();
         if (process.exitValue() != 0) {
           throw new IllegalStateException(
-              "%s ended with %d: %s".formatted(command, process.exitValue(), printed));
+              "%s exited with code %d: %s".formatted(command, process.exitValue(), printed));
         }
         return printed;
       } finally {

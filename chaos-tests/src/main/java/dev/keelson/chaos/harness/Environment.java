@@ -61,7 +61,7 @@ public interface Environment extends Cluster, AutoCloseable {
   Optional<String> lacks(FaultKind kind);
 
   default String peerUrl(int member) {
-    throw new UnsupportedOperationException("members are not exchanged here");
+    throw new UnsupportedOperationException("this environment cannot replace members");
   }
 
   /**
@@ -71,17 +71,17 @@ public interface Environment extends Cluster, AutoCloseable {
    * @param cluster its members then, of which it is one
    */
   default void renew(int member, List<Integer> cluster) {
-    throw new UnsupportedOperationException("members are not exchanged here");
+    throw new UnsupportedOperationException("this environment cannot replace members");
   }
 
   /** Deletes the data of a member that does not run, and nothing else. */
   default void wipe(int member) {
-    throw new UnsupportedOperationException("members keep their data here");
+    throw new UnsupportedOperationException("this environment cannot wipe a member's data");
   }
 
   /** Starts a member as the only one of its cluster: all others are lost for good. */
   default void startAlone(int member) {
-    throw new UnsupportedOperationException("members are not exchanged here");
+    throw new UnsupportedOperationException("this environment cannot replace members");
   }
 
   /** The member that reports itself as leader, if any. */
@@ -115,7 +115,8 @@ public interface Environment extends Cluster, AutoCloseable {
 
   /** The disks and clocks of the members, if {@link #lacks} allows faults of them. */
   default Machines machines() {
-    throw new UnsupportedOperationException("nothing but members and links is harmed here");
+    throw new UnsupportedOperationException(
+        "this environment supports only member and network faults");
   }
 
   /** The output of a member over all its restarts. */

@@ -86,13 +86,13 @@ final class HostMachines implements Machines, AutoCloseable {
 
   Optional<String> lacks(FaultKind kind) {
     if (kind == FaultKind.FILL_DISK && disk.isEmpty()) {
-      return Optional.of("a small disk takes the right to mount a tmpfs (root)");
+      return Optional.of("a full disk requires permission to mount a tmpfs (root)");
     }
     if (BY_LIBRARY.contains(kind) && !asksLibrary) {
-      return Optional.of("this program asks the kernel for syncs and times, not the C library");
+      return Optional.of("this program bypasses the C library for syncs and clocks");
     }
     if (BY_LIBRARY.contains(kind) && machines.isEmpty()) {
-      return Optional.of("a library between member and machine takes Linux and a C compiler (cc)");
+      return Optional.of("disk and clock faults require Linux and a C compiler (cc)");
     }
     return Optional.empty();
   }

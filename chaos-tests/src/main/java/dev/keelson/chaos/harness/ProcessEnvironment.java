@@ -169,7 +169,7 @@ public final class ProcessEnvironment implements Environment {
   @Override
   public Optional<String> lacks(FaultKind kind) {
     if (kind == FaultKind.LOSE_DISK && program instanceof Program.Etcd) {
-      return Optional.of("an etcd without its data waits for an operator");
+      return Optional.of("etcd needs an operator after it loses its data");
     }
     return machines.lacks(kind);
   }

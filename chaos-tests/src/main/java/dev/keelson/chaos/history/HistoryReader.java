@@ -30,11 +30,11 @@ public final class HistoryReader implements AutoCloseable {
     var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
     try {
       if (in.readLong() != HistoryWriter.MAGIC) {
-        throw new IOException(file + " is no history");
+        throw new IOException(file + " is not a history file");
       }
     } catch (EOFException e) {
       in.close();
-      throw new IOException(file + " is no history", e);
+      throw new IOException(file + " is not a history file", e);
     }
     return new HistoryReader(in, Files.size(file) - Long.BYTES);
   }
@@ -68,7 +68,7 @@ public final class HistoryReader implements AutoCloseable {
     computed.update(content);
     if ((int) computed.getValue() != checksum) {
       if (left > 0) {
-        throw new IOException("a record before the last is damaged");
+        throw new IOException("a record before the last one is corrupt");
       }
       return Optional.empty();
     }

@@ -77,7 +77,7 @@ final class ItemCodec {
       case 6 -> new Item.MemberStarted(in.count(), in.number());
       case 7 -> new Item.Mark(Item.Moment.valueOf(in.text()), in.number());
       case 8 -> ObservationCodec.read(in);
-      default -> throw new IllegalArgumentException("no item of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown item kind " + kind);
     };
   }
 

@@ -51,7 +51,7 @@ final class ObservationCodec {
           new Observation.Compared(in.count(), in.number(), in.number(), in.number(), in.number());
       case 5 -> new Observation.BrokenOff(in.number(), in.text());
       case 6 -> new Observation.Waited(in.number(), in.number());
-      default -> throw new IllegalArgumentException("no observation of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown observation kind " + kind);
     };
   }
 }

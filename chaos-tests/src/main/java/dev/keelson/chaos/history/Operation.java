@@ -22,7 +22,7 @@ public record Operation(
 
   public Operation {
     if (returnNanos < callNanos) {
-      throw new IllegalArgumentException("it returned before it was called");
+      throw new IllegalArgumentException("an operation cannot return before it is called");
     }
   }
 

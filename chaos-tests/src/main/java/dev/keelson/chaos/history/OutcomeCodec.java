@@ -23,7 +23,7 @@ final class OutcomeCodec {
       case 1 -> new Outcome.Ok(in.number(), in.number(), response(in));
       case 2 -> new Outcome.Definite(in.text());
       case 3 -> new Outcome.Indefinite(in.text());
-      default -> throw new IllegalArgumentException("no outcome of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown outcome kind " + kind);
     };
   }
 
@@ -96,7 +96,7 @@ final class OutcomeCodec {
       case 12 -> new Response.HashKv(in.number(), in.number(), in.number(), in.number());
       case 13 -> new Response.Status(in.number(), in.number(), in.number());
       case 14 -> new Response.Membership(in.number());
-      default -> throw new IllegalArgumentException("no response of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown response kind " + kind);
     };
   }
 
@@ -111,7 +111,7 @@ final class OutcomeCodec {
       }
       case 3 -> new Response.Delete(in.number(), in.number(), versions(in));
       case 4 -> new Response.Txn(in.number(), in.flag(), in.list(() -> kv(in, in.small())));
-      default -> throw new IllegalArgumentException("no response of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown response kind " + kind);
     };
   }
 

@@ -36,7 +36,8 @@ public record ReadOptions(
 
   public ReadOptions {
     if (order == Order.NONE && sort != Sort.KEY) {
-      throw new IllegalArgumentException("without an order there is no sorting but by key (R13)");
+      throw new IllegalArgumentException(
+          "a sort target other than the key requires a sort order (R13)");
     }
   }
 

@@ -49,7 +49,7 @@ final class RequestCodec {
       case 12 -> new Request.HashKv(in.number());
       case 13 -> new Request.Status();
       case 14 -> new Request.Membership(in.text());
-      default -> throw new IllegalArgumentException("no request of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown request kind " + kind);
     };
   }
 
@@ -63,7 +63,7 @@ final class RequestCodec {
               in.list(() -> compare(in)),
               in.list(() -> readKv(in, in.small())),
               in.list(() -> readKv(in, in.small())));
-      default -> throw new IllegalArgumentException("no operation of kind " + kind);
+      default -> throw new IllegalArgumentException("unknown operation kind " + kind);
     };
   }
 

@@ -74,8 +74,8 @@ final class MachineFaults {
 
   private String howItIs(int member) {
     return environment.isRunning(member)
-        ? "it ran on"
-        : "it stopped with " + environment.exitCode(member).orElse(-1);
+        ? "the member kept running"
+        : "the member exited with code " + environment.exitCode(member).orElse(-1);
   }
 
   /**

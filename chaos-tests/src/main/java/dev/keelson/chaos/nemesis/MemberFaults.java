@@ -101,7 +101,7 @@ final class MemberFaults {
         since,
         () -> true,
         () -> true,
-        () -> ended ? "it ended by itself" : "it did not end by itself",
+        () -> ended ? "the member exited on its own" : "the member did not exit on its own",
         () -> {
           membership.add(true);
           // Restarted if it ends, as a service manager would: on a busy machine its request for the
@@ -142,7 +142,7 @@ final class MemberFaults {
         since,
         () -> true,
         () -> environment.leader().equals(OptionalInt.of(last)),
-        () -> "member %d went on alone".formatted(last),
+        () -> "member %d continued as the only member".formatted(last),
         () -> join(last, lost));
   }
 
@@ -211,7 +211,7 @@ final class MemberFaults {
             });
     return new Holding(
         FaultKind.MOVE_LEADER,
-        "whoever led",
+        "the current leader",
         since,
         () -> true,
         () -> moved.get() > 0,

@@ -63,6 +63,6 @@ public final class ReportDirectory {
       body.append(Html.text(run.verdict().found().toString())).append("</td></tr>");
     }
     body.append("</table><pre>").append(Html.text(totals.toString())).append("</pre>");
-    return Html.page("Keelson under faults", "", body.toString());
+    return Html.page("Keelson chaos test report", "", body.toString());
   }
 }

@@ -67,7 +67,7 @@ public final class Timeline {
   }
 
   private void summary(StringBuilder body) {
-    body.append("<table><tr><th>checked</th><th>how many</th></tr>");
+    body.append("<table><tr><th>check</th><th>count</th></tr>");
     verdict.checked().forEach((what, count) -> row(body, what, count));
     verdict.found().forEach((rule, count) -> row(body, "violations of " + rule, count));
     body.append("</table>");

@@ -24,7 +24,7 @@ public final class Totals {
       if (outages.containsKey(kind)) {
         return "%,d ms".formatted(outages.getOrDefault(kind, Duration.ZERO).toMillis());
       }
-      return faults.containsKey(kind) ? "never alone" : "-";
+      return faults.containsKey(kind) ? "not measured in isolation" : "-";
     }
   }
 
@@ -81,7 +81,7 @@ public final class Totals {
         (program, sums) ->
             sums.leftOut.forEach(
                 (kind, why) ->
-                    text.append("%nleft out with %s: `%s`: %s".formatted(program, kind, why))));
+                    text.append("%nnot injected with %s: `%s`: %s".formatted(program, kind, why))));
     return text.toString();
   }
 }

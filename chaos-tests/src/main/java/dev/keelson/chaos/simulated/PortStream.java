@@ -74,7 +74,7 @@ final class PortStream<Q, R> implements DirectMember.Stream {
       time.later(patience, turn::come);
       turn.await();
       stream.cancel();
-      end(StatusCode.DEADLINE_EXCEEDED, "no end in time");
+      end(StatusCode.DEADLINE_EXCEEDED, "timed out waiting for the stream to close");
     }
   }
 

@@ -54,15 +54,15 @@ public final class SimulatedEnvironment implements Environment, DirectCluster {
   private static final Map<FaultKind, String> LACKS =
       Map.of(
           FaultKind.NARROW_LINKS,
-          "simulated links are as wide as need be",
+          "simulated links have unlimited bandwidth",
           FaultKind.LOSE_DISK,
-          "the simulator has scenarios of its own for it",
+          "the simulator covers this fault in its own scenarios",
           FaultKind.LOSE_QUORUM,
-          "the simulator has scenarios of its own for it",
+          "the simulator covers this fault in its own scenarios",
           FaultKind.FILL_DISK,
-          "simulated disks have room for ever",
+          "simulated disks have unlimited space",
           FaultKind.SHIFT_CLOCKS,
-          "nothing that a scenario does lets a simulated member ask for the time of day");
+          "simulated members never read the wall clock in these scenarios");
 
   private final QuietLogs quiet = new QuietLogs();
   private final World world;

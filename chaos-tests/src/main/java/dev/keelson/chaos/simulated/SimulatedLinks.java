@@ -42,7 +42,7 @@ final class SimulatedLinks implements Links {
 
   @Override
   public void throttle(int from, int to, int bytesPerSecond) {
-    throw new UnsupportedOperationException("links are as wide as need be here");
+    throw new UnsupportedOperationException("simulated links have unlimited bandwidth");
   }
 
   @Override

@@ -73,7 +73,8 @@ final class SimulatedMachines implements Machines {
   // ---- Not simulated ----------------------------------------------------------------------------
 
   private static UnsupportedOperationException missing() {
-    return new UnsupportedOperationException("no disk is filled here, and no clock is wrong");
+    return new UnsupportedOperationException(
+        "the simulation supports neither full disks nor clock faults");
   }
 
   @Override

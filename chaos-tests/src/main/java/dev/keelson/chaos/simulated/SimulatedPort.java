@@ -21,7 +21,7 @@ import java.util.function.Supplier;
 final class SimulatedPort implements DirectMember {
   private static final Duration REFUSAL = Duration.ofMillis(1);
   private static final Reply.Failure NOBODY =
-      new Reply.Failure(StatusCode.UNAVAILABLE.number(), "nobody listens");
+      new Reply.Failure(StatusCode.UNAVAILABLE.number(), "connection refused");
 
   private final World world;
   private final SimulatedTime time;
@@ -87,7 +87,8 @@ final class SimulatedPort implements DirectMember {
       case SimulatedCall.Reply.Silence<?>() ->
           time.nanos() < over
               ? new Reply.Failure(StatusCode.UNAVAILABLE.number(), "the connection is gone")
-              : new Reply.Failure(StatusCode.DEADLINE_EXCEEDED.number(), "no answer in time");
+              : new Reply.Failure(
+                  StatusCode.DEADLINE_EXCEEDED.number(), "timed out waiting for a response");
     };
   }
 

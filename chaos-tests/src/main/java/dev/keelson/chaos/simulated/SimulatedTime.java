@@ -37,7 +37,7 @@ final class SimulatedTime implements Time, AutoCloseable {
     private static final long serialVersionUID = 1;
 
     WorldEnded(List<String> last, Throwable reason) {
-      super("the simulated world has ended; at last:\n" + String.join("\n", last), reason);
+      super("the simulation has stopped; last events:\n" + String.join("\n", last), reason);
     }
   }
 
@@ -114,7 +114,8 @@ final class SimulatedTime implements Time, AutoCloseable {
   private void goOn() {
     try {
       if (!world.timeline().step(Long.MAX_VALUE)) {
-        throw new SimulationFailure("liveness", "all wait, and nothing is to come");
+        throw new SimulationFailure(
+            "liveness", "deadlock: all threads are waiting and no event is scheduled");
       }
     } catch (Throwable e) {
       end = e;

@@ -70,7 +70,7 @@ final class ClientCaller implements Caller {
               : Optional.of(answer(request, patience));
       return answer
           .<Outcome>map(response -> new Outcome.Ok(UNKNOWN, UNKNOWN, response))
-          .orElse(new Outcome.Indefinite("it left the line before its turn"));
+          .orElse(new Outcome.Indefinite("the waiter left the queue before it acquired the lock"));
     } catch (DefiniteException e) {
       // A lock call that fails while it waits has put a key, which is deleted later.
       return request instanceof Request.Lock
@@ -109,7 +109,7 @@ final class ClientCaller implements Caller {
           Request.HashKv _,
           Request.Status _,
           Request.Membership _ ->
-          throw new IllegalArgumentException("not through the client: " + request);
+          throw new IllegalArgumentException("not supported by the Java client: " + request);
     };
   }
 

@@ -105,7 +105,7 @@ final class JetcdCaller implements Caller {
           Request.HashKv _,
           Request.Status _,
           Request.Membership _ ->
-          throw new IllegalArgumentException("not through jetcd: " + request);
+          throw new IllegalArgumentException("not supported by jetcd: " + request);
     };
   }
 
@@ -146,7 +146,8 @@ final class JetcdCaller implements Caller {
           case CREATE -> CmpTarget.createRevision(compare.number());
           case MOD -> CmpTarget.modRevision(compare.number());
           case VALUE -> CmpTarget.value(bytes(compare.value()));
-          case LEASE -> throw new IllegalArgumentException("jetcd compares no leases");
+          case LEASE ->
+              throw new IllegalArgumentException("jetcd does not support lease comparisons");
         };
     return new Cmp(bytes(compare.range().from()), Cmp.Op.EQUAL, target);
   }

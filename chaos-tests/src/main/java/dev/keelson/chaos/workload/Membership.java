@@ -117,7 +117,7 @@ public final class Membership {
         channel.shutdownNow();
       }
     }
-    throw new IllegalStateException("the cluster does not change its member " + peerUrl);
+    throw new IllegalStateException("failed to change member " + peerUrl);
   }
 
   private Optional<Member> member(ClusterGrpc.ClusterBlockingStub members) {

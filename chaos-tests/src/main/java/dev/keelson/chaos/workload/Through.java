@@ -26,7 +26,7 @@ public enum Through {
 
   Caller open(List<String> endpoints) {
     return switch (this) {
-      case WIRE -> throw new IllegalStateException("the wire leads to one member");
+      case WIRE -> throw new IllegalStateException("a raw connection reaches only one member");
       case CLIENT -> ClientCaller.of(endpoints);
       case JETCD -> JetcdCaller.of(endpoints);
     };
@@ -34,7 +34,7 @@ public enum Through {
 
   Feed feed(List<String> endpoints) {
     return switch (this) {
-      case WIRE -> throw new IllegalStateException("the wire leads to one member");
+      case WIRE -> throw new IllegalStateException("a raw connection reaches only one member");
       case CLIENT -> ClientFeed.of(endpoints);
       case JETCD -> JetcdFeed.of(endpoints);
     };

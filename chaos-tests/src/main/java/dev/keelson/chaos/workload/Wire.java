@@ -138,7 +138,7 @@ final class Wire {
       case RESPONSE_PUT -> put(operation.getResponsePut());
       case RESPONSE_DELETE_RANGE -> delete(operation.getResponseDeleteRange());
       case RESPONSE_TXN -> txn(operation.getResponseTxn());
-      case RESPONSE_NOT_SET -> throw new IllegalStateException("an answer without a kind");
+      case RESPONSE_NOT_SET -> throw new IllegalStateException("a response has no type");
     };
   }
 

@@ -87,7 +87,8 @@ public final class WireClient implements Caller {
             Request.LeaseRevoke _,
             Request.LeaseTimeToLive _ ->
             lease(request, patience);
-        case Request.Membership _ -> throw new IllegalArgumentException("not by this client");
+        case Request.Membership _ ->
+            throw new IllegalArgumentException("not supported by this client");
       };
     } catch (StatusRuntimeException e) {
       return failure(e.getStatus());
@@ -148,7 +149,7 @@ public final class WireClient implements Caller {
                 answer.getKeysList().stream().map(Wire::bytes).toList()));
       }
       case Request.LeaseKeepAlive(long lease) -> keepAlive(lease, patience);
-      default -> throw new IllegalArgumentException("no call of leases: " + request);
+      default -> throw new IllegalArgumentException("not a lease call: " + request);
     };
   }
 
@@ -184,7 +185,7 @@ public final class WireClient implements Caller {
     } catch (ExecutionException e) {
       return failure(Status.fromThrowable(e));
     } catch (TimeoutException e) {
-      return new Outcome.Indefinite("no answer and no end");
+      return new Outcome.Indefinite("the stream neither responded nor closed");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return new Outcome.Indefinite("interrupted");

@@ -95,7 +95,7 @@ class RecoveryTest {
     ended(25);
 
     assertThat(verdict().found()).doesNotContainKey("recovery");
-    assertThat(verdict().gaps()).anyMatch(gap -> gap.contains("member 1 served nobody"));
+    assertThat(verdict().gaps()).anyMatch(gap -> gap.contains("member 1 served no request"));
   }
 
   @Test

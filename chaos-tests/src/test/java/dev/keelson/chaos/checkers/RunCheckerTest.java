@@ -37,7 +37,7 @@ class RunCheckerTest {
   @Test
   void oneFaultThatTakesTheOfficeIsEnoughToWantAnotherLeader() {
     assertThat(gapsAfter("kill-leader", "members [0]", 2))
-        .contains("the leader never changed, in spite of kill-leader");
+        .contains("the leader never changed despite kill-leader");
   }
 
   @Test
@@ -49,7 +49,7 @@ class RunCheckerTest {
   @Test
   void whoIsCutOffLeadsUntilTheOthersHadTimeToElect() {
     assertThat(gapsAfter("isolate-leader", "member 0", 2, 0.01))
-        .contains("the leader never changed, in spite of isolate-leader");
+        .contains("the leader never changed despite isolate-leader");
     assertThat(gapsAfter("isolate-leader", "member 0", 2, 0.9))
         .noneMatch(gap -> gap.contains("leader"));
   }

@@ -80,7 +80,8 @@ class HistoryFileTest {
     Path file = directory.resolve("strange");
     Files.writeString(file, "hello, world");
 
-    assertThatThrownBy(() -> HistoryReader.read(file)).hasMessageContaining("is no history");
+    assertThatThrownBy(() -> HistoryReader.read(file))
+        .hasMessageContaining("is not a history file");
   }
 
   private static void write(Path file, List<Item> items) throws IOException {

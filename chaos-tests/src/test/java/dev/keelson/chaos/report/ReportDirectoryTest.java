@@ -57,6 +57,6 @@ class ReportDirectoryTest {
     assertThat(totals.toString())
         .contains("| fault | etcd, times | keelson, times |")
         .containsPattern("\\| `" + kind + "` \\| (\\d+) \\| \\1 \\| (.+) \\| \\2 \\|")
-        .contains("left out with etcd: `hang-disk`: it cannot");
+        .contains("not injected with etcd: `hang-disk`: it cannot");
   }
 }

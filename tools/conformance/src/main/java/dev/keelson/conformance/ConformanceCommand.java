@@ -18,7 +18,7 @@ import picocli.CommandLine.Spec;
     name = "conformance",
     mixinStandardHelpOptions = true,
     sortOptions = false,
-    description = "Run the conformance cases against a running store that speaks the etcd v3 API.")
+    description = "Check that a running cluster conforms to the etcd v3 API.")
 public final class ConformanceCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
@@ -26,23 +26,26 @@ public final class ConformanceCommand implements Callable<Integer> {
       names = "--endpoints",
       split = ",",
       paramLabel = "[https://]HOST:PORT",
-      description = "members of one cluster; the first is tested (default: 127.0.0.1:2379)")
+      description =
+          "client endpoints of one cluster; most cases use the first (default: 127.0.0.1:2379)")
   private List<String> endpoints = List.of("127.0.0.1:2379");
 
   @Option(
       names = "--own-store",
       description =
-          "the store belongs to this run: also run the cases that DELETE ALL KEYS and compact")
+          "also run the cases that DELETE ALL KEYS and compact; use only on a test cluster")
   private boolean ownStore;
 
   @Option(
       names = "--cases",
       split = ",",
       paramLabel = "ID",
-      description = "only these cases; a number means all parts of it")
+      description = "run only these cases; a number selects all parts of that case")
   private List<String> only = List.of();
 
-  @Option(names = "--list", description = "print the cases and what they need, and run nothing")
+  @Option(
+      names = "--list",
+      description = "list the cases and their requirements without running them")
   private boolean list;
 
   @Mixin private TlsOptions tls = new TlsOptions();

@@ -64,19 +64,19 @@ public final class ConformanceRunner implements AutoCloseable {
 
   private Optional<String> whatIsMissing(Case one) {
     if (one.is(Tag.FRESH_MEMBER) && !environment.startsMembers()) {
-      return Optional.of("needs a member of its own");
+      return Optional.of("needs a dedicated member started by the test");
     }
     if (one.is(Tag.WHOLE_STORE) && !environment.ownStore()) {
-      return Optional.of("needs the whole store for itself");
+      return Optional.of("needs exclusive use of the store (--own-store)");
     }
     if (one.is(Tag.CLUSTER) && members.size() < 2) {
       return Optional.of("needs several members");
     }
     if (one.is(Tag.CRASHES_3_4) && isOldEtcd()) {
-      return Optional.of("would end an etcd 3.4");
+      return Optional.of("would crash etcd 3.4");
     }
     if (one.is(Tag.RANDOM_ON_3_4) && isOldEtcd()) {
-      return Optional.of("not certain on an etcd 3.4");
+      return Optional.of("not deterministic on etcd 3.4");
     }
     return Optional.empty();
   }
@@ -110,7 +110,7 @@ public final class ConformanceRunner implements AutoCloseable {
     } catch (CaseFailure e) {
       return new Outcome.Failed(String.valueOf(e.getMessage()));
     } catch (IndexOutOfBoundsException | NoSuchElementException e) {
-      return new Outcome.Failed("the answer has fewer parts than it must: " + e.getMessage());
+      return new Outcome.Failed("the response is incomplete: " + e.getMessage());
     } catch (StatusRuntimeException e) {
       return judge(e);
     }
@@ -129,7 +129,7 @@ public final class ConformanceRunner implements AutoCloseable {
       case Outcome.Failed(String reason) -> new Outcome.DiffersAsMarked(reason);
       case Outcome.Unsupported(String reason) -> new Outcome.DiffersAsMarked(reason);
       case Outcome.Passed() ->
-          new Outcome.Failed("marked as different in etcd 3.4, which behaves the same");
+          new Outcome.Failed("marked as different in etcd 3.4, but passes there");
       case Outcome.Skipped skipped -> skipped;
       case Outcome.DiffersAsMarked differs -> differs;
     };
@@ -142,12 +142,12 @@ public final class ConformanceRunner implements AutoCloseable {
   private record SharedStage(Store store, Keys keys, List<Store> members) implements Stage {
     @Override
     public Store restart() {
-      throw new IllegalStateException("a shared member is not restarted");
+      throw new IllegalStateException("cannot restart a shared member");
     }
 
     @Override
     public Store addLearner() {
-      throw new IllegalStateException("a shared cluster is not changed");
+      throw new IllegalStateException("cannot change the membership of a shared cluster");
     }
   }
 

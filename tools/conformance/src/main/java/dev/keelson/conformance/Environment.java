@@ -19,7 +19,7 @@ public record Environment(
   public Environment {
     endpoints = List.copyOf(endpoints);
     if (endpoints.isEmpty()) {
-      throw new IllegalArgumentException("no endpoint");
+      throw new IllegalArgumentException("at least one endpoint is required");
     }
   }
 

@@ -7,7 +7,7 @@ public interface MemberFactory {
   /** Starts no members: cases that need one are skipped. */
   MemberFactory NONE =
       flags -> {
-        throw new IllegalStateException("no member can be started here");
+        throw new IllegalStateException("this environment cannot start members");
       };
 
   /**

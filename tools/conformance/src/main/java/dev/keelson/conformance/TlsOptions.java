@@ -17,7 +17,7 @@ final class TlsOptions {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
-      description = "authorities of the members' certificates (default: those of this JVM)")
+      description = "CA certificates that verify the members (default: the JVM's trust store)")
   private @Nullable Path authorities;
 
   @ArgGroup(exclusive = false)
@@ -29,10 +29,14 @@ final class TlsOptions {
         names = "--cert",
         required = true,
         paramLabel = "FILE",
-        description = "certificate of this client")
+        description = "client certificate file")
     private Path certificate = Path.of("");
 
-    @Option(names = "--key", required = true, paramLabel = "FILE", description = "its private key")
+    @Option(
+        names = "--key",
+        required = true,
+        paramLabel = "FILE",
+        description = "private key of the client certificate")
     private Path key = Path.of("");
   }
 

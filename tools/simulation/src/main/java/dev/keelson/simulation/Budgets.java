@@ -28,7 +28,7 @@ final class Budgets {
     bound(life, "watchers", watches.watchers(), bounds.maxWatchers());
     bound(life, "bytes for watchers", watches.waitingBytes(), bounds.maxWaitingBytes());
     for (var peer : core.progress()) {
-      bound(life, "appends under way", peer.inflightAppends(), MAX_INFLIGHT_APPENDS);
+      bound(life, "appends in flight", peer.inflightAppends(), MAX_INFLIGHT_APPENDS);
     }
   }
 
@@ -36,7 +36,7 @@ final class Budgets {
     if (there > most) {
       throw new SimulationFailure(
           "I22",
-          "%s has %d %s, the bound is %d".formatted(life.member().name(), there, what, most));
+          "%s has %d %s, but the limit is %d".formatted(life.member().name(), there, what, most));
     }
   }
 

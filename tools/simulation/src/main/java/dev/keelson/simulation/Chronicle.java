@@ -79,7 +79,7 @@ final class Chronicle {
   void refused(String value) {
     refusedValues.add(value);
     if (valueAt.containsKey(value)) {
-      throw new SimulationFailure("class-D", "refused, and yet there: " + value);
+      throw new SimulationFailure("class-D", "a rejected write is in the store: " + value);
     }
   }
 
@@ -143,7 +143,7 @@ final class Chronicle {
       if (!at(revision).equals(changes)) {
         throw new SimulationFailure(
             "I13",
-            "%s has another revision %d than the first: %s, not %s"
+            "%s diverges at revision %d: has %s, expected %s"
                 .formatted(life.member().name(), revision, changes, at(revision)));
       }
       return;
@@ -151,7 +151,7 @@ final class Chronicle {
     if (revision != revisions.size()) {
       throw new SimulationFailure(
           "I16",
-          "%s is the first to have revision %d, %d is the newest"
+          "%s is the first to reach revision %d, but the newest known revision is %d"
               .formatted(life.member().name(), revision, revision()));
     }
     revisions.add(List.copyOf(changes));
@@ -170,7 +170,7 @@ final class Chronicle {
 
   private void put(String value, long revision) {
     if (refusedValues.contains(value)) {
-      throw new SimulationFailure("class-D", "refused, and yet put: " + value);
+      throw new SimulationFailure("class-D", "a rejected write was applied: " + value);
     }
     var earlier = valueAt.putIfAbsent(value, revision);
     // Each value is put once only, but for the empty one that locks have.

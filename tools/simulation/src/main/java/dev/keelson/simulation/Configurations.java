@@ -72,7 +72,7 @@ final class Configurations {
       check(
           "I27",
           !committed.isVoter(id) || durable.applyAsLong(id) >= back.getValue(),
-          "%x votes with entries up to %d, and was taken back with entry %d",
+          "%x votes with entries up to %d, but was readmitted at entry %d",
           id,
           durable.applyAsLong(id),
           back.getValue());
@@ -99,7 +99,7 @@ final class Configurations {
       }
     }
     for (long id : next.members()) {
-      check("I12", !removed.contains(id), "%x is back, by %s", id, next);
+      check("I12", !removed.contains(id), "removed member %x was added again by %s", id, next);
     }
     cameBack.replaceAll(
         (id, takenAt) -> takenAt == 0 && next.contains(id) ? entry.index() : takenAt);
@@ -120,13 +120,13 @@ final class Configurations {
     check(
         "I11",
         uncommitted <= 1,
-        "%s holds %d configurations that are not committed",
+        "%s has %d uncommitted configurations",
         life.member().name(),
         uncommitted);
     check(
         "I11",
         JointConfig.of(committed).alwaysMeets(JointConfig.of(configuration)),
-        "%s: quorums of %s and %s need not meet",
+        "%s: quorums of %s and %s may not intersect",
         life.member().name(),
         committed,
         configuration);
@@ -154,7 +154,7 @@ final class Configurations {
     check(
         "I12",
         own.isVoter(life.id()) || before.isVoter(life.id()),
-        "%s leads by %s, after %s",
+        "%s leads although it is a voter neither in %s nor in the earlier %s",
         life.member().name(),
         own,
         before);

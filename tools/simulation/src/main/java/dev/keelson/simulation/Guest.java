@@ -101,7 +101,8 @@ final class Guest implements Client {
         if (denied) {
           throw new SimulationFailure(
               "I21",
-              "the guest is served %s, its right %d is gone".formatted(success.response(), number));
+              "the guest was served %s although its permission %d was revoked"
+                  .formatted(success.response(), number));
         }
         world.count("calls of a guest served");
       }
@@ -113,14 +114,14 @@ final class Guest implements Client {
           world.count("calls of a guest refused");
           if (given) {
             throw new SimulationFailure(
-                "AU36", "the guest is refused what it has a right to: " + number);
+                "AU36", "the guest was denied a permitted request: " + number);
           }
         }
         if (refused.isDefinite() && !value.isEmpty()) {
           world.chronicle().refused(value);
         }
       }
-      case Reply.Silence<?> _ -> world.count("calls without an answer");
+      case Reply.Silence<?> _ -> world.count("calls without a response");
     }
   }
 }

@@ -125,7 +125,7 @@ final class Healing {
     if (!hit.contains(member) || refusal.exitCode() != START_AGAIN) {
       return false;
     }
-    world.log("%s does not start: %s", member.name(), String.valueOf(refusal.getMessage()));
+    world.log("%s failed to start: %s", member.name(), String.valueOf(refusal.getMessage()));
     member.kill(RESTART_NANOS);
     return true;
   }

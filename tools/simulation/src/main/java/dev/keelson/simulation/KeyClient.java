@@ -110,7 +110,7 @@ final class KeyClient extends CallingClient {
                 written(begun, response.getHeader().getRevision(), key, value);
             case Reply.Success<?> other -> throw new IllegalStateException("" + other);
             case Reply.Refused<?> refused -> refused(refused, value);
-            case Reply.Silence<?> _ -> world.count("calls without an answer");
+            case Reply.Silence<?> _ -> world.count("calls without a response");
           }
         });
   }
@@ -118,13 +118,13 @@ final class KeyClient extends CallingClient {
   private void refused(Reply.Refused<?> refused, String value) {
     world.count("calls refused");
     if (refused.message().equals(EtcdError.NO_SPACE.message())) {
-      world.count("writes refused for want of room");
+      world.count("writes rejected for lack of space");
       world.lowDisks().refused();
     }
     if (refused.isDefinite()) {
       world.chronicle().refused(value);
     } else if (refused.code() == StatusCode.INTERNAL || refused.code() == StatusCode.UNKNOWN) {
-      throw new SimulationFailure("no-failure", "a client is told " + refused);
+      throw new SimulationFailure("no-failure", "a client received " + refused);
     }
   }
 
@@ -136,14 +136,25 @@ final class KeyClient extends CallingClient {
     check("I17", revision > floor, "write at %d after %d was acknowledged", revision, floor);
     boolean wasOpen = begun.closed == 0 || begun.closed != world.janitor().closed();
     check("Q3", wasOpen, "put %s at %d while alarm %d is raised", key, revision, begun.closed);
-    check("DU-ack", revision <= chronicle.revision(), "revision %d is nowhere", revision);
+    check(
+        "DU-ack",
+        revision <= chronicle.revision(),
+        "revision %d is missing from the history",
+        revision);
     var changes = chronicle.at(revision);
     boolean there =
         changes.size() == 1
             && changes.getFirst() instanceof Change.Put(_, var kv)
             && Chronicle.text(kv.key()).equals(key)
             && Chronicle.text(kv.value()).equals(value);
-    check("DU-ack", there, "put of %s=%s at %d, where there is %s", key, value, revision, changes);
+    check(
+        "DU-ack",
+        there,
+        "put of %s=%s was acknowledged at %d, but the history has %s",
+        key,
+        value,
+        revision,
+        changes);
     chronicle.told(revision);
   }
 
@@ -166,7 +177,8 @@ final class KeyClient extends CallingClient {
                           change ->
                               change instanceof Change.Delete
                                   && Chronicle.text(change.key()).equals(key));
-              check("DU-ack", there, "delete of %s at %d is nowhere", key, revision);
+              check(
+                  "DU-ack", there, "delete of %s at %d is missing from the history", key, revision);
             }
             world.chronicle().told(revision);
           }
@@ -217,7 +229,7 @@ final class KeyClient extends CallingClient {
             }
             case Reply.Success<?> other -> throw new IllegalStateException("" + other);
             case Reply.Refused<?> refused -> refused(refused, value);
-            case Reply.Silence<?> _ -> world.count("calls without an answer");
+            case Reply.Silence<?> _ -> world.count("calls without a response");
           }
         });
   }
@@ -285,7 +297,7 @@ final class KeyClient extends CallingClient {
               && kv.getVersion() == model.version()
               && kv.getLease() == model.lease();
     }
-    check("I18", equal, "read at %d: %s, not %s", at, response.getKvsList(), expected);
+    check("I18", equal, "read at %d returned %s, expected %s", at, response.getKvsList(), expected);
   }
 
   private static ByteString bytes(String text) {

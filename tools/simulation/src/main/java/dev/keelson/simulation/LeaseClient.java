@@ -146,7 +146,7 @@ final class LeaseClient extends CallingClient {
         && Chronicle.text(change.key()).equals(key())) {
       long lived = world.timeline().now() - aliveFrom;
       boolean wasWhole = lived >= ttl * (1 - DRIFT);
-      check("I20", wasWhole, "lease %x ended after %d of %d ns", lease, lived, ttl);
+      check("I20", wasWhole, "lease %x expired after %d of %d ns", lease, lived, ttl);
       world.count("leases expired");
       if (!world.faultsAreOver() && world.monitor().elections() - electionsBefore >= CHANGES) {
         world.count("leases ended by a third leader");

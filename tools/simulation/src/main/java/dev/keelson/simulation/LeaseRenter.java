@@ -111,7 +111,10 @@ final class LeaseRenter extends CallingClient {
   private void attached(long revision) {
     world.chronicle().told(revision);
     check(
-        "I20", world.chronicle().at(revision).size() == 2, "two puts are not two at %d", revision);
+        "I20",
+        world.chronicle().at(revision).size() == 2,
+        "expected two changes for two puts at revision %d",
+        revision);
     expected = false;
     world.count("leases rented");
     int mine = round;
@@ -158,14 +161,18 @@ final class LeaseRenter extends CallingClient {
         world.chronicle().at(change.revision().main()).stream()
             .map(one -> Chronicle.text(one.key()))
             .toList();
-    check("I20", ended.containsAll(keys()), "its keys end one by one: %s", ended);
+    check(
+        "I20",
+        ended.containsAll(keys()),
+        "the keys of a lease were not deleted atomically: %s",
+        ended);
     if (!expected) {
       expected = true;
       long lived = world.timeline().now() - calledAt;
       check(
           "I20",
           lived >= ttl * (1 - DRIFT),
-          "lease %d ended after %d of %d ns",
+          "lease %d expired after %d of %d ns",
           number,
           lived,
           ttl);
@@ -188,7 +195,11 @@ final class LeaseRenter extends CallingClient {
             life,
             1,
             answer -> {
-              check("I20", mine != round || answer.getTTL() <= 0, "%d lives after its end", number);
+              check(
+                  "I20",
+                  mine != round || answer.getTTL() <= 0,
+                  "lease %d exists after it expired or was revoked",
+                  number);
               world.count("leases asked for after their end");
             },
             () -> {});

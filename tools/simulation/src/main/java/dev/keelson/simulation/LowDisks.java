@@ -38,7 +38,8 @@ final class LowDisks {
   /** I28: no write is refused for want of room while a majority has had it all the time. */
   void refused() {
     if (areWatched && !isMajorityLow) {
-      throw new SimulationFailure("I28", "a write is refused, and a majority has room");
+      throw new SimulationFailure(
+          "I28", "a write was rejected although a majority has free disk space");
     }
   }
 }

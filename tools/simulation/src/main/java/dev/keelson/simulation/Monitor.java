@@ -150,7 +150,7 @@ final class Monitor {
           "I25",
           now.log.chainAt(kept) == before.log.durableChainAt(kept),
           life,
-          "synced entry %d is not there after the restart, the log ends at %d",
+          "synced entry %d is missing after the restart; the log ends at %d",
           kept,
           now.log.last());
     }
@@ -235,7 +235,7 @@ final class Monitor {
         "I2",
         earlier == null || earlier == candidate,
         life,
-        "votes for %x in term %d, after %x",
+        "voted for %x in term %d after voting for %x",
         candidate,
         term,
         earlier);
@@ -270,8 +270,13 @@ final class Monitor {
     var seen = seen(life);
     var core = life.core();
     var status = core.replica().status();
-    check("I8", status.term() >= seen.term, life, "term falls from %d", seen.term);
-    check("I8", status.commitIndex() >= seen.commit, life, "commit falls from %d", seen.commit);
+    check("I8", status.term() >= seen.term, life, "term decreased from %d", seen.term);
+    check(
+        "I8",
+        status.commitIndex() >= seen.commit,
+        life,
+        "commit index decreased from %d",
+        seen.commit);
     seen.term = status.term();
     followLog(life, seen);
     if (status.role() == Role.LEADER) {
@@ -296,17 +301,17 @@ final class Monitor {
         "I9",
         changed > seen.commit || changed > seen.log.last(),
         life,
-        "entry %d changes, %d is committed",
+        "entry %d changed although the commit index is %d",
         changed,
         seen.commit);
-    check("I9", seen.log.last() >= seen.commit, life, "lost entry %d, committed", seen.commit);
+    check("I9", seen.log.last() >= seen.commit, life, "lost committed entry %d", seen.commit);
     for (long index = changed; index <= seen.log.last(); index++) {
       long term = seen.log.termAt(index);
       check(
           "I3",
           places.isTheSame(index, term, seen.log.chainAt(index)),
           life,
-          "entry %d of term %d is another than elsewhere",
+          "entry %d of term %d differs between members",
           index,
           term);
     }
@@ -318,7 +323,7 @@ final class Monitor {
         "I1",
         earlier == null || earlier == life.id(),
         life,
-        "leads term %d, which %x has led",
+        "is a second leader of term %d, after %x",
         status.term(),
         earlier);
     if (earlier == null) {
@@ -330,7 +335,12 @@ final class Monitor {
       waiting.forEach(action -> action.accept(life.id()));
     }
     for (PeerProgress peer : life.core().progress()) {
-      check("I10", peer.nextIndex() > peer.matchIndex(), life, "next is not past match: %s", peer);
+      check(
+          "I10",
+          peer.nextIndex() > peer.matchIndex(),
+          life,
+          "next index is not above match index: %s",
+          peer);
       var there = members.get(peer.id());
       long durable = durableAt(peer.id());
       // A later leader may have cut entries that this one still counts, but it can commit nothing
@@ -340,7 +350,7 @@ final class Monitor {
           "I10",
           followsAnother || peer.matchIndex() <= durable,
           life,
-          "takes %d for durable at %x, which is %d",
+          "counts entry %d as durable on %x, which has synced only %d",
           peer.matchIndex(),
           peer.id(),
           durable);
@@ -373,7 +383,7 @@ final class Monitor {
             "I5",
             committed.get((int) index).chain == chain,
             life,
-            "commits another entry %d than others",
+            "committed a different entry %d than other members",
             index);
       } else {
         check("I5", index == committedEntries() + 1, life, "commits %d out of order", index);
@@ -401,7 +411,7 @@ final class Monitor {
         "I6",
         holds(before, index, chain) || holds(now, index, chain),
         life,
-        "commits %d, which is durable on no quorum of %s nor of %s",
+        "committed entry %d, which is not durable on a quorum of %s or of %s",
         index,
         before,
         now);
@@ -436,7 +446,8 @@ final class Monitor {
       seen.store = store;
       seen.installed = applied.index();
       unrest.installs(life.id());
-      check("I14", applied.index() <= committedEntries(), life, "installed what is not committed");
+      check(
+          "I14", applied.index() <= committedEntries(), life, "installed an uncommitted snapshot");
     }
     check(
         "I14",
@@ -445,8 +456,17 @@ final class Monitor {
         "applied %d, committed %d",
         applied.index(),
         status.commitIndex());
-    check("I14", isInOwnLog(seen, store.flushedIndex()), life, "flushed what its log may lose");
-    check("I8", applied.index() >= seen.applied, life, "applied falls from %d", seen.applied);
+    check(
+        "I14",
+        isInOwnLog(seen, store.flushedIndex()),
+        life,
+        "flushed entries that are not durable in its WAL");
+    check(
+        "I8",
+        applied.index() >= seen.applied,
+        life,
+        "applied index decreased from %d",
+        seen.applied);
     if (applied.index() > seen.applied) {
       seen.applied = applied.index();
       var earlier = revisionAt.putIfAbsent(applied.index(), store.revision());
@@ -480,7 +500,7 @@ final class Monitor {
         invariant,
         earlier == null || earlier == hash,
         life,
-        "has another state after entry %d than was there before",
+        "state after entry %d differs from the state recorded earlier",
         index);
   }
 

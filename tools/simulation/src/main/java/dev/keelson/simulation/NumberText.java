@@ -18,7 +18,7 @@ final class NumberText {
       try {
         words.add(component.getName() + "=" + component.getAccessor().invoke(numbers));
       } catch (ReflectiveOperationException e) {
-        throw new IllegalStateException("a record tells its components", e);
+        throw new IllegalStateException("failed to access the components of a record", e);
       }
     }
     return String.join(" ", words);
@@ -29,7 +29,7 @@ final class NumberText {
     for (var word : words) {
       int equals = word.indexOf('=');
       if (equals < 0 || values.put(word.substring(0, equals), word.substring(equals + 1)) != null) {
-        throw new IllegalArgumentException("not a name=number, or there twice: " + word);
+        throw new IllegalArgumentException("expected a unique name=number pair: " + word);
       }
     }
     var components = type.getRecordComponents();
@@ -62,6 +62,6 @@ final class NumberText {
     if (type == double.class) {
       return Double.parseDouble(value);
     }
-    throw new IllegalArgumentException(component + " is no number");
+    throw new IllegalArgumentException(component + " is not a number");
   }
 }

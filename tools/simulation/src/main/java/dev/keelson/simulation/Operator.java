@@ -190,10 +190,10 @@ final class Operator implements Client {
               world.log("%s", what);
             }
             case Reply.Refused<R>(var code, var message) -> {
-              require(code != StatusCode.INTERNAL, "is told %s", message);
-              world.count("changes of the members refused");
+              require(code != StatusCode.INTERNAL, "received %s", message);
+              world.count("membership changes rejected");
             }
-            case Reply.Silence<R> _ -> world.count("changes of the members without an answer");
+            case Reply.Silence<R> _ -> world.count("membership changes without a response");
           }
           begin();
         });

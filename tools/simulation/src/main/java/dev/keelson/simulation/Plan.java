@@ -98,7 +98,7 @@ public final class Plan {
     }
     int draws = Integer.parseInt(one(lines, "draws").getFirst());
     if (draws > DRAWS) {
-      throw new IllegalArgumentException("draws " + draws + ", known are up to " + DRAWS);
+      throw new IllegalArgumentException("draws " + draws + "; the highest supported is " + DRAWS);
     }
     var cluster = NumberText.read(Cluster.class, one(lines, "cluster"));
     return new Plan(
@@ -123,7 +123,7 @@ public final class Plan {
 
   private static Fault fault(List<String> words) {
     if (words.size() != 6) {
-      throw new IllegalArgumentException("not a fault: " + String.join(" ", words));
+      throw new IllegalArgumentException("invalid fault: " + String.join(" ", words));
     }
     return new Fault(
         Long.parseLong(words.get(1)),

@@ -82,7 +82,9 @@ final class Recovery {
             .flatMap(member -> member.life().stream())
             .flatMap(life -> Budgets.leftIn(life).stream())
             .toList();
-    return found.isEmpty() && !areAtOneEntry() ? List.of("entries that not all apply") : found;
+    return found.isEmpty() && !areAtOneEntry()
+        ? List.of("some members have not applied all entries")
+        : found;
   }
 
   /**
@@ -181,7 +183,8 @@ final class Recovery {
   }
 
   private String complaint() {
-    var text = new StringBuilder("not well after a minute: " + trial.describe());
+    var text =
+        new StringBuilder("the cluster did not recover within a minute: " + trial.describe());
     for (var member : core) {
       text.append(", ")
           .append(member.name())
@@ -225,7 +228,7 @@ final class Recovery {
     boolean goesOn = world.runUntil(world.timeline().now() + 2 * SECOND);
     for (var member : goesOn ? present() : List.<SimulatedMember>of()) {
       if (member.life().isEmpty() && !member.hasBeenLiedTo()) {
-        throw new SimulationFailure("I25", member.name() + " does not come back");
+        throw new SimulationFailure("I25", member.name() + " did not recover");
       }
     }
   }

@@ -19,7 +19,7 @@ final class ReplacedDisks {
     victim.retire();
     var machine = world.addMachine(victim.url(), victim.name(), "--rejoin=true");
     returned.add(machine);
-    world.log("%s gets the place of %s, with an empty disk", machine.name(), victim.name());
+    world.log("%s replaces %s with an empty disk", machine.name(), victim.name());
     world.timeline().plan(downNanos, machine.actor(), () -> start(machine));
   }
 

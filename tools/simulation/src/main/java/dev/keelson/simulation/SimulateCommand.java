@@ -23,58 +23,63 @@ import picocli.CommandLine.Spec;
 /** Runs seed after seed, and stops at the first that fails. */
 @Command(
     name = "simulate",
-    description = "Runs simulated clusters, one for each seed.",
+    description =
+        "Run deterministic cluster simulations, one per seed, and check their invariants.",
     mixinStandardHelpOptions = true)
 public final class SimulateCommand implements Callable<Integer> {
   private static final double SECOND = 1e9;
   private static final long LONGEST_SEED_SECONDS = 120;
   private static final String SAVED = "tools/simulation/src/test/resources/simulation";
 
-  @Option(names = "--seeds", description = "How many (default: until the time is over).")
+  @Option(names = "--seeds", description = "Number of seeds to run (default: unlimited).")
   private long seeds = Long.MAX_VALUE;
 
-  @Option(names = "--seed", description = "The first one (default: 0).")
+  @Option(names = "--seed", description = "First seed (default: 0).")
   private long first;
 
-  @Option(names = "--minutes", description = "No further seed after this time.")
+  @Option(names = "--minutes", description = "Stop starting new seeds after this many minutes.")
   private double minutes = Double.MAX_VALUE;
 
-  @Option(names = "--events", description = "No further seed after so many events.")
+  @Option(names = "--events", description = "Stop starting new seeds after this many events.")
   private long events = Long.MAX_VALUE;
 
   @Option(
       names = "--at-least",
-      description = "So many seeds, however long they take (default: none).")
+      description = "Minimum number of seeds, regardless of time (default: none).")
   private long atLeast;
 
-  @Option(names = "--threads", description = "Seeds at a time (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--threads",
+      description = "Number of seeds to run in parallel (default: ${DEFAULT-VALUE}).")
   private int threads = 1;
 
   @Option(
       names = "--template",
-      description = "Fill this scenario instead of drawing one: ${COMPLETION-CANDIDATES}.")
+      description = "Use this scenario instead of a random one: ${COMPLETION-CANDIDATES}.")
   private Optional<Template> template = Optional.empty();
 
   @Option(
       names = "--templates",
-      description = "Fill all scenarios in turn, one for each seed, instead of drawing one.")
+      description = "Cycle through all scenarios, one per seed, instead of using random ones.")
   private boolean allTemplates;
 
-  @Option(names = "--run", description = "Run the plan in this file, once.")
+  @Option(names = "--run", description = "Run the plan saved in this file once.")
   private Optional<Path> file = Optional.empty();
 
   @Option(
       names = "--replay",
-      description = "Run one seed in so many twice; both runs must be the same (default: none).")
+      description = "Run every Nth seed twice to check determinism (default: never).")
   private long replayOneIn;
 
-  @Option(names = "--report", description = "Seconds between reports (default: ${DEFAULT-VALUE}).")
+  @Option(
+      names = "--report",
+      description = "Seconds between progress reports (default: ${DEFAULT-VALUE}).")
   private double reportSeconds = 10;
 
-  @Option(names = "--no-shrink", description = "Report a failure with all its faults.")
+  @Option(names = "--no-shrink", description = "Do not minimize the faults of a failed run.")
   private boolean noShrink;
 
-  @Option(names = "--log", description = "Show what the members log.")
+  @Option(names = "--log", description = "Print the members' server logs.")
   private boolean log;
 
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -121,7 +126,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
     try {
       if (!finished.await(LONGEST_SEED_SECONDS, TimeUnit.SECONDS)) {
-        spec.commandLine().getErr().println("a seed does not end");
+        spec.commandLine().getErr().println("timed out waiting for the running seeds to finish");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -133,7 +138,7 @@ public final class SimulateCommand implements Callable<Integer> {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
       // This signal is what ends the process.
-      LoggerFactory.getLogger(SimulateCommand.class).debug("already ending", e);
+      LoggerFactory.getLogger(SimulateCommand.class).debug("shutdown is already in progress", e);
     }
   }
 
@@ -177,7 +182,7 @@ public final class SimulateCommand implements Callable<Integer> {
     var result = Simulation.run(plan);
     boolean again = replayOneIn > 0 && seed % replayOneIn == 0;
     if (again && Simulation.run(plan).hash() != result.hash()) {
-      throw new IllegalStateException("seed " + seed + " is another run the second time");
+      throw new IllegalStateException("seed " + seed + " is not deterministic: its replay differs");
     }
     synchronized (lock) {
       tally.add(result);
@@ -228,7 +233,7 @@ public final class SimulateCommand implements Callable<Integer> {
       failed.ifPresent(result -> fail(out, result));
       broken.ifPresent(cause -> cause.printStackTrace(out));
       if (file.isEmpty()) {
-        out.println("to go on: " + command(next, Optional.empty()));
+        out.println("to continue: " + command(next, Optional.empty()));
       }
       out.flush();
       return failed.isPresent() || broken.isPresent() ? 1 : 0;
@@ -236,7 +241,7 @@ public final class SimulateCommand implements Callable<Integer> {
   }
 
   private String command(long from, Optional<Long> count) {
-    var words = new ArrayList<>(List.of("./keelson simulate"));
+    var words = new ArrayList<>(List.of("./dev simulate"));
     template.ifPresent(chosen -> words.add("--template " + chosen));
     if (allTemplates) {
       words.add("--templates");
@@ -261,9 +266,10 @@ public final class SimulateCommand implements Callable<Integer> {
     var shrunk = noShrink ? result : Simulation.shrink(result);
     var failure = shrunk.failure().orElseThrow();
     out.println(failure.report());
-    out.printf("again, all of it: %s%n", command(result.seed(), Optional.of(1L)));
+    out.printf("to reproduce the full run: %s%n", command(result.seed(), Optional.of(1L)));
     out.printf(
-        "to keep it: %s/%s-%d.run with what it is, what was wrong, and%n%n%s%n",
+        "to add a regression test, save this plan as %s/%s-%d.run with a comment on the"
+            + " bug:%n%n%s%n",
         SAVED, failure.invariant().toLowerCase(Locale.ROOT), result.seed(), shrunk.plan().text());
   }
 }

@@ -286,7 +286,7 @@ public final class SimulatedMember {
       world.count("starts refused before the first");
       world.log("%s may not start yet: %s", name(), String.valueOf(e.getMessage()));
     } else {
-      throw new SimulationFailure("restart", name() + " does not start: " + e.getMessage(), e);
+      throw new SimulationFailure("restart", name() + " failed to start: " + e.getMessage(), e);
     }
   }
 

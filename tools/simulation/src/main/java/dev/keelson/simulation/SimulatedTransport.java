@@ -95,7 +95,7 @@ final class SimulatedTransport implements MemberTransport {
       life.plan(REDIAL_NANOS, () -> life.router().onConnected(by));
       return;
     }
-    throw new SimulationFailure("codec", "a damaged message was taken: " + taken);
+    throw new SimulationFailure("codec", "a corrupt message was accepted: " + taken);
   }
 
   @Override
@@ -107,7 +107,7 @@ final class SimulatedTransport implements MemberTransport {
           try {
             receiver.router().onLeaseQuestions(life.id(), LeaseQuestions.parseFrom(body));
           } catch (InvalidProtocolBufferException e) {
-            throw new SimulationFailure("codec", "lease questions cannot be read", e);
+            throw new SimulationFailure("codec", "failed to parse a lease request", e);
           }
         });
   }
@@ -121,7 +121,7 @@ final class SimulatedTransport implements MemberTransport {
           try {
             receiver.router().onLeaseAnswers(life.id(), LeaseAnswers.parseFrom(body));
           } catch (InvalidProtocolBufferException e) {
-            throw new SimulationFailure("codec", "lease answers cannot be read", e);
+            throw new SimulationFailure("codec", "failed to parse a lease response", e);
           }
         });
   }

@@ -31,7 +31,7 @@ final class Unrest {
 
   /** Checks what was counted since {@link #begin}. */
   void check() {
-    check("stood for election", elections, MAX_ELECTIONS);
+    check("started an election", elections, MAX_ELECTIONS);
     check("took a snapshot", snapshots, MAX_SNAPSHOTS);
   }
 
@@ -40,7 +40,7 @@ final class Unrest {
         (id, count) -> {
           if (count > most) {
             throw new SimulationFailure(
-                "liveness", "%x %s %d times since all is well".formatted(id, what, count));
+                "liveness", "%x %s %d times after the last fault".formatted(id, what, count));
           }
         });
   }

@@ -100,14 +100,14 @@ final class Upgrades {
     if (spoken > lowest) {
       throw new SimulationFailure(
           "I29",
-          "%s speaks version %s, and another member only %s"
+          "%s uses cluster version %s, but another member supports only %s"
               .formatted(
                   life.member().name(), ClusterVersion.text(spoken), ClusterVersion.text(lowest)));
     }
     if (spoken == ClusterVersion.NEWEST) {
       world.count("events in clusters that were upgraded");
     } else if (life.core().store().version().current().isDowngrading()) {
-      world.count("events in clusters that went back");
+      world.count("events in clusters that were downgraded");
     }
   }
 }

@@ -130,7 +130,7 @@ final class WatchClient implements Client {
       if (response.getCompactRevision() > 0) {
         check(
             response.getCompactRevision() > next - 1,
-            "compacted at %d, and wants only %d",
+            "canceled as compacted at %d although it needs revision %d",
             response.getCompactRevision(),
             next);
         next = Math.max(next, response.getCompactRevision());
@@ -154,7 +154,7 @@ final class WatchClient implements Client {
       return;
     }
     long first = response.getEvents(0).getKv().getModRevision();
-    check(first > before, "hears of %d after a header of %d", first, before);
+    check(first > before, "received revision %d after a header with revision %d", first, before);
     int at = 0;
     while (at < response.getEventsCount()) {
       long revision = response.getEvents(at).getKv().getModRevision();
@@ -163,7 +163,7 @@ final class WatchClient implements Client {
       // The rest of a revision may come in the next response of a fragmented answer.
       check(
           at + expected.size() <= response.getEventsCount() || response.getFragment(),
-          "revision %d comes in parts",
+          "revision %d was split across responses",
           revision);
       int count = Math.min(expected.size(), response.getEventsCount() - at);
       for (int i = 0; i < count; i++) {
@@ -177,10 +177,10 @@ final class WatchClient implements Client {
 
   /** Checks that every change before this revision was delivered. */
   private void covers(long revision) {
-    check(revision >= next, "goes back to %d from %d", revision, next);
+    check(revision >= next, "revision decreased to %d from %d", revision, next);
     check(
         revision <= world.chronicle().revision() + 1,
-        "hears of %d, the newest is %d",
+        "received revision %d, but the newest is %d",
         revision,
         world.chronicle().revision());
     for (long between = next; between < revision; between++) {
@@ -215,11 +215,11 @@ final class WatchClient implements Client {
               case Change.Delete _ ->
                   event.getType() == dev.keelson.api.mvccpb.Event.EventType.DELETE;
             };
-    check(equal, "is told %s instead of %s", event, change);
+    check(equal, "received %s, expected %s", event, change);
     if (previous) {
       follows(change, event);
     } else {
-      check(!event.hasPrevKv(), "did not ask for what was before %s", event);
+      check(!event.hasPrevKv(), "received an unrequested prev_kv for %s", event);
     }
   }
 
@@ -231,7 +231,7 @@ final class WatchClient implements Client {
     if (!event.hasPrevKv()) {
       check(
           stood.isEmpty() || before < world.chronicle().compacted(),
-          "is not told what was before %s: %s",
+          "received no prev_kv for %s, expected %s",
           event,
           stood);
       return;
@@ -245,11 +245,11 @@ final class WatchClient implements Client {
             && told.getCreateRevision() == stood.getFirst().createRevision()
             && told.getVersion() == stood.getFirst().version()
             && told.getLease() == stood.getFirst().lease(),
-        "is told that %s was before %s, where there was %s",
+        "received prev_kv %s for %s, expected %s",
         told,
         event,
         stood);
-    world.count("watch events with what was before");
+    world.count("watch events with prev_kv");
   }
 
   @Override

@@ -256,7 +256,8 @@ public final class World {
   boolean runUntil(long nanos) {
     while (!beyondThePromise && timeline.step(nanos)) {
       if (timeline.happened() > MAX_EVENTS) {
-        throw new SimulationFailure("liveness", "no end after " + MAX_EVENTS + " events");
+        throw new SimulationFailure(
+            "liveness", "the run did not finish after " + MAX_EVENTS + " events");
       }
     }
     return !beyondThePromise;

@@ -33,7 +33,7 @@ class SimulateCommandTest {
         .contains("faults: ")
         .contains("1 replayed")
         .contains("0 failed")
-        .contains("to go on: ./keelson simulate --seed 9 --replay 8 --threads 2");
+        .contains("to continue: ./dev simulate --seed 9 --replay 8 --threads 2");
   }
 
   @Test

@@ -80,7 +80,8 @@ class TemplateTest {
           List.of("founders of a grown cluster wiped", "members that exited to rejoin");
       case LOW_DISKS -> List.of("members that stood aside");
       case ROLLING_UPGRADE ->
-          List.of("events in clusters that were upgraded", "events in clusters that went back");
+          List.of(
+              "events in clusters that were upgraded", "events in clusters that were downgraded");
       case LOST_QUORUM -> List.of("clusters recovered on a survivor");
       case REFUSED_CERTIFICATES ->
           List.of(
@@ -92,7 +93,8 @@ class TemplateTest {
       case WIPED_DISK -> List.of("starts refused on a wiped disk");
       case LYING_DISK -> List.of("starts refused after the disk had lied");
       case QUOTA ->
-          List.of("stores closed by an alarm", "stores opened", "writes refused for want of room");
+          List.of(
+              "stores closed by an alarm", "stores opened", "writes rejected for lack of space");
       case RIGHTS ->
           List.of(
               "rights taken away",

@@ -17,7 +17,7 @@ class UnrestTest {
 
     unrest.stands(1);
 
-    assertThatThrownBy(unrest::check).hasMessageContaining("1 stood for election 6 times");
+    assertThatThrownBy(unrest::check).hasMessageContaining("1 started an election 6 times");
   }
 
   @Test

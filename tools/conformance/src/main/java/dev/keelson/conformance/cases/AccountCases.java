@@ -28,62 +28,126 @@ public final class AccountCases {
   private AccountCases() {}
 
   public static List<Case> cases() {
-    return Stream.of(
-            Case.of("OPS-1", "a fresh store has it off", SignedIn.off(AccountCases::fresh))
-                .tagged(Tag.NOT_ON_3_4, Tag.FRESH_MEMBER),
-            Case.of("OPS-2", "nothing is on without root", SignedIn.off(AccountCases::noRoot)),
-            Case.of("OPS-3", "nothing is on without its role", SignedIn.off(AccountCases::noRole)),
-            Case.of("OPS-4", "the role needs no record", SignedIn.off(AccountCases::noRecord)),
-            Case.of("OPS-5", "switching on twice", SignedIn.on(AccountCases::enableAgain)),
-            Case.of("OPS-6", "switching off is one step", SignedIn.on(AccountCases::disable))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-7", "no token counts while off", SignedIn.off(AccountCases::anyToken))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-8", "nobody signs in while off", SignedIn.off(AccountCases::loginWhenOff)),
-            Case.of("OPS-9", "everything is open while off", SignedIn.off(AccountCases::open)),
-            Case.of("OPS-10", "each change is one step", SignedIn.off(AccountCases::steps))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-11", "a role held already", SignedIn.off(AccountCases::roleAgain))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of(
-                    "OPS-12",
-                    "a permission granted already",
-                    SignedIn.off(AccountCases::grantAgain))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-13", "what fails is no step", SignedIn.off(AccountCases::failure))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-14", "keys do not notice", SignedIn.off(AccountCases::storeRevision)),
-            Case.of("OPS-15", "names must not be empty", SignedIn.off(AccountCases::emptyNames)),
-            Case.of("OPS-16", "names are taken once", SignedIn.off(AccountCases::takenNames)),
-            Case.of("OPS-17", "an empty password is one", SignedIn.on(AccountCases::emptyPassword)),
-            Case.of("OPS-18", "users without password", SignedIn.on(AccountCases::noPassword)),
-            Case.of("OPS-19", "a client's hash does not count", SignedIn.on(AccountCases::ownHash)),
-            Case.of("OPS-20", "but for a change", SignedIn.on(AccountCases::changeToHash))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-21", "neither password nor hash", SignedIn.on(AccountCases::changeToNone))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-22", "what is no base64", SignedIn.on(AccountCases::badHash))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-23", "73 bytes are too many", SignedIn.off(AccountCases::tooLong))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-24", "unknown users", SignedIn.off(AccountCases::unknownUser)),
-            Case.of("OPS-25", "unknown roles", SignedIn.off(AccountCases::unknownRole)),
-            Case.of("OPS-26", "a role not held", SignedIn.off(AccountCases::notHeld)),
-            Case.of("OPS-27", "root stays while it counts", SignedIn.on(AccountCases::keepRoot)),
-            Case.of("OPS-28", "names come in order", SignedIn.off(AccountCases::order)),
-            Case.of("OPS-29", "a deleted role is nobody's", SignedIn.off(AccountCases::deleteRole)),
-            Case.of("OPS-30", "what root's role allows", SignedIn.off(AccountCases::rootRole))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-31", "a grant of nothing", SignedIn.off(AccountCases::noPermission))
-                .tagged(Tag.NOT_ON_3_4, Tag.CRASHES_3_4),
-            Case.of("OPS-32", "ranges without keys", SignedIn.off(AccountCases::badRanges))
-                .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-33", "only what was granted goes", SignedIn.off(AccountCases::partRange)),
-            Case.of("OPS-34", "a grant replaces another", SignedIn.on(AccountCases::replace)),
-            Case.of("OPS-35", "the role makes the root", SignedIn.on(AccountCases::otherRoot)))
+    return Stream.of(enabling(), revisions(), usersAndRoles())
+        .flatMap(cases -> cases)
         .map(one -> one.is(Tag.FRESH_MEMBER) ? one : one.tagged(Tag.WHOLE_STORE))
         .map(one -> one.tagged(Tag.USERS))
         .toList();
+  }
+
+  private static Stream<Case> enabling() {
+    return Stream.of(
+        Case.of(
+                "OPS-1",
+                "authentication is disabled in a new store",
+                SignedIn.off(AccountCases::fresh))
+            .tagged(Tag.NOT_ON_3_4, Tag.FRESH_MEMBER),
+        Case.of(
+            "OPS-2",
+            "enabling authentication requires the root user",
+            SignedIn.off(AccountCases::noRoot)),
+        Case.of(
+            "OPS-3",
+            "enabling authentication requires the root role",
+            SignedIn.off(AccountCases::noRole)),
+        Case.of(
+            "OPS-4",
+            "the root role does not have to be created",
+            SignedIn.off(AccountCases::noRecord)),
+        Case.of("OPS-5", "enabling authentication twice", SignedIn.on(AccountCases::enableAgain)),
+        Case.of(
+                "OPS-6",
+                "disabling authentication increments the auth revision once",
+                SignedIn.on(AccountCases::disable))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of(
+                "OPS-7",
+                "tokens are ignored while authentication is disabled",
+                SignedIn.off(AccountCases::anyToken))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of(
+            "OPS-8",
+            "login fails while authentication is disabled",
+            SignedIn.off(AccountCases::loginWhenOff)),
+        Case.of(
+            "OPS-9",
+            "all calls are allowed while authentication is disabled",
+            SignedIn.off(AccountCases::open)));
+  }
+
+  private static Stream<Case> revisions() {
+    return Stream.of(
+        Case.of(
+                "OPS-10",
+                "each change increments the auth revision once",
+                SignedIn.off(AccountCases::steps))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-11", "granting a role twice", SignedIn.off(AccountCases::roleAgain))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-12", "granting a permission twice", SignedIn.off(AccountCases::grantAgain))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of(
+                "OPS-13",
+                "a failed change keeps the auth revision",
+                SignedIn.off(AccountCases::failure))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of(
+            "OPS-14",
+            "auth changes keep the store revision",
+            SignedIn.off(AccountCases::storeRevision)));
+  }
+
+  private static Stream<Case> usersAndRoles() {
+    return Stream.of(
+        Case.of("OPS-15", "names must not be empty", SignedIn.off(AccountCases::emptyNames)),
+        Case.of("OPS-16", "names are unique", SignedIn.off(AccountCases::takenNames)),
+        Case.of("OPS-17", "an empty password is valid", SignedIn.on(AccountCases::emptyPassword)),
+        Case.of("OPS-18", "users without password", SignedIn.on(AccountCases::noPassword)),
+        Case.of(
+            "OPS-19",
+            "a client-supplied password hash is ignored",
+            SignedIn.on(AccountCases::ownHash)),
+        Case.of(
+                "OPS-20",
+                "a password change accepts a client-supplied hash",
+                SignedIn.on(AccountCases::changeToHash))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-21", "neither password nor hash", SignedIn.on(AccountCases::changeToNone))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-22", "a password hash that is not base64", SignedIn.on(AccountCases::badHash))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-23", "a 73-byte password is too long", SignedIn.off(AccountCases::tooLong))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-24", "unknown users", SignedIn.off(AccountCases::unknownUser)),
+        Case.of("OPS-25", "unknown roles", SignedIn.off(AccountCases::unknownRole)),
+        Case.of(
+            "OPS-26",
+            "revoking a role that the user does not have",
+            SignedIn.off(AccountCases::notHeld)),
+        Case.of(
+            "OPS-27",
+            "root is protected while authentication is enabled",
+            SignedIn.on(AccountCases::keepRoot)),
+        Case.of("OPS-28", "names are listed in order", SignedIn.off(AccountCases::order)),
+        Case.of(
+            "OPS-29",
+            "a deleted role is revoked from all users",
+            SignedIn.off(AccountCases::deleteRole)),
+        Case.of("OPS-30", "permissions of the root role", SignedIn.off(AccountCases::rootRole))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of("OPS-31", "a grant without a permission", SignedIn.off(AccountCases::noPermission))
+            .tagged(Tag.NOT_ON_3_4, Tag.CRASHES_3_4),
+        Case.of("OPS-32", "ranges without keys", SignedIn.off(AccountCases::badRanges))
+            .tagged(Tag.NOT_ON_3_4),
+        Case.of(
+            "OPS-33",
+            "only a granted permission can be revoked",
+            SignedIn.off(AccountCases::partRange)),
+        Case.of("OPS-34", "a grant replaces another", SignedIn.on(AccountCases::replace)),
+        Case.of(
+            "OPS-35",
+            "the root role makes a user an administrator",
+            SignedIn.on(AccountCases::otherRoot)));
   }
 
   private static void fresh(Store store, Keys keys) {

@@ -26,14 +26,15 @@ public final class AlarmCases {
   public static List<Case> cases() {
     return List.of(
             Case.onStage("265", "an alarm survives a restart", AlarmCases::restart),
-            Case.of("266", "an alarm of a member nobody knows", AlarmCases::stranger),
-            Case.of("267", "activating no alarm does nothing", AlarmCases::activateNone)
+            Case.of("266", "an alarm for an unknown member", AlarmCases::stranger),
+            Case.of("267", "activating alarm type NONE does nothing", AlarmCases::activateNone)
                 .tagged(Tag.NOT_ON_3_4),
-            Case.of("268", "corruption forbids changes alone", AlarmCases::corrupt),
-            Case.of("269", "no lease ends while corrupt", AlarmCases::leaseWaits).tagged(Tag.SLOW),
-            Case.of("270", "the query's filters", AlarmCases::query),
-            Case.of("280", "nested reads are held for changes", AlarmCases::nestedRead),
-            Case.of("281", "corruption is told before lack of space", AlarmCases::both))
+            Case.of("268", "a CORRUPT alarm blocks only writes", AlarmCases::corrupt),
+            Case.of("269", "no lease expires during a CORRUPT alarm", AlarmCases::leaseWaits)
+                .tagged(Tag.SLOW),
+            Case.of("270", "filters of an alarm query", AlarmCases::query),
+            Case.of("280", "nested reads count as writes", AlarmCases::nestedRead),
+            Case.of("281", "CORRUPT is reported before NOSPACE", AlarmCases::both))
         .stream()
         .map(one -> one.tagged(Tag.FRESH_MEMBER))
         .toList();
@@ -66,7 +67,7 @@ public final class AlarmCases {
     Expect.isTrue(
         store.status().getErrorsList().stream()
             .anyMatch(text -> text.contains("memberID:123") && text.contains("alarm:NOSPACE")),
-        "the status tells of the alarm");
+        "the status reports the alarm");
     Expect.equal(
         List.of(Alarms.of(123, AlarmType.NOSPACE)),
         alarms.deactivate(123, AlarmType.NOSPACE).getAlarmsList(),

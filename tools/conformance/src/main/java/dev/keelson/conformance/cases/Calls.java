@@ -25,7 +25,7 @@ final class Calls {
       }
       throw new IllegalStateException(e);
     } catch (TimeoutException e) {
-      throw new CaseFailure("no answer in " + AT_MOST_SECONDS + " s");
+      throw new CaseFailure("no response within " + AT_MOST_SECONDS + " s");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CaseFailure("interrupted");
@@ -37,7 +37,7 @@ final class Calls {
     long end = System.nanoTime() + Duration.ofSeconds(AT_MOST_SECONDS).toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
-        throw new CaseFailure("not within " + AT_MOST_SECONDS + " s: " + what);
+        throw new CaseFailure("condition not met within " + AT_MOST_SECONDS + " s: " + what);
       }
       pause(Duration.ofMillis(10));
     }

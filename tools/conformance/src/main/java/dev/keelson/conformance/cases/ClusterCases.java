@@ -28,11 +28,12 @@ public final class ClusterCases {
             Case.onStage("63", "a follower sees what was acknowledged", ClusterCases::follower),
             Case.onStage("157", "the hash is equal on all members", ClusterCases::sameHash),
             Case.onStage("235", "a lease is known everywhere at once", ClusterCases::leases),
-            Case.onStage("275", "only the leader gives leadership away", ClusterCases::moveLeader),
+            Case.onStage(
+                "275", "only the leader can transfer leadership", ClusterCases::moveLeader),
             // These move the leadership: not in a cluster that others use.
-            Case.onStage("207", "a watch outlives the leader it began under", ClusterCases::watch)
+            Case.onStage("207", "a watch survives a leader change", ClusterCases::watch)
                 .tagged(Tag.WHOLE_STORE),
-            Case.onStage("236", "a leader change makes leases no shorter", ClusterCases::renewal)
+            Case.onStage("236", "a leader change does not shorten leases", ClusterCases::renewal)
                 .tagged(Tag.WHOLE_STORE))
         .stream()
         .map(one -> one.tagged(Tag.CLUSTER))

@@ -24,28 +24,43 @@ public final class CompactionCases {
     return List.of(
         Case.of("143", "compacting again is refused", CompactionCases::again)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("144", "compacting the future is refused", CompactionCases::future)
+        Case.of("144", "compacting a future revision is refused", CompactionCases::future)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("145", "compacting to now keeps what is", CompactionCases::toNow)
+        Case.of(
+                "145",
+                "compacting to the current revision keeps current values",
+                CompactionCases::toNow)
             .tagged(Tag.WHOLE_STORE),
         Case.of("146", "compacting to 0 and below", CompactionCases::toZero)
             .tagged(Tag.FRESH_MEMBER),
         Case.of("147", "a compaction's header has the revision", CompactionCases::header)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("148", "the version at the floor stays", CompactionCases::floorStays)
+        Case.of(
+                "148",
+                "the version at the compaction revision is kept",
+                CompactionCases::floorStays)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("149", "a key deleted at the floor is absent", CompactionCases::deletedAtFloor)
+        Case.of(
+                "149",
+                "a key deleted at the compaction revision is absent",
+                CompactionCases::deletedAtFloor)
             .tagged(Tag.WHOLE_STORE),
         Case.of("152", "compacting physically twice is refused", CompactionCases::physicalTwice)
             .tagged(Tag.WHOLE_STORE),
-        Case.onStage("153", "the floor survives a restart", CompactionCases::restart)
+        Case.onStage("153", "the compaction revision survives a restart", CompactionCases::restart)
             .tagged(Tag.FRESH_MEMBER),
-        Case.of("154", "a period of history stays", CompactionCases::periodic)
+        Case.of("154", "periodic compaction keeps its retention period", CompactionCases::periodic)
             .withFlags("--auto-compaction-mode=periodic", "--auto-compaction-retention=5s")
             .tagged(Tag.SLOW),
-        Case.of("156", "HashKV tells the floor and keeps to it", CompactionCases::hashBounds)
+        Case.of(
+                "156",
+                "HashKV reports and respects the compaction revision",
+                CompactionCases::hashBounds)
             .tagged(Tag.FRESH_MEMBER),
-        Case.of("156-floor", "HashKV at the floor is answered", CompactionCases::hashAtFloor)
+        Case.of(
+                "156-floor",
+                "HashKV works at the compaction revision",
+                CompactionCases::hashAtFloor)
             .tagged(Tag.WHOLE_STORE, Tag.NOT_ON_3_4),
         Case.of("158", "the hash of a known history", CompactionCases::knownHash)
             .tagged(Tag.FRESH_MEMBER));
@@ -107,7 +122,8 @@ public final class CompactionCases {
   private static void future(Store store, Keys keys) {
     long now = store.put(keys.put("a", "1")).getHeader().getRevision();
     Expect.error(EtcdError.FUTURE_REV, () -> store.compact(now + 1));
-    Expect.equal(1, store.range(keys.get("a").setRevision(now)).getCount(), "count at now");
+    Expect.equal(
+        1, store.range(keys.get("a").setRevision(now)).getCount(), "count at the current revision");
   }
 
   private static void toNow(Store store, Keys keys) {
@@ -115,7 +131,10 @@ public final class CompactionCases {
     long now = store.put(keys.put("b", "1")).getHeader().getRevision();
     store.compact(now);
     Expect.equal(2, store.range(keys.everything()).getCount(), "count, latest");
-    Expect.equal(2, store.range(keys.everything().setRevision(now)).getCount(), "count at now");
+    Expect.equal(
+        2,
+        store.range(keys.everything().setRevision(now)).getCount(),
+        "count at the current revision");
   }
 
   private static void toZero(Store store, Keys keys) {
@@ -155,7 +174,7 @@ public final class CompactionCases {
     Expect.equal(
         "b",
         store.range(keys.get("b").setRevision(gone)).getKvs(0).getValue().toStringUtf8(),
-        "b at the floor");
+        "b at the compaction revision");
   }
 
   private static void physicalTwice(Store store, Keys keys) {
@@ -177,7 +196,7 @@ public final class CompactionCases {
     Expect.equal(
         "a",
         restarted.range(keys.get("a").setRevision(floor)).getKvs(0).getValue().toStringUtf8(),
-        "value at the floor");
+        "value at the compaction revision");
   }
 
   private static void hashBounds(Store store, Keys keys) {

@@ -22,17 +22,19 @@ public final class CompareCases {
   public static List<Case> cases() {
     return List.of(
         Case.of("98", "an absent key compares as zero", CompareCases::absentIsZero),
-        Case.of("99", "the value of an absent key never compares", CompareCases::absentValue),
+        Case.of("99", "a value comparison fails for an absent key", CompareCases::absentValue),
         Case.of("100", "an unset operand is the empty value", CompareCases::unsetOperand),
-        Case.of("101", "every key of a range must satisfy", CompareCases::everyKey),
+        Case.of("101", "a range comparison must hold for every key", CompareCases::everyKey),
         Case.of("102", "an empty range compares as an absent key", CompareCases::emptyRange),
         Case.of("103", "a reversed range compares as an absent key", CompareCases::reversed),
         Case.of("104", "a compare may have no upper bound", CompareCases::noUpperBound)
             .tagged(Tag.WHOLE_STORE),
         Case.of("105", "an operand of another kind is zero", CompareCases::otherOperand),
-        Case.of("106", "unknown numbers compare as told", CompareCases::unknownNumbers),
-        Case.of("108", "one false compare fails all", CompareCases::conjunction),
-        Case.of("138", "each level answers for its own compare", CompareCases::tenLevels),
+        Case.of("106", "comparisons with unknown enum values", CompareCases::unknownNumbers),
+        Case.of(
+            "108", "one false comparison selects the failure branch", CompareCases::conjunction),
+        Case.of(
+            "138", "each nesting level reports its own comparison result", CompareCases::tenLevels),
         Case.of("142", "compare and header agree on a racing put", CompareCases::racingPut),
         Case.of("286", "of two creators exactly one wins", CompareCases::twoCreators));
   }

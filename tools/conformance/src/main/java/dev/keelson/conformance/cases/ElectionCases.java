@@ -37,7 +37,7 @@ public final class ElectionCases {
         Case.of("254", "only the leader proclaims", ElectionCases::proclaim),
         Case.of("255", "resigning lets the next one win", ElectionCases::resign),
         Case.of("256", "an observer sees each leader and value", ElectionCases::observe),
-        Case.of("257", "a candidate that leaves takes its key away", ElectionCases::deadline));
+        Case.of("257", "a canceled candidate's key is deleted", ElectionCases::deadline));
   }
 
   private static void noLeader(Store store, Keys keys) {

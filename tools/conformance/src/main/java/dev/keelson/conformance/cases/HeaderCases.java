@@ -31,7 +31,7 @@ public final class HeaderCases {
         Case.of("2", "the first put gets revision 2", HeaderCases::firstPut)
             .tagged(Tag.FRESH_MEMBER),
         Case.of("3", "putting the same value is a change", HeaderCases::sameValue),
-        Case.of("4", "a delete ends a key's life", HeaderCases::newLife),
+        Case.of("4", "a delete resets a key's version and creation revision", HeaderCases::newLife),
         Case.of("5", "deleting nothing takes no revision", HeaderCases::deleteNothing),
         Case.of("6", "an empty txn succeeds without a revision", HeaderCases::emptyTxn),
         Case.of("7", "a failed compare without else changes nothing", HeaderCases::emptyElse),
@@ -41,8 +41,11 @@ public final class HeaderCases {
         Case.of("11", "deleting nothing in a txn keeps the revision", HeaderCases::innerNothing),
         Case.of("12", "a delete after a put shows the new revision", HeaderCases::innerDelete),
         Case.of("13", "a nested response has revision 0", HeaderCases::nestedHeader),
-        Case.of("14", "inner headers carry the revision alone", HeaderCases::innerIds),
-        Case.of("15", "a read of the past shows today's revision", HeaderCases::readOfThePast),
+        Case.of("14", "inner headers carry only the revision", HeaderCases::innerIds),
+        Case.of(
+            "15",
+            "a historical read has the current revision in its header",
+            HeaderCases::readOfThePast),
         Case.of("16", "a member list has no revision", HeaderCases::memberList),
         Case.of("17-compact", "compaction takes no revision", HeaderCases::compactionKeepsRevision)
             .tagged(Tag.WHOLE_STORE),
@@ -229,7 +232,7 @@ public final class HeaderCases {
     Expect.isTrue(list.getHeader().getMemberId() != 0, "member_id is set");
     Expect.isTrue(
         list.getMembersList().stream().anyMatch(m -> m.getID() == list.getHeader().getMemberId()),
-        "the answering member is in its list");
+        "the responding member is in its member list");
   }
 
   private static void compactionKeepsRevision(Store store, Keys keys) {

@@ -35,10 +35,13 @@ public final class KubernetesCases {
         Case.of("K8S-race", "writers of one object", KubernetesCases::race),
         Case.of("K8S-list", "a list in pages at one revision", KubernetesCases::pages),
         Case.of("K8S-count", "a count of a prefix", KubernetesCases::count),
-        Case.of("K8S-revision", "a read of what is not there", KubernetesCases::newestRevision),
+        Case.of("K8S-revision", "a read of a missing key", KubernetesCases::newestRevision),
         Case.of("K8S-compact", "the compaction mark", KubernetesCases::compactionMark)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("K8S-version", "the version that switches features on", KubernetesCases::version)
+        Case.of(
+                "K8S-version",
+                "the reported version enables API server features",
+                KubernetesCases::version)
             .tagged(Tag.NOT_ON_3_4));
   }
 
@@ -231,7 +234,7 @@ public final class KubernetesCases {
     Expect.isTrue(
         minor > 5 || (minor == 5 && patch >= 13) || (minor == 4 && patch >= 31),
         "progress requests are used with " + store.status().getVersion());
-    Expect.isTrue(store.status().getDbSize() > 0, "the size of the store is told");
+    Expect.isTrue(store.status().getDbSize() > 0, "the store size is reported");
   }
 
   private static Txn updateIf(Keys keys, long revision, String value) {

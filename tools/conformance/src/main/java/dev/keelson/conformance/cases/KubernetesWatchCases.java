@@ -26,15 +26,21 @@ public final class KubernetesWatchCases {
   public static List<Case> cases() {
     return List.of(
         Case.of("K8S-watch", "a list, then a watch from it", KubernetesWatchCases::listAndWatch),
-        Case.of("K8S-prev", "prev_kv just above the floor", KubernetesWatchCases::previous)
+        Case.of(
+                "K8S-prev",
+                "prev_kv just above the compaction revision",
+                KubernetesWatchCases::previous)
             .tagged(Tag.WHOLE_STORE),
         Case.of("K8S-progress", "progress never overtakes an event", KubernetesWatchCases::progress)
             .tagged(Tag.RANDOM_ON_3_4),
         Case.of("K8S-lease", "one lease for a thousand events", KubernetesWatchCases::leaseReuse),
-        Case.of("K8S-connections", "a connection a type", KubernetesWatchCases::connections),
+        Case.of(
+            "K8S-connections",
+            "one connection per resource type",
+            KubernetesWatchCases::connections),
         Case.of("K8S-watchers", "ten thousand watchers on a stream", KubernetesWatchCases::many),
-        Case.of("K8S-storm", "thousands of streams that come and go", KubernetesWatchCases::storm),
-        Case.onStage("K8S-restart", "the store goes and comes back", KubernetesWatchCases::restart)
+        Case.of("K8S-storm", "thousands of short-lived streams", KubernetesWatchCases::storm),
+        Case.onStage("K8S-restart", "the store restarts", KubernetesWatchCases::restart)
             .tagged(Tag.FRESH_MEMBER));
   }
 

@@ -21,9 +21,9 @@ public final class LearnerCases {
 
   public static List<Case> cases() {
     return List.of(
-            Case.onStage("64", "a learner reads what is its own only", LearnerCases::range),
-            Case.onStage("80", "a learner streams no range", LearnerCases::rangeStream),
-            Case.onStage("209", "a learner watches nothing", LearnerCases::watch))
+            Case.onStage("64", "a learner serves only serializable reads", LearnerCases::range),
+            Case.onStage("80", "a learner rejects RangeStream", LearnerCases::rangeStream),
+            Case.onStage("209", "a learner rejects watches", LearnerCases::watch))
         .stream()
         // 3.4 refuses with another code, and has no RangeStream.
         .map(one -> one.tagged(Tag.FRESH_MEMBER, Tag.SLOW, Tag.NOT_ON_3_4))

@@ -33,25 +33,25 @@ public final class LeaseCases {
   public static List<Case> cases() {
     return List.of(
         // It depends on the election timeout, which is the default here.
-        Case.of("215", "the least TTL is two seconds", LeaseCases::leastTtl)
+        Case.of("215", "the minimum TTL is two seconds", LeaseCases::leastTtl)
             .tagged(Tag.FRESH_MEMBER),
         Case.of("216", "ids are picked by the server or given", LeaseCases::ids),
-        Case.of("217", "the largest TTL", LeaseCases::largestTtl),
+        Case.of("217", "the maximum TTL", LeaseCases::largestTtl),
         Case.of("218", "an id in use is refused", LeaseCases::idInUse),
         Case.of("219", "revoking an unknown lease", LeaseCases::revokeUnknown),
         Case.of("220", "revoking deletes the keys in one revision", LeaseCases::revoke),
         Case.of("221", "revoking without keys takes no revision", LeaseCases::revokeEmpty),
-        Case.of("222", "renewals are answered in order", LeaseCases::keepAlive),
-        Case.of("223", "time to live of known and unknown", LeaseCases::timeToLive),
+        Case.of("222", "renewal responses arrive in order", LeaseCases::keepAlive),
+        Case.of("223", "TimeToLive of known and unknown leases", LeaseCases::timeToLive),
         Case.of("228", "a key moves to the lease of its last put", LeaseCases::moves),
         Case.of("229", "a put without lease detaches", LeaseCases::detaches),
-        Case.of("230", "a new life has no lease", LeaseCases::newLife),
+        Case.of("230", "a recreated key has no lease", LeaseCases::newLife),
         Case.of("231", "an id may be granted again", LeaseCases::grantedAgain),
         Case.of("232", "attachments made in one txn", LeaseCases::inTxn),
         Case.of("233", "the list of leases", LeaseCases::list),
         Case.onStage("234", "leases survive a restart", LeaseCases::restart)
             .tagged(Tag.FRESH_MEMBER),
-        Case.of("240", "the past keeps the id of a lease that is gone", LeaseCases::past));
+        Case.of("240", "history keeps the ID of a revoked lease", LeaseCases::past));
   }
 
   private static void leastTtl(Store store, Keys keys) {

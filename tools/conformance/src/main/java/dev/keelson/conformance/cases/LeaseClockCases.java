@@ -32,8 +32,8 @@ public final class LeaseClockCases {
 
   public static List<Case> cases() {
     return List.of(
-            Case.of("224", "a lease runs out, never early", inTime(LeaseClockCases::runsOut)),
-            Case.of("225", "each lease is a revision of its own", inTime(LeaseClockCases::two)),
+            Case.of("224", "a lease expires, and never early", inTime(LeaseClockCases::runsOut)),
+            Case.of("225", "each lease expires in its own revision", inTime(LeaseClockCases::two)),
             Case.of("226", "a renewed lease stays", inTime(LeaseClockCases::renewed)),
             Case.of(
                 "227", "late renewals are all or nothing", inTime(LeaseClockCases::lateRenewal)))
@@ -134,7 +134,7 @@ public final class LeaseClockCases {
       Expect.equal(
           Set.of(last + 1, last + 2),
           Set.copyOf(revisions.values()),
-          "revisions of the leases' ends");
+          "revisions of the lease expiries");
       Expect.equal(last + 2, store.revision(), "revision afterwards");
     }
   }

@@ -20,11 +20,14 @@ public final class LeasedKeyCases {
 
   public static List<Case> cases() {
     return List.of(
-        Case.of("38", "keys only leaves out the lease too", LeasedKeyCases::keysOnly)
+        Case.of("38", "keys_only also omits the lease", LeasedKeyCases::keysOnly)
             .tagged(Tag.NOT_ON_3_4),
         Case.of("81-lease", "prev_kv has the old lease", LeasedKeyCases::previous),
         Case.of("88", "ignore_lease keeps the lease", LeasedKeyCases::ignoreLease),
-        Case.of("89", "ignore_value alone drops the lease", LeasedKeyCases::ignoreValue),
+        Case.of(
+            "89",
+            "ignore_value without ignore_lease detaches the lease",
+            LeasedKeyCases::ignoreValue),
         Case.of("90-lease", "both ignore flags keep value and lease", LeasedKeyCases::touch),
         Case.of("107", "a compare reads the lease", LeasedKeyCases::compareLease));
   }

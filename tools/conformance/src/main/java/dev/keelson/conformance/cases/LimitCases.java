@@ -28,8 +28,8 @@ public final class LimitCases {
   public static List<Case> cases() {
     return List.of(
         Case.of("271", "the largest value that fits", LimitCases::largestValue),
-        Case.of("272", "a message no server reads", LimitCases::largestMessage),
-        Case.of("273", "reads are not held to a proposal's size", LimitCases::largeTxn),
+        Case.of("272", "a message above the gRPC size limit", LimitCases::largestMessage),
+        Case.of("273", "the proposal size limit does not apply to reads", LimitCases::largeTxn),
         Case.of("274", "a delete with a key too large", LimitCases::largeDelete),
         Case.of("289", "128 levels of nesting and no more", LimitCases::deepest));
   }

@@ -29,13 +29,13 @@ public final class LockCases {
   public static List<Case> cases() {
     return List.of(
         Case.of("241", "a lock is a key named after its lease", LockCases::keyName),
-        Case.of("242", "locking again answers the same at once", LockCases::again),
+        Case.of("242", "locking again returns the same key immediately", LockCases::again),
         Case.of("243", "waiters are served in their order", LockCases::order),
-        Case.of("244", "a waiter that leaves takes its key away", LockCases::deadline),
-        Case.of("245", "what cannot be locked and unlocked", LockCases::refusals),
+        Case.of("244", "a canceled waiter's key is deleted", LockCases::deadline),
+        Case.of("245", "invalid lock and unlock requests", LockCases::refusals),
         Case.of("246", "without a lease the server grants one", LockCases::noLease),
         Case.of("247", "a negative lease in a name", LockCases::negativeLease),
-        Case.of("248", "a waiter without a lease is told so", LockCases::waiterExpires)
+        Case.of("248", "a waiter that loses its lease gets an error", LockCases::waiterExpires)
             .tagged(Tag.NOT_ON_3_4),
         Case.of("249", "a lost lease hands the lock over", LockCases::ownerExpires),
         Case.of("250", "a name waits for names below it", LockCases::namesBelow),

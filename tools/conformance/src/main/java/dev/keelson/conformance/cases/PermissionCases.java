@@ -40,40 +40,70 @@ public final class PermissionCases {
 
   public static List<Case> cases() {
     return Stream.of(
-            on("OPS-62", "a range is granted whole", PermissionCases::range),
-            on("OPS-63", "roles are joined", PermissionCases::joined),
+            on("OPS-62", "a permission must cover the whole range", PermissionCases::range),
+            on("OPS-63", "the permissions of several roles are combined", PermissionCases::joined),
             on("OPS-64", "one key is a range too", PermissionCases::singleKey),
-            on("OPS-64-none", "a range of no key is its first key's", PermissionCases::backwards),
-            on("OPS-65", "open ends", PermissionCases::openEnds),
-            on("OPS-66", "writing is not reading", PermissionCases::writeOnly),
-            on("OPS-67", "reading is not writing", PermissionCases::readOnly),
+            on(
+                "OPS-64-none",
+                "an empty range needs permission for its start key",
+                PermissionCases::backwards),
+            on("OPS-65", "open-ended ranges", PermissionCases::openEnds),
+            on("OPS-66", "write permission does not allow reads", PermissionCases::writeOnly),
+            on("OPS-67", "read permission does not allow writes", PermissionCases::readOnly),
             on("OPS-68", "a lease that holds others' keys", PermissionCases::othersLease),
-            on("OPS-68-txn", "nor in a transaction", PermissionCases::othersLeaseInTxn)
+            on(
+                    "OPS-68-txn",
+                    "a lease that holds others' keys, in a transaction",
+                    PermissionCases::othersLeaseInTxn)
                 .tagged(Tag.NOT_ON_3_4),
-            on("OPS-69", "compares are reads", PermissionCases::compare),
+            on("OPS-69", "comparisons need read permission", PermissionCases::compare),
             on("OPS-70", "the branch that is not taken", PermissionCases::otherBranch),
             on("OPS-71", "nested transactions", PermissionCases::nested).tagged(Tag.NOT_ON_3_4),
             on("OPS-72", "an empty transaction", PermissionCases::emptyTxn),
-            on("OPS-73", "compaction is root's", PermissionCases::compact).tagged(Tag.NOT_ON_3_4),
-            on("OPS-76", "a watch outlives its right", PermissionCases::runningWatch),
-            Case.of("OPS-77", "a watch from before", SignedIn.off(PermissionCases::watchFromBefore))
+            on("OPS-73", "compaction requires the root role", PermissionCases::compact)
+                .tagged(Tag.NOT_ON_3_4),
+            on(
+                "OPS-76",
+                "a watch continues after its permission is revoked",
+                PermissionCases::runningWatch),
+            Case.of(
+                    "OPS-77",
+                    "a watch created before authentication was enabled",
+                    SignedIn.off(PermissionCases::watchFromBefore))
                 .tagged(Tag.WHOLE_STORE),
-            on("OPS-78", "a lease is for somebody", PermissionCases::grant).tagged(Tag.NOT_ON_3_4),
+            on("OPS-78", "granting a lease requires a user", PermissionCases::grant)
+                .tagged(Tag.NOT_ON_3_4),
             on("OPS-79", "revoking deletes keys", PermissionCases::revoke),
             on("OPS-80", "renewing keeps keys", PermissionCases::renew).tagged(Tag.NOT_ON_3_4),
             on("OPS-81", "the keys of a lease", PermissionCases::timeToLive).tagged(Tag.NOT_ON_3_4),
             on("OPS-82", "the list of leases", PermissionCases::leases).tagged(Tag.NOT_ON_3_4),
-            on("OPS-83", "what is everybody's and what root's", PermissionCases::administration)
+            on(
+                    "OPS-83",
+                    "calls open to all users and calls that require root",
+                    PermissionCases::administration)
                 .tagged(Tag.NOT_ON_3_4),
-            on("OPS-84", "what users hear of themselves", PermissionCases::oneself),
-            on("OPS-85", "no user changes its password", PermissionCases::ownPassword),
-            on("OPS-86", "whether it is on", PermissionCases::status).tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-87", "leases end by themselves", SignedIn.on(PermissionCases::expiry))
+            on("OPS-84", "what users may read about themselves", PermissionCases::oneself),
+            on(
+                "OPS-85",
+                "ordinary users cannot change their own password",
+                PermissionCases::ownPassword),
+            on("OPS-86", "access to the authentication status", PermissionCases::status)
+                .tagged(Tag.NOT_ON_3_4),
+            Case.of(
+                    "OPS-87",
+                    "lease expiry needs no permission",
+                    SignedIn.on(PermissionCases::expiry))
                 .tagged(Tag.FRESH_MEMBER, Tag.SLOW),
-            Case.of("OPS-88", "corruption comes first", SignedIn.on(PermissionCases::corrupt))
+            Case.of(
+                    "OPS-88",
+                    "CORRUPT is reported before missing permissions",
+                    SignedIn.on(PermissionCases::corrupt))
                 .tagged(Tag.FRESH_MEMBER),
-            on("OPS-89", "sense comes before rights", PermissionCases::emptyKey),
-            on("OPS-91", "locks are of keys", PermissionCases::lock))
+            on(
+                "OPS-89",
+                "validation errors are reported before missing permissions",
+                PermissionCases::emptyKey),
+            on("OPS-91", "locks need permission for their keys", PermissionCases::lock))
         .map(one -> one.tagged(Tag.USERS))
         .toList();
   }

@@ -27,8 +27,8 @@ public final class PutCases {
         Case.of("84", "ignore_value keeps the value", PutCases::ignoreValue),
         Case.of("85", "ignore_value with a value is refused", PutCases::valueProvided),
         Case.of("86", "ignore_lease with a lease is refused", PutCases::leaseProvided),
-        Case.of("87", "ignoring what is not there is refused", PutCases::nothingToIgnore),
-        Case.of("90", "both ignore flags only touch", PutCases::touch),
+        Case.of("87", "ignore flags on a missing key are refused", PutCases::nothingToIgnore),
+        Case.of("90", "both ignore flags update only the revision and version", PutCases::touch),
         Case.of("91", "an unknown lease is refused", PutCases::unknownLease),
         Case.of("92", "the lease is checked before the key", PutCases::leaseBeforeKey),
         Case.of("93", "deleting an empty key is refused", PutCases::deleteEmptyKey),
@@ -47,7 +47,8 @@ public final class PutCases {
     PutResponse response = store.put(keys.put("a", "2").setPrevKv(true));
     Expect.isTrue(response.hasPrevKv(), "prev_kv is set");
     Expect.equal(old, response.getPrevKv(), "prev_kv");
-    Expect.isFalse(store.put(keys.put("a", "3")).hasPrevKv(), "prev_kv comes unasked");
+    Expect.isFalse(
+        store.put(keys.put("a", "3")).hasPrevKv(), "prev_kv is returned without being requested");
   }
 
   private static void noPrevious(Store store, Keys keys) {
@@ -149,7 +150,7 @@ public final class PutCases {
     long before = store.revision();
     DeleteRangeResponse response = store.delete(keys.deleteEverything());
     Expect.equal(3, response.getDeleted(), "deleted");
-    Expect.equal(0, response.getPrevKvsCount(), "prev_kvs that nobody asked for");
+    Expect.equal(0, response.getPrevKvsCount(), "unrequested prev_kvs");
     Expect.equal(before + 1, response.getHeader().getRevision(), "header revision");
     Expect.equal(0, store.range(keys.everything()).getCount(), "keys left");
   }

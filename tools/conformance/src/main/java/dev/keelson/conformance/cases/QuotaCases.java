@@ -30,14 +30,14 @@ public final class QuotaCases {
 
   public static List<Case> cases() {
     return List.of(
-            Case.of("258", "a full store refuses puts and says so", QuotaCases::fills),
+            Case.of("258", "a full store refuses puts and raises an alarm", QuotaCases::fills),
             Case.of("259", "a full store still reads and deletes", QuotaCases::whatStillWorks),
             Case.of("260", "a put in the branch not taken counts", QuotaCases::branchNotTaken),
             Case.of("261", "only the exact alarm is cleared", QuotaCases::inexact),
             Case.of("262", "a store still full alarms again", QuotaCases::stillFull),
             Case.of("263", "delete, compact, defragment, disarm", QuotaCases::recipe),
-            Case.of("264", "space alone clears no alarm", QuotaCases::spaceAlone),
-            Case.of("279", "lack of space is told before an empty key", QuotaCases::order))
+            Case.of("264", "freeing space does not clear the alarm", QuotaCases::spaceAlone),
+            Case.of("279", "NOSPACE is reported before an empty key", QuotaCases::order))
         .stream()
         .map(one -> one.withFlags("--quota-backend-bytes=" + QUOTA_BYTES).tagged(Tag.SLOW))
         .toList();

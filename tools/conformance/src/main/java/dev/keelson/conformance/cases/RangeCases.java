@@ -22,7 +22,7 @@ public final class RangeCases {
 
   public static List<Case> cases() {
     return List.of(
-        Case.of("22", "a range holds its start and not its end", RangeCases::halfOpen),
+        Case.of("22", "a range includes its start and excludes its end", RangeCases::halfOpen),
         Case.of("23", "keys are ordered as unsigned bytes", RangeCases::prefix),
         Case.of("24", "range_end 0x00 means no upper bound", RangeCases::fromKey)
             .tagged(Tag.WHOLE_STORE),
@@ -143,7 +143,8 @@ public final class RangeCases {
   private static void future(Store store, Keys keys) {
     long now = store.put(keys.put("a", "1")).getHeader().getRevision();
     Expect.error(EtcdError.FUTURE_REV, () -> store.range(keys.get("a").setRevision(now + 1)));
-    Expect.equal(1, store.range(keys.get("a").setRevision(now)).getCount(), "count at now");
+    Expect.equal(
+        1, store.range(keys.get("a").setRevision(now)).getCount(), "count at the current revision");
   }
 
   private static void negative(Store store, Keys keys) {
@@ -163,7 +164,8 @@ public final class RangeCases {
         EtcdError.COMPACTED,
         () -> store.range(keys.get("a").setRevision(floor - 1).setCountOnly(true)));
     RangeResponse found = store.range(keys.get("a").setRevision(floor));
-    Expect.equal("old", found.getKvs(0).getValue().toStringUtf8(), "value at the floor");
+    Expect.equal(
+        "old", found.getKvs(0).getValue().toStringUtf8(), "value at the compaction revision");
   }
 
   private static void countFuture(Store store, Keys keys) {

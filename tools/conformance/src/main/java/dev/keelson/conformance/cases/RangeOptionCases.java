@@ -19,27 +19,35 @@ public final class RangeOptionCases {
 
   public static List<Case> cases() {
     return List.of(
-        Case.of("31", "a limit cuts the result and says so", RangeOptionCases::limitCuts),
-        Case.of("32", "a limit as large as the result cuts nothing", RangeOptionCases::exactLimit),
-        Case.of("33", "limits above, of zero and below are none", RangeOptionCases::noLimit),
+        Case.of("31", "a limit truncates the result and sets more", RangeOptionCases::limitCuts),
+        Case.of(
+            "32",
+            "a limit equal to the result size truncates nothing",
+            RangeOptionCases::exactLimit),
+        Case.of(
+            "33", "larger, zero and negative limits truncate nothing", RangeOptionCases::noLimit),
         Case.of("34", "counting ignores the limit", RangeOptionCases::countOnly),
-        Case.of("35", "counting wins over keys only", RangeOptionCases::countWins),
+        Case.of("35", "count_only takes precedence over keys_only", RangeOptionCases::countWins),
         Case.of("36", "counting ignores the filters", RangeOptionCases::countUnfiltered),
-        Case.of("37", "keys only leaves out the value alone", RangeOptionCases::keysOnly),
+        Case.of("37", "keys_only omits only the value", RangeOptionCases::keysOnly),
         Case.of("39", "keys only sorts by the real values", RangeOptionCases::keysOnlyByValue),
         Case.of("40", "ascending by create revision", RangeOptionCases::byCreate),
         Case.of("41", "descending by mod revision", RangeOptionCases::byMod),
         Case.of("42", "descending by version", RangeOptionCases::byVersion),
-        Case.of("42-ties", "equals stay in key order, cut or not", RangeOptionCases::ties),
+        Case.of(
+            "42-ties", "ties stay in key order, with or without a limit", RangeOptionCases::ties),
         Case.of("43", "descending by key", RangeOptionCases::byKeyDown),
         Case.of("44", "a target without order ascends", RangeOptionCases::targetWithoutOrder),
-        Case.of("45", "a target without order cuts before it sorts", RangeOptionCases::cutFirst),
+        Case.of(
+            "45",
+            "a target without order applies the limit before sorting",
+            RangeOptionCases::cutFirst),
         Case.of("46", "min_mod_revision drops older keys", RangeOptionCases::minMod),
         Case.of("47", "max_mod_revision drops newer keys", RangeOptionCases::maxMod),
         Case.of("48", "create revisions bracket one key", RangeOptionCases::bracket),
         Case.of("49", "more counts what the filter left", RangeOptionCases::filterThenLimit),
         Case.of("50", "no more when the filter left one", RangeOptionCases::filterLeavesOne),
-        Case.of("51", "negative filters are taken at their word", RangeOptionCases::negative),
+        Case.of("51", "negative filters are applied literally", RangeOptionCases::negative),
         Case.of("52", "max_create_revision 1 leaves nothing", RangeOptionCases::createdByNow),
         Case.of("53", "an unknown sort order is refused", RangeOptionCases::unknownOrder)
             .tagged(Tag.NOT_ON_3_4),

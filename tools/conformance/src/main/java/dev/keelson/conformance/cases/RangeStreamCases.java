@@ -33,17 +33,23 @@ public final class RangeStreamCases {
             Case.of("68", "a limit of 5 of 25", (s, k) -> limited(s, k, 5, 5, true)),
             Case.of(
                 "69", "a limit of the first chunk's size", (s, k) -> limited(s, k, 10, 10, true)),
-            Case.of("70", "limits of all and of more", RangeStreamCases::limitOfAll),
+            Case.of("70", "limits equal to and above the key count", RangeStreamCases::limitOfAll),
             Case.of("71", "an empty range is one message", RangeStreamCases::empty),
             Case.of("72", "counting is one message", RangeStreamCases::countOnly),
             Case.of("73", "writes during the stream are invisible", RangeStreamCases::pinned),
-            Case.of("74", "compaction ends a stream it overtakes", RangeStreamCases::overtaken)
+            Case.of(
+                    "74",
+                    "compacting a stream's revision closes the stream",
+                    RangeStreamCases::overtaken)
                 .tagged(Tag.WHOLE_STORE),
             Case.of("75", "custom sort orders are refused", RangeStreamCases::sortRefused),
             Case.of("76", "revision filters are refused", RangeStreamCases::filterRefused),
             Case.of("77", "ascending by key is accepted", RangeStreamCases::ascending),
             Case.of("R26", "a target without order ascends", RangeStreamCases::byValue),
-            Case.of("78", "it fails as a range does", RangeStreamCases::failsAsRange),
+            Case.of(
+                "78",
+                "RangeStream returns the same errors as Range",
+                RangeStreamCases::failsAsRange),
             Case.of("79", "large values arrive in order", RangeStreamCases::largeValues),
             Case.of("287", "keys only, streamed", RangeStreamCases::keysOnly),
             Case.of("288", "a single key, present and absent", RangeStreamCases::single))

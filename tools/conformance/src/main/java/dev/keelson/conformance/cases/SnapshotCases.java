@@ -23,10 +23,11 @@ public final class SnapshotCases {
 
   public static List<Case> cases() {
     return List.of(
-            Case.of("OPS-161", "blobs, what remains, and their digest", SnapshotCases::stream),
+            Case.of(
+                "OPS-161", "snapshot chunks, remaining bytes and digest", SnapshotCases::stream),
             Case.of("OPS-162", "each message names the version", SnapshotCases::version)
                 .tagged(Tag.NOT_ON_3_4),
-            Case.of("OPS-164", "a client may break it off", SnapshotCases::cancelled))
+            Case.of("OPS-164", "a client can cancel a snapshot", SnapshotCases::cancelled))
         .stream()
         .map(one -> one.tagged(Tag.WHOLE_STORE))
         .toList();
@@ -84,6 +85,6 @@ public final class SnapshotCases {
       context.run(() -> Expect.isFalse(open(store).next().getBlob().isEmpty(), "an empty blob"));
     }
     store.put(keys.put("b", "1"));
-    Expect.isFalse(all(store).isEmpty(), "nothing came after another was broken off");
+    Expect.isFalse(all(store).isEmpty(), "no snapshot arrived after an earlier one was canceled");
   }
 }

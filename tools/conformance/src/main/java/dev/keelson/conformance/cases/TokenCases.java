@@ -29,23 +29,30 @@ public final class TokenCases {
 
   public static List<Case> cases() {
     return Stream.of(
-            shared("OPS-36", "no token and wrong ones", TokenCases::wrongTokens),
-            shared("OPS-37", "where a token may stand", TokenCases::places),
+            shared("OPS-36", "missing and invalid tokens", TokenCases::wrongTokens),
+            shared("OPS-37", "metadata fields that carry a token", TokenCases::places),
             shared("OPS-37-bearer", "a scheme before a token", TokenCases::bearer)
                 .tagged(Tag.NOT_ON_3_4),
-            shared("OPS-38", "a wrong token beside a right one", TokenCases::wrongFirst),
-            shared("OPS-39", "who exists is not told", TokenCases::sameRefusal),
+            shared("OPS-38", "an invalid token together with a valid one", TokenCases::wrongFirst),
+            shared(
+                "OPS-39", "login errors do not reveal which users exist", TokenCases::sameRefusal),
             shared("OPS-41", "the form of a token", TokenCases::form),
-            shared("OPS-44", "a token of an entry to come", TokenCases::tokenToCome),
-            shared("OPS-45", "a new password ends tokens", TokenCases::newPassword),
-            shared("OPS-46", "a deleted user's token is gone", TokenCases::deletedUser),
-            shared("OPS-47", "switching off ends all tokens", TokenCases::switchedOff),
-            shared("OPS-48", "a token lives on with fewer rights", TokenCases::fewerRights),
-            Case.onStage("OPS-40", "a token counts on every member", TokenCases::everywhere)
+            shared("OPS-44", "a token with a future index", TokenCases::tokenToCome),
+            shared("OPS-45", "a password change invalidates tokens", TokenCases::newPassword),
+            shared("OPS-46", "deleting a user invalidates its token", TokenCases::deletedUser),
+            shared(
+                "OPS-47",
+                "disabling authentication invalidates all tokens",
+                TokenCases::switchedOff),
+            shared(
+                "OPS-48",
+                "a token stays valid after a permission is revoked",
+                TokenCases::fewerRights),
+            Case.onStage("OPS-40", "a token is valid on every member", TokenCases::everywhere)
                 .tagged(Tag.CLUSTER, Tag.WHOLE_STORE),
             Case.onStage("OPS-61", "a restart changes nothing", TokenCases::restart)
                 .tagged(Tag.FRESH_MEMBER),
-            Case.of("OPS-42", "a token lives as long as it is used", TokenCases::lifetime)
+            Case.of("OPS-42", "a token stays valid while it is used", TokenCases::lifetime)
                 .withFlags("--auth-token-ttl=" + TTL_SECONDS)
                 .tagged(Tag.SLOW))
         .map(one -> one.tagged(Tag.USERS))
@@ -124,7 +131,7 @@ public final class TokenCases {
     } catch (TimeoutException | InterruptedException e) {
       throw new CaseFailure("no end: " + e);
     }
-    throw new CaseFailure("a token that nobody has was taken");
+    throw new CaseFailure("a token that was never issued was accepted");
   }
 
   private static void newPassword(SignedIn signedIn, Keys keys) {

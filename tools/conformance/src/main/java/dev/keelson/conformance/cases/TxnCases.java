@@ -25,8 +25,8 @@ public final class TxnCases {
     return List.of(
         Case.of("109", "a nested compare sees the state before", TxnCases::nestedCompare),
         Case.of("110", "a range sees the txn's own writes", TxnCases::ownWrites),
-        Case.of("111", "a range of the past does not", TxnCases::historyInside),
-        Case.of("112", "the txn's own revision is the future", TxnCases::ownRevision),
+        Case.of("111", "a historical range does not see the txn's writes", TxnCases::historyInside),
+        Case.of("112", "the txn's own revision is a future revision", TxnCases::ownRevision),
         Case.of("113", "a compacted read aborts the txn", TxnCases::compactedInside)
             .tagged(Tag.WHOLE_STORE),
         Case.of("114", "the branch not taken is not checked", TxnCases::compactedElse)
@@ -34,8 +34,11 @@ public final class TxnCases {
         Case.of("115", "negative revisions inside a txn", TxnCases::negativeInside)
             .tagged(Tag.FRESH_MEMBER),
         Case.of("116", "an unknown lease aborts the txn", TxnCases::unknownLease),
-        Case.of("117", "an unknown lease not taken is fine", TxnCases::unknownLeaseElse),
-        Case.of("118", "ignoring what is absent aborts the txn", TxnCases::ignoreAbsent),
+        Case.of(
+            "117",
+            "an unknown lease in the branch not taken is accepted",
+            TxnCases::unknownLeaseElse),
+        Case.of("118", "an ignore flag on a missing key aborts the txn", TxnCases::ignoreAbsent),
         Case.of("127", "a nested put, then a nested delete", TxnCases::putThenDelete),
         Case.of("129", "a delete of all from a key, then a put", TxnCases::deleteThenPut)
             .tagged(Tag.WHOLE_STORE),
@@ -45,7 +48,10 @@ public final class TxnCases {
         Case.of("285", "inner ranges count the txn's own state", TxnCases::innerCounts),
         Case.of("T10", "the first operation that cannot run is named", TxnCases::firstFailure)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("T10-put", "the lease is missed before the key", TxnCases::leaseBeforeKey)
+        Case.of(
+                "T10-put",
+                "a missing lease is reported before a missing key",
+                TxnCases::leaseBeforeKey)
             .tagged(Tag.NOT_ON_3_4),
         Case.of("T11", "prev_kv sees earlier ops of the txn", TxnCases::previousInside),
         Case.of("T23", "an ignore flag after the key's removal is refused", TxnCases::hazard)

@@ -36,12 +36,15 @@ public final class TxnValidationCases {
         Case.of("126", "a nested delete, then a nested put", TxnValidationCases::siblings),
         Case.of("128", "then and else of one nested txn", TxnValidationCases::thenAndElse),
         Case.of("131", "128 ops a level and no more", TxnValidationCases::tooMany),
-        Case.of("132", "a nested txn has what its parent left", TxnValidationCases::budget),
+        Case.of(
+            "132",
+            "a nested txn gets its parent's remaining op budget",
+            TxnValidationCases::budget),
         Case.of("133", "siblings do not share a budget", TxnValidationCases::siblingBudgets),
         Case.of("134", "an op must be set", TxnValidationCases::unsetOp),
         Case.of("135", "an empty key inside a txn is refused", TxnValidationCases::emptyKey),
         Case.of("136", "ignore_value with a value inside a txn", TxnValidationCases::ignoreValue),
-        Case.of("141", "the number of ops is a flag", TxnValidationCases::flag)
+        Case.of("141", "the op limit is configurable", TxnValidationCases::flag)
             .withFlags("--max-txn-ops=2"));
   }
 

@@ -25,13 +25,19 @@ public final class WatchAccessCases {
     return Stream.of(
             Case.of(
                 "211",
-                "who may not read may not watch",
+                "a watch requires read permission",
                 SignedIn.on(WatchAccessCases::noPermission)),
-            Case.of("212", "who is nobody watches nothing", SignedIn.on(WatchAccessCases::nobody)),
-            Case.of("213", "a right is asked for once", SignedIn.on(WatchAccessCases::revoked)),
+            Case.of(
+                "212",
+                "an unauthenticated caller cannot watch",
+                SignedIn.on(WatchAccessCases::nobody)),
+            Case.of(
+                "213",
+                "permission is checked only at creation",
+                SignedIn.on(WatchAccessCases::revoked)),
             Case.of(
                 "OPS-74",
-                "a watch is of all its keys",
+                "a watch needs permission for its whole range",
                 SignedIn.on(WatchAccessCases::beyondTheRange)))
         .map(one -> one.tagged(Tag.WHOLE_STORE, Tag.USERS))
         .toList();

@@ -22,7 +22,7 @@ public final class WatchCreateCases {
 
   public static List<Case> cases() {
     return List.of(
-        Case.of("159", "a watcher is created, then told of a put", WatchCreateCases::created),
+        Case.of("159", "a watcher is created, then receives a put", WatchCreateCases::created),
         Case.of("160", "ids are counted from 0", WatchCreateCases::counted),
         Case.of("161", "an id in use is refused", WatchCreateCases::duplicate),
         Case.of("162", "the server skips ids in use", WatchCreateCases::skipped),
@@ -36,11 +36,14 @@ public final class WatchCreateCases {
             .tagged(Tag.WHOLE_STORE),
         Case.of("169", "a negative start is refused", WatchCreateCases::negativeStart)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("170", "history is told from the start asked for", WatchCreateCases::history),
-        Case.of("171", "nothing before a start in the future", WatchCreateCases::futureStart),
-        Case.of("172", "a start one ahead tells of the next put", WatchCreateCases::nextStart),
+        Case.of("170", "history is delivered from the start revision", WatchCreateCases::history),
+        Case.of("171", "no events before a future start revision", WatchCreateCases::futureStart),
+        Case.of(
+            "172",
+            "a start at the next revision delivers the next put",
+            WatchCreateCases::nextStart),
         Case.of("205", "two streams may use one id", WatchCreateCases::twoStreams),
-        Case.of("282", "the id -1 is an id", WatchCreateCases::minusOne));
+        Case.of("282", "-1 is accepted as a watch ID", WatchCreateCases::minusOne));
   }
 
   private static void created(Store store, Keys keys) {
@@ -58,7 +61,7 @@ public final class WatchCreateCases {
       Expect.equal(Event.EventType.PUT, told.getEvents(0).getType(), "type of the event");
       Expect.equal(
           store.range(keys.get("a")).getKvs(0), told.getEvents(0).getKv(), "kv of the event");
-      Expect.isFalse(told.getEvents(0).hasPrevKv(), "prev_kv nobody asked for");
+      Expect.isFalse(told.getEvents(0).hasPrevKv(), "unrequested prev_kv");
     }
   }
 

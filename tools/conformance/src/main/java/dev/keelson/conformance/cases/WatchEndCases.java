@@ -19,17 +19,24 @@ public final class WatchEndCases {
   public static List<Case> cases() {
     return List.of(
         Case.of("183", "cancelling is acknowledged and final", WatchEndCases::cancel),
-        Case.of("184", "cancelling nobody is not answered", WatchEndCases::cancelUnknown),
+        Case.of(
+            "184", "cancelling an unknown watcher gets no response", WatchEndCases::cancelUnknown),
         Case.of("185", "events flow after a half-close", WatchEndCases::halfClose),
-        Case.of("190", "a start below the floor is cancelled", WatchEndCases::belowFloor)
+        Case.of(
+                "190",
+                "a start below the compaction revision is cancelled",
+                WatchEndCases::belowFloor)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("191", "a start at the floor is served", WatchEndCases::atFloor)
+        Case.of("191", "a start at the compaction revision is served", WatchEndCases::atFloor)
             .tagged(Tag.WHOLE_STORE),
         Case.of("192", "a compacted watcher keeps its id", WatchEndCases::keepsId)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("193", "a compacted watcher holds progress up", WatchEndCases::holdsProgress)
+        Case.of(
+                "193",
+                "a compacted watcher blocks progress notifications",
+                WatchEndCases::holdsProgress)
             .tagged(Tag.WHOLE_STORE, Tag.NOT_ON_3_4),
-        Case.of("196", "compaction leaves live watchers alone", WatchEndCases::live)
+        Case.of("196", "compaction does not affect up-to-date watchers", WatchEndCases::live)
             .tagged(Tag.WHOLE_STORE),
         Case.of("214", "a lost connection loses no event", WatchEndCases::resume));
   }

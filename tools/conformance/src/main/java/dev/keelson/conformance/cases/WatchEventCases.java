@@ -26,23 +26,29 @@ public final class WatchEventCases {
 
   public static List<Case> cases() {
     return List.of(
-        Case.of("150", "a delete at the floor is still told", WatchEventCases::deleteAtFloor)
+        Case.of(
+                "150",
+                "a delete at the compaction revision is delivered",
+                WatchEventCases::deleteAtFloor)
             .tagged(Tag.WHOLE_STORE, Tag.NOT_ON_3_4),
-        Case.of("151", "a delete below the floor is not", WatchEventCases::deleteBelowFloor)
+        Case.of(
+                "151",
+                "a delete below the compaction revision is not delivered",
+                WatchEventCases::deleteBelowFloor)
             .tagged(Tag.WHOLE_STORE),
         Case.of("173", "a txn is one response in its own order", WatchEventCases::oneTxn),
         Case.of("174", "a range delete is one response by key", WatchEventCases::rangeDelete),
-        Case.of("175", "prev_kv is what was there before", WatchEventCases::previous),
+        Case.of("175", "prev_kv is the previous state of the key", WatchEventCases::previous),
         Case.of("176", "prev_kv is absent where compacted", WatchEventCases::previousCompacted)
             .tagged(Tag.WHOLE_STORE),
-        Case.of("177", "prev_kv is each watcher's own", WatchEventCases::previousOfOne),
+        Case.of("177", "prev_kv is set per watcher", WatchEventCases::previousOfOne),
         Case.of("178", "delete and put of a key in one txn", WatchEventCases::deleteAndPut)
             .tagged(Tag.WHOLE_STORE),
         Case.of("179", "put and delete of a new key in one txn", WatchEventCases::putAndDelete),
-        Case.of("180", "filters silence puts, deletes, both", WatchEventCases::filters),
+        Case.of("180", "filters omit puts, deletes or both", WatchEventCases::filters),
         Case.of("181", "a filtered watcher gets prev_kv", WatchEventCases::filterWithPrevious),
-        Case.of("182", "only keys of the range are told", WatchEventCases::range),
-        Case.of("206", "each watcher gets one response a revision", WatchEventCases::three),
+        Case.of("182", "only keys in the range are delivered", WatchEventCases::range),
+        Case.of("206", "each watcher gets one response per revision", WatchEventCases::three),
         Case.of("290", "changes of several clients, each once", WatchEventCases::manyClients));
   }
 
@@ -56,7 +62,7 @@ public final class WatchEventCases {
       Event event = watch.nextEvents(0).getEvents(0);
       Expect.equal(EventType.DELETE, event.getType(), "type of the first event");
       Expect.equal(gone, event.getKv().getModRevision(), "mod_revision");
-      Expect.isFalse(event.hasPrevKv(), "prev_kv below the floor");
+      Expect.isFalse(event.hasPrevKv(), "prev_kv below the compaction revision");
     }
   }
 
@@ -110,7 +116,7 @@ public final class WatchEventCases {
             KeyValue.newBuilder().setKey(event.getKv().getKey()).setModRevision(gone).build(),
             event.getKv(),
             "kv of a delete");
-        Expect.isFalse(event.hasPrevKv(), "prev_kv nobody asked for");
+        Expect.isFalse(event.hasPrevKv(), "unrequested prev_kv");
       }
     }
   }
@@ -129,7 +135,7 @@ public final class WatchEventCases {
       store.delete(keys.delete("a"));
       Expect.equal(second, watch.nextEvent(0).getPrevKv(), "prev_kv of a delete");
       store.put(keys.put("a", "3"));
-      Expect.isFalse(watch.nextEvent(0).hasPrevKv(), "prev_kv of a new life");
+      Expect.isFalse(watch.nextEvent(0).hasPrevKv(), "prev_kv of a recreated key");
     }
   }
 
@@ -142,9 +148,11 @@ public final class WatchEventCases {
       watch.create(keys.watch("a").setPrevKv(true).setStartRevision(second));
       List<Event> events = watch.events(0, 2);
       Expect.equal(second, events.getFirst().getKv().getModRevision(), "mod_revision");
-      Expect.isFalse(events.getFirst().hasPrevKv(), "prev_kv below the floor");
+      Expect.isFalse(events.getFirst().hasPrevKv(), "prev_kv below the compaction revision");
       Expect.equal(
-          "2", events.getLast().getPrevKv().getValue().toStringUtf8(), "prev_kv at the floor");
+          "2",
+          events.getLast().getPrevKv().getValue().toStringUtf8(),
+          "prev_kv at the compaction revision");
     }
   }
 
@@ -159,7 +167,7 @@ public final class WatchEventCases {
       Expect.equal(
           Set.of(0L, 1L),
           new HashSet<>(both.stream().map(WatchResponse::getWatchId).toList()),
-          "watchers told");
+          "watchers that received the event");
       for (WatchResponse response : both) {
         Expect.equal(
             response.getWatchId() == 0,
@@ -237,7 +245,7 @@ public final class WatchEventCases {
       store.put(keys.put("a", "2"));
       long one = watch.next().getWatchId();
       Set<Long> told = new HashSet<>(List.of(one, watch.next().getWatchId()));
-      Expect.equal(Set.of(noDelete, unknown), told, "watchers told of the second put");
+      Expect.equal(Set.of(noDelete, unknown), told, "watchers that received the second put");
       watch.expectSilence(store, keys);
     }
   }
@@ -273,7 +281,7 @@ public final class WatchEventCases {
       for (int i = 0; i < 3; i++) {
         WatchResponse response = watch.next();
         Expect.equal(2, response.getEventsCount(), "events of watcher " + response.getWatchId());
-        Expect.isTrue(told.add(response.getWatchId()), "one response a watcher");
+        Expect.isTrue(told.add(response.getWatchId()), "one response per watcher");
       }
       List.of(0L, 1L, 2L).forEach(watch::cancel);
       watch.expectSilence(store, keys);

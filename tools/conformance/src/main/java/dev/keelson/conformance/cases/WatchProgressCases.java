@@ -23,24 +23,33 @@ public final class WatchProgressCases {
 
   public static List<Case> cases() {
     return List.of(
-        Case.of("197", "a progress request is answered", WatchProgressCases::answered),
-        Case.of("198", "not without watchers", WatchProgressCases::withoutWatchers)
+        Case.of("197", "a progress request gets a response", WatchProgressCases::answered),
+        Case.of("198", "no progress response without watchers", WatchProgressCases::withoutWatchers)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("199", "not before history is told", WatchProgressCases::duringHistory)
+        Case.of(
+                "199",
+                "no progress response before history is delivered",
+                WatchProgressCases::duringHistory)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("200", "not while a start is in the future", WatchProgressCases::futureStart)
+        Case.of(
+                "200",
+                "no progress response while a start revision is in the future",
+                WatchProgressCases::futureStart)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("200-periodic", "nor by the clock", WatchProgressCases::futurePeriodic)
+        Case.of(
+                "200-periodic",
+                "no periodic progress while a start revision is in the future",
+                WatchProgressCases::futurePeriodic)
             .withFlags(NOTIFY_EACH_SECOND)
             .tagged(Tag.NOT_ON_3_4, Tag.SLOW),
-        Case.of("201", "progress covers keys nobody watches", WatchProgressCases::unwatched),
-        Case.of("202", "an idle watcher is notified by the clock", WatchProgressCases::periodic)
+        Case.of("201", "progress covers unwatched keys", WatchProgressCases::unwatched),
+        Case.of("202", "an idle watcher gets periodic notifications", WatchProgressCases::periodic)
             .withFlags(NOTIFY_EACH_SECOND)
             .tagged(Tag.SLOW),
-        Case.of("203", "an event stands for a notification", WatchProgressCases::skipped)
+        Case.of("203", "an event replaces a periodic notification", WatchProgressCases::skipped)
             .withFlags(NOTIFY_EACH_SECOND)
             .tagged(Tag.SLOW),
-        Case.of("204", "nobody is notified unasked", WatchProgressCases::unasked)
+        Case.of("204", "no notifications without progress_notify", WatchProgressCases::unasked)
             .withFlags(NOTIFY_EACH_SECOND)
             .tagged(Tag.SLOW));
   }

@@ -74,7 +74,7 @@ public final class Duplex<Q, R> implements AutoCloseable {
   /** The next answer. Fails if the stream ends instead, or if nothing arrives for long. */
   public R next() {
     return next(PATIENCE)
-        .orElseThrow(() -> new CaseFailure("no answer on the stream in " + PATIENCE));
+        .orElseThrow(() -> new CaseFailure("no response on the stream within " + PATIENCE));
   }
 
   /** The next answer; empty if none arrives in time. */
@@ -88,7 +88,7 @@ public final class Duplex<Q, R> implements AutoCloseable {
       case Signal.Ended<R>(Status status) -> {
         inbox.add(new Signal.Ended<>(status));
         if (status.isOk()) {
-          throw new CaseFailure("the stream ended where an answer was due");
+          throw new CaseFailure("the stream closed while a response was expected");
         }
         throw status.asRuntimeException();
       }
@@ -101,7 +101,7 @@ public final class Duplex<Q, R> implements AutoCloseable {
     while (true) {
       Signal<R> signal =
           poll(Duration.ofNanos(deadline - System.nanoTime()))
-              .orElseThrow(() -> new CaseFailure("the stream did not end in " + within));
+              .orElseThrow(() -> new CaseFailure("the stream did not close within " + within));
       switch (signal) {
         case Signal.Message<R> _ -> {}
         case Signal.Ended<R>(Status status) -> {

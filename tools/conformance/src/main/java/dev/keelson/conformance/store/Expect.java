@@ -24,13 +24,13 @@ public final class Expect {
 
   public static void isTrue(boolean condition, String what) {
     if (!condition) {
-      throw new CaseFailure("not so: " + what);
+      throw new CaseFailure("expected to be true: " + what);
     }
   }
 
   public static void isFalse(boolean condition, String what) {
     if (condition) {
-      throw new CaseFailure("must not be so: " + what);
+      throw new CaseFailure("expected to be false: " + what);
     }
   }
 
@@ -53,7 +53,7 @@ public final class Expect {
    * Expects the caller's deadline to end the call, whether the client or the server notices first.
    */
   public static void deadlineExceeded(Runnable call) {
-    Status status = failure("the deadline's end", call);
+    Status status = failure("DEADLINE_EXCEEDED", call);
     boolean server = EtcdError.DEADLINE_EXCEEDED.message().equals(status.getDescription());
     if (status.getCode() != Status.Code.DEADLINE_EXCEEDED && !server) {
       throw new CaseFailure("expected the deadline to end the call, got " + status);

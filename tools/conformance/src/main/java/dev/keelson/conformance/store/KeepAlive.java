@@ -27,7 +27,7 @@ public final class KeepAlive implements AutoCloseable {
   /** Reads the next answer, which must be for this lease; returns its TTL. */
   public long answer(long lease) {
     LeaseKeepAliveResponse response = stream.next();
-    Expect.equal(lease, response.getID(), "ID of the answer");
+    Expect.equal(lease, response.getID(), "ID in the response");
     Expect.isTrue(response.getHeader().getRevision() > 0, "the header has the revision");
     return response.getTTL();
   }

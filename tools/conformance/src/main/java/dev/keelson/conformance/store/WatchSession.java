@@ -76,8 +76,8 @@ public final class WatchSession implements AutoCloseable {
   public WatchResponse cancel(long watchId) {
     sendCancel(watchId);
     WatchResponse canceled = next();
-    Expect.isTrue(canceled.getCanceled(), "canceled, where a cancellation is due");
-    Expect.isFalse(canceled.getCreated(), "created, where a cancellation is due");
+    Expect.isTrue(canceled.getCanceled(), "canceled flag of a cancellation");
+    Expect.isFalse(canceled.getCreated(), "created flag of a cancellation");
     Expect.equal(watchId, canceled.getWatchId(), "watch_id of the cancellation");
     Expect.equal("", canceled.getCancelReason(), "cancel_reason");
     Expect.equal(0, canceled.getEventsCount(), "events of the cancellation");
@@ -110,8 +110,8 @@ public final class WatchSession implements AutoCloseable {
   /** Expects events of this watcher in the next response. */
   public WatchResponse nextEvents(long watchId) {
     WatchResponse response = next();
-    Expect.isFalse(response.getCreated(), "created, where events are due");
-    Expect.isFalse(response.getCanceled(), "canceled, where events are due");
+    Expect.isFalse(response.getCreated(), "created flag of an event response");
+    Expect.isFalse(response.getCanceled(), "canceled flag of an event response");
     Expect.equal(watchId, response.getWatchId(), "watch_id of the events");
     Expect.isTrue(response.getEventsCount() > 0, "there are events in the response");
     return response;
@@ -174,8 +174,8 @@ public final class WatchSession implements AutoCloseable {
   private WatchResponse answerToCreate(WatchCreateRequest.Builder request) {
     send(request);
     WatchResponse created = next();
-    Expect.isTrue(created.getCreated(), "created, in the answer to a creation");
-    Expect.equal(0, created.getEventsCount(), "events in the answer to a creation");
+    Expect.isTrue(created.getCreated(), "created flag of a creation response");
+    Expect.equal(0, created.getEventsCount(), "events in a creation response");
     return created;
   }
 
