@@ -95,10 +95,6 @@ final class LogWriter implements AutoCloseable {
     return hardState;
   }
 
-  boolean isUnsynced() {
-    return unsynced;
-  }
-
   /** The size of the present segment, including buffered bytes. */
   long end() {
     return output.end();

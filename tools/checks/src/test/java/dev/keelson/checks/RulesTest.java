@@ -35,8 +35,8 @@ class RulesTest {
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]+)\"\\)");
   private static final Pattern COMMENT = Pattern.compile("(?s)//[^\n]*|/\\*.*?\\*/");
 
-  /** Tags that are not rules: conformance cases and test tiers. */
-  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended");
+  /** Tags that are not rules: conformance cases, test tiers and seeded runs. */
+  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended|seeded");
 
   @Test
   void everyRuleThatIsCitedIsDefined() throws IOException {
