@@ -51,7 +51,7 @@ for module in api machine tls etcd-files raft storage lease server client bench 
   [ ! -d "$module" ] || find "$module/src/main/java" -name '*.java' ! -name module-info.java
   [ ! -d "$module/src/main/resources" ] || cp -R "$module/src/main/resources/." "$classes"
 done >sources
-"$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-Xmn256m -proc:none -nowarn \
+"$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC -J-Xms512m -proc:none -nowarn \
   -d "$classes" -cp "$class_path" @sources
 # The first release has no build ID.
 if [ -x build-rules/write-version ]; then
