@@ -222,6 +222,15 @@ class SignedTokensTest {
 
   /** In the format of {@code openssl ecparam -genkey}; created for this test only. */
   @Test
+  void derKeysAreReadAsForTls() throws Exception {
+    var ec = pair("ES256");
+    var priv = Files.write(directory.resolve("private.der"), ec.getPrivate().getEncoded());
+    var pub = Files.write(directory.resolve("public.der"), ec.getPublic().getEncoded());
+    var tokens = open("jwt,sign-method=ES256,priv-key=" + priv + ",pub-key=" + pub);
+    assertThat(judge(tokens, token(tokens))).isEqualTo(ann());
+  }
+
+  @Test
   @Tag("AU32")
   void keysOfOpensslAreRead() throws Exception {
     var priv =
