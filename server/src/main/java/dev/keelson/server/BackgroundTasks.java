@@ -67,7 +67,7 @@ record BackgroundTasks(
             core.store().members()::table,
             DowngradeNotice.logging(
                 core.store().version()::current, machine.disk(), config.identity().dataDir()),
-            transport::spokenBy,
+            new ClusterVersionUpdater.Support(transport::spokenBy, core::usableCapabilities),
             core.replica(),
             failure,
             machine.workers().worker(ClusterVersionUpdater.WORKER));

@@ -2,6 +2,7 @@ package dev.keelson.server;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.raft.Consensus;
 import dev.keelson.raft.LogReader;
 import dev.keelson.raft.PeerProgress;
@@ -35,6 +36,7 @@ import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.cluster.version.Features;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.lease.LeaseLoop;
@@ -44,6 +46,7 @@ import dev.keelson.server.maintenance.space.QuotaRule;
 import dev.keelson.server.maintenance.space.SpaceGuard;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.observability.metrics.MetricSources;
+import dev.keelson.server.replication.FeatureGate;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.replica.DurabilityGate;
 import dev.keelson.server.replication.replica.LogRetention;
@@ -454,6 +457,16 @@ public final class MemberCore implements AutoCloseable {
         .or(() -> space.isAside() ? Optional.of("room on its disk") : Optional.empty());
   }
 
+  /** What all members support, as far as this member knows. */
+  public Capabilities usableCapabilities() {
+    var others =
+        store().members().table().members().stream()
+            .filter(member -> member.id() != identity().memberId())
+            .map(member -> transport.capabilitiesOf(member.id()))
+            .toList();
+    return store().version().current().usable(Features.OWN, others);
+  }
+
   BootstrapChecks bootstrap() {
     return bootstrap;
   }
@@ -486,7 +499,7 @@ public final class MemberCore implements AutoCloseable {
   public ServiceDependencies services(Monitoring monitoring) {
     return new ServiceDependencies(
         identity(),
-        inbox,
+        new FeatureGate(inbox, this::usableCapabilities),
         store()::openView,
         () -> store().current().revision(),
         store().members()::table,

@@ -96,6 +96,8 @@ final class ClusterChecks {
     }
     Builds.differences(builds)
         .or(() -> Builds.differences(versions))
+        .map(all -> all + featureLevelLag().map("; "::concat).orElse(""))
+        .or(this::featureLevelLag)
         .ifPresent(
             all ->
                 find(
@@ -103,6 +105,27 @@ final class ClusterChecks {
                     Finding.CLUSTER,
                     "has an unfinished upgrade: " + all,
                     "Restart the remaining members with the new build, one at a time."));
+  }
+
+  /** Visible even if the member that holds the level back is down. */
+  private Optional<String> featureLevelLag() {
+    int supported = featureLevel("member");
+    int agreed = featureLevel("cluster");
+    return agreed < supported
+        ? Optional.of(
+            "the feature level is %d instead of %d until all members have run the new build"
+                .formatted(agreed, supported))
+        : Optional.empty();
+  }
+
+  private int featureLevel(String scope) {
+    return cluster
+        .probes()
+        .flatMap(probe -> probe.metrics().named("keelson_feature_level").stream())
+        .filter(sample -> sample.label("scope").equals(scope))
+        .mapToInt(sample -> (int) sample.value())
+        .max()
+        .orElse(0);
   }
 
   /** A downgrade that was forgotten keeps the cluster at the old version. */

@@ -255,6 +255,20 @@ class DiagnosisTest {
   }
 
   @Test
+  void aFeatureLevelBelowTheMembersLevelIsAnUnfinishedUpgrade() {
+    String levels =
+        "keelson_feature_level{scope=\"member\"} 1.0\nkeelson_feature_level{scope=\"cluster\"} ";
+    String low = levels + "0.0";
+
+    assertThat(diagnose(with(1, low), with(2, low), with(3, "")))
+        .extracting(Finding::problem)
+        .singleElement()
+        .asString()
+        .startsWith("has an unfinished upgrade: the feature level is 0 instead of 1");
+    assertThat(diagnose(with(1, low), with(2, levels + "1.0"), with(3, low))).isEmpty();
+  }
+
+  @Test
   void pastBackupFailuresCountOnlyOnBuildsThatCannotReportTheirEnd() {
     String failed = "keelson_backup_failures_total 2.0\n";
     String since = failed + "keelson_backup_failing_since_timestamp_seconds ";

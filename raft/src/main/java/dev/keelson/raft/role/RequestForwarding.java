@@ -42,9 +42,26 @@ final class RequestForwarding {
     long leader = transitions.leaderId();
     if (leader == 0) {
       reject(idsOf(forwarded), ProposalRejection.NO_LEADER);
-    } else if (!forwarded.isEmpty()) {
+    } else {
+      forward(forwarded, leader);
+    }
+  }
+
+  /** A message holds as much as an append request; one larger proposal goes alone. */
+  private void forward(List<Proposal> proposals, long leader) {
+    for (int from = 0; from < proposals.size(); ) {
+      long bytes = proposals.get(from).payload().length();
+      int to = from + 1;
+      for (; to < proposals.size(); to++) {
+        bytes += proposals.get(to).payload().length();
+        if (bytes > member.config.maxAppendBytes()) {
+          break;
+        }
+      }
       member.effects.send(
-          new Message.ForwardProposals(member.id(), leader, member.term(), forwarded));
+          new Message.ForwardProposals(
+              member.id(), leader, member.term(), proposals.subList(from, to)));
+      from = to;
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.keelson.server.replication;
 
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
@@ -27,31 +28,38 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
   private final long self;
   private final Supplier<MemberTable> members;
   private final Supplier<ClusterVersion> version;
-  private final LongToIntFunction spokenBy;
+  private final Support support;
   private final Replica replica;
   private final MemberFailure failure;
   private final Worker worker;
   private volatile boolean underWay;
 
   /**
+   * What the members support at the moment.
+   *
+   * @param spokenBy the newest version that a peer speaks, or {@link ClusterVersion#AWAY}
+   * @param usable see {@link ClusterVersion#usable}
+   */
+  public record Support(LongToIntFunction spokenBy, Supplier<Capabilities> usable) {}
+
+  /**
    * Does nothing before {@link #start}.
    *
    * @param members as of the last applied entry
    * @param version as of the last applied entry
-   * @param spokenBy the newest version that a peer speaks, or {@link ClusterVersion#AWAY}
    */
   public ClusterVersionUpdater(
       long self,
       Supplier<MemberTable> members,
       Supplier<ClusterVersion> version,
-      LongToIntFunction spokenBy,
+      Support support,
       Replica replica,
       MemberFailure failure,
       Worker worker) {
     this.self = self;
     this.members = members;
     this.version = version;
-    this.spokenBy = spokenBy;
+    this.support = support;
     this.replica = replica;
     this.failure = failure;
     this.worker = worker;
@@ -66,7 +74,7 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
     var now = version.get();
     boolean isMember = members.get().find(self).isPresent();
     if (!underWay && isMember && replica.status().hasLeader()) {
-      now.next(othersSpeak()).ifPresent(this::propose);
+      now.next(othersSpeak(), support.usable().get()).ifPresent(this::propose);
     }
     return now.isDecided() ? PAUSE_NANOS : FIRST_NANOS;
   }
@@ -74,7 +82,7 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
   private List<Integer> othersSpeak() {
     return members.get().members().stream()
         .filter(member -> member.id() != self)
-        .map(member -> spokenBy.applyAsInt(member.id()))
+        .map(member -> support.spokenBy().applyAsInt(member.id()))
         .toList();
   }
 

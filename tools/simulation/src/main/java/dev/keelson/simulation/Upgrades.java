@@ -68,7 +68,8 @@ final class Upgrades {
             life.id(),
             core.store().members()::table,
             core.store().version()::current,
-            peer -> world.planted().spoken(heard(life, peer)),
+            new ClusterVersionUpdater.Support(
+                peer -> world.planted().spoken(heard(life, peer)), core::usableCapabilities),
             core.replica(),
             life::failed,
             new SimulatedWorkers(life).worker(ClusterVersionUpdater.WORKER))

@@ -19,7 +19,12 @@ public enum EtcdError {
   TOO_MANY_CHANGES(
       StatusCode.INVALID_ARGUMENT,
       "etcdserver: too many changes at once, at most 100000 keys (8 MiB) are deleted by one request"
-          + " or the end of one lease, and 16 MiB of values kept"),
+          + " or the end of one lease, and 16 MiB of values kept, until all members are upgraded"),
+  /** The request is within --max-request-bytes, but a member could not handle it. */
+  REQUEST_EXCEEDS_HEAP(
+      StatusCode.INVALID_ARGUMENT,
+      "etcdserver: request is too large for this cluster, the limit is 1/8 of the smallest member's"
+          + " heap (at most 255 MiB), or 32 MiB until all members are upgraded"),
   ANSWER_TOO_LARGE(
       StatusCode.RESOURCE_EXHAUSTED,
       "etcdserver: answer is too large for this member, ask for fewer keys at once"),

@@ -1,5 +1,6 @@
 package dev.keelson.server.cluster.version;
 
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.api.status.EtcdError;
 import java.nio.file.Path;
@@ -15,8 +16,9 @@ import java.util.Optional;
  * @param minor 0 until it is decided
  * @param target of the downgrade that is under way; 0 if none is
  * @param downgrade index of the entry that began the last one; 0 if there was none
+ * @param features reset by a downgrade, so that older members are admitted again
  */
-public record ClusterVersion(int minor, int target, long downgrade) {
+public record ClusterVersion(int minor, int target, long downgrade, Features features) {
   /** What members speak that do not say so: those of before there was a cluster version. */
   public static final int OLDEST = 6;
 
@@ -27,6 +29,11 @@ public record ClusterVersion(int minor, int target, long downgrade) {
 
   /** Stands for what a member speaks that is away. */
   public static final int AWAY = 0;
+
+  /** A version at the base feature level. */
+  public ClusterVersion(int minor, int target, long downgrade) {
+    this(minor, target, downgrade, Features.NONE);
+  }
 
   /** As etcd tells versions of clusters. */
   public static String text(int minor) {
@@ -48,6 +55,12 @@ public record ClusterVersion(int minor, int target, long downgrade) {
 
   /** Why a member of this build must not open data of the cluster; empty if it may. */
   public Optional<String> refusalOf(Path dataDir) {
+    if (features.usedLevel() > FeatureLevel.NEWEST.number()) {
+      return Optional.of(
+          "%s uses feature level %d, but this build supports up to %d: start the version"
+                  .formatted(dataDir, features.usedLevel(), FeatureLevel.NEWEST.number())
+              + " that wrote it, or enable a downgrade there first");
+    }
     return minor <= NEWEST
         ? Optional.empty()
         : Optional.of(
@@ -73,6 +86,43 @@ public record ClusterVersion(int minor, int target, long downgrade) {
    */
   public Optional<VersionChange> next(Collection<Integer> others) {
     return change(others).map(change -> change.setKnownDowngrade(downgrade).build());
+  }
+
+  /** As {@link #next(Collection)}, and also records the result of {@link #usable} if it is new. */
+  public Optional<VersionChange> next(Collection<Integer> others, Capabilities usable) {
+    var change = next(others);
+    return usable.equals(features.agreed())
+        ? change
+        : Optional.of(
+            change
+                .map(VersionChange::toBuilder)
+                .orElseGet(VersionChange::newBuilder)
+                .setKnownDowngrade(downgrade)
+                .setCapabilities(usable)
+                .build());
+  }
+
+  /**
+   * What a member may rely on when it proposes a command.
+   *
+   * @param others the capabilities of every other member; empty for one that is not connected
+   */
+  public Capabilities usable(Capabilities own, Collection<Optional<Capabilities>> others) {
+    return isDowngrading() ? Features.BASE : features.common(own, others);
+  }
+
+  /** This version after a command of this feature level was applied. */
+  public ClusterVersion afterUseOf(int level) {
+    return level > features.usedLevel() ? with(new Features(features.agreed(), level)) : this;
+  }
+
+  /** This version after all other members were removed: it is decided again. */
+  public ClusterVersion afterRecovery() {
+    return UNDECIDED.with(features);
+  }
+
+  private ClusterVersion with(Features next) {
+    return new ClusterVersion(minor, target, downgrade, isDowngrading() ? Features.NONE : next);
   }
 
   private Optional<VersionChange.Builder> change(Collection<Integer> others) {
@@ -106,6 +156,11 @@ public record ClusterVersion(int minor, int target, long downgrade) {
       // Its proposer asked the members before they were told to go back.
       return this;
     }
+    var agreed = change.hasCapabilities() ? change.getCapabilities() : features.agreed();
+    return versionAfter(change, index).with(new Features(agreed, features.usedLevel()));
+  }
+
+  private ClusterVersion versionAfter(VersionChange change, long index) {
     return switch (change.getChangeCase()) {
       case SPEAK -> {
         int spoken = change.getSpeak();

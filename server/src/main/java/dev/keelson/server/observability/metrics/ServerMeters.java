@@ -6,6 +6,7 @@ import dev.keelson.raft.Role;
 import dev.keelson.server.api.http.ApiVersions;
 import dev.keelson.server.cluster.version.BuildVersion;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.cluster.version.FeatureLevel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -110,6 +111,17 @@ record ServerMeters(MetricSources sources) {
           if (cluster.isDecided()) {
             sink.value(1, ClusterVersion.text(cluster.minor()));
           }
+        });
+    families.gauges(
+        "keelson_feature_level",
+        "The feature level that this member supports (member), that all members support"
+            + " (cluster), and the highest that a request has used (used).",
+        List.of("scope"),
+        sink -> {
+          var features = sources.store().version().current().features();
+          sink.value(FeatureLevel.NEWEST.number(), "member");
+          sink.value(features.agreed().getFeatureLevel(), "cluster");
+          sink.value(features.usedLevel(), "used");
         });
   }
 

@@ -15,6 +15,7 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.SnapshotDescriptor;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.raft.membership.MembershipChange;
+import dev.keelson.server.cluster.version.CommandEnvelope;
 import dev.keelson.server.replication.transport.PeerListener;
 import dev.keelson.server.state.apply.ApplyResult;
 import java.io.IOException;
@@ -109,7 +110,8 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
       return;
     }
     long requestId = nextRequestId.getAndIncrement();
-    var proposal = new Proposal(requestId, forwardable, payload(requestId, command));
+    var proposal =
+        new Proposal(requestId, forwardable, payload(requestId, CommandEnvelope.wrap(command)));
     long deadline = clock.nanoTime() + limits.requestTimeoutNanos();
     if (!pending.add(requestId, completion, deadline)) {
       completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_TOO_MANY_REQUESTS));

@@ -1,5 +1,6 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Refusal;
 import dev.keelson.api.peer.Welcome;
@@ -10,6 +11,7 @@ import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.cluster.version.Features;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -52,6 +54,7 @@ final class Handshake {
         .setServerVersion(serverVersion)
         .setPurpose(purpose)
         .setSpeaks(ClusterVersion.NEWEST)
+        .setCapabilities(Features.OWN)
         .build();
   }
 
@@ -63,6 +66,7 @@ final class Handshake {
         .setServerVersion(serverVersion)
         .setIncarnation(self.incarnation())
         .setSpeaks(ClusterVersion.NEWEST)
+        .setCapabilities(Features.OWN)
         .build();
   }
 
@@ -89,6 +93,7 @@ final class Handshake {
           .or(() -> refuse(Refusal.Reason.WRONG_ADDRESSEE, whoThisIs(hello.getToMember())));
     }
     return judgeVersion(hello.getFromMember(), hello.getSpeaks())
+        .or(() -> judgeLevel(hello.getFromMember(), hello.getCapabilities()))
         .or(() -> judgeSender(hello, members));
   }
 
@@ -115,6 +120,18 @@ final class Handshake {
             "the cluster speaks version %s, member %s only %s: enable a downgrade first"
                 .formatted(
                     ClusterVersion.text(version.minor()), hex(peer), ClusterVersion.text(spoken)));
+  }
+
+  /** The Raft log and the store may hold what the peer cannot handle. */
+  private Optional<Refusal> judgeLevel(long peer, Capabilities capabilities) {
+    int used = clusterVersion.get().features().usedLevel();
+    return capabilities.getFeatureLevel() >= used
+        ? Optional.empty()
+        : refuse(
+            Refusal.Reason.PROTOCOL_VERSION,
+            ("the cluster uses feature level %d, but member %s supports only level %d: upgrade"
+                    + " that member, or enable a downgrade first")
+                .formatted(used, hex(peer), capabilities.getFeatureLevel()));
   }
 
   /** The newest version that a peer speaks, by its hello or welcome. */
@@ -216,6 +233,7 @@ final class Handshake {
       return refuse(Refusal.Reason.WRONG_ADDRESSEE, "the peer is " + hex(welcome.getMember()));
     }
     return judgeVersion(peer, welcome.getSpeaks())
+        .or(() -> judgeLevel(peer, welcome.getCapabilities()))
         .or(() -> judgeDisk(peer, welcome.getIncarnation()));
   }
 

@@ -1,10 +1,12 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
+import java.util.Optional;
 
 /** All ways to the other members. Thread-safe; no method blocks. */
 public interface MemberTransport extends PeerTransport, LeaseMessages {
@@ -18,6 +20,11 @@ public interface MemberTransport extends PeerTransport, LeaseMessages {
 
   /** Whether the connection to the peer has stood for so long without a break. */
   boolean isConnected(long peer, Duration atLeast);
+
+  /** What the peer announced in its handshake; empty without a connection. */
+  default Optional<Capabilities> capabilitiesOf(long peer) {
+    return Optional.empty();
+  }
 
   /** The table of members is another one: its addresses count from now on. */
   void membersChanged();

@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import com.google.protobuf.MessageLite;
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
@@ -199,6 +200,14 @@ public final class NettyPeerTransport implements MemberTransport {
         .mapToInt(PeerLink::spoken)
         .findFirst()
         .orElse(ClusterVersion.AWAY);
+  }
+
+  @Override
+  public Optional<Capabilities> capabilitiesOf(long peer) {
+    return Arrays.stream(links)
+        .filter(link -> link.peer() == peer)
+        .findFirst()
+        .flatMap(PeerLink::capabilities);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import com.google.protobuf.MessageLite;
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Ping;
@@ -10,10 +11,12 @@ import dev.keelson.raft.Effect.ProposalRejection;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Proposal;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.cluster.version.Features;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +54,9 @@ final class PeerLink implements FrameHandler {
 
   /** The newest version that the peer speaks, once it is connected. */
   private volatile int spoken = ClusterVersion.AWAY;
+
+  /** From the peer's last handshake. */
+  private volatile Capabilities capabilities = Features.BASE;
 
   /** Whether messages are taken: the state as other threads may see it. */
   private volatile boolean ready;
@@ -147,6 +153,11 @@ final class PeerLink implements FrameHandler {
     return ready ? spoken : ClusterVersion.AWAY;
   }
 
+  /** What the peer supports; empty without a connection. */
+  Optional<Capabilities> capabilities() {
+    return ready ? Optional.of(capabilities) : Optional.empty();
+  }
+
   PeerStats stats() {
     return counters.snapshot(peer, ready, sendQueue.bytes());
   }
@@ -206,8 +217,9 @@ final class PeerLink implements FrameHandler {
         message != null;
         message = sendQueue.poll(connection.isWritable())) {
       long bound = MessageCodec.boundOf(message);
-      if (bound > context.config().maxFrameBytes()) {
-        dropOversized(message, bound);
+      var objection = PeerLimits.objection(message, bound, capabilities, context.config());
+      if (objection.isPresent()) {
+        dropUnsupported(message, objection.get());
       } else {
         pack.add(message, bound + sendQueue.bytes());
       }
@@ -320,6 +332,7 @@ final class PeerLink implements FrameHandler {
     readySinceNanos = context.clock().nanoTime();
     condition = Ping.Condition.CONDITION_UNSPECIFIED;
     spoken = Handshake.spokenBy(welcome.getSpeaks());
+    capabilities = welcome.getCapabilities();
     ready = true;
     lost = false;
     log.connected(connection.remote(), welcome.getServerVersion());
@@ -400,21 +413,20 @@ final class PeerLink implements FrameHandler {
     connection.send(FrameKind.PING, Ping.newBuilder().setStamp(context.clock().nanoTime()).build());
   }
 
-  private void dropOversized(Message message, long bytes) {
+  private void dropUnsupported(Message message, PeerLimits.Objection objection) {
     counters.dropped(1);
     context
         .limiter()
-        .admit("too large for " + Handshake.hex(peer))
+        .admit("unsupported by " + Handshake.hex(peer))
         .ifPresent(
             suppressed ->
                 LOG.error(
-                    "message is too large for a peer member={} peer={} kind={} bytes={} max={}"
-                        + " suppressed={}",
+                    "{} member={} peer={} kind={} suppressed={}: {}",
+                    objection.problem(),
                     Handshake.hex(context.self().memberId()),
                     Handshake.hex(peer),
                     message.getClass().getSimpleName(),
-                    bytes,
-                    context.config().maxFrameBytes(),
-                    suppressed));
+                    suppressed,
+                    objection.detail()));
   }
 }

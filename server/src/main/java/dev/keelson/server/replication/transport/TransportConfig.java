@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.raft.RaftConfig;
+import dev.keelson.server.cluster.version.Features;
 import dev.keelson.tls.TlsContexts;
 import java.time.Duration;
 import java.util.List;
@@ -60,7 +61,7 @@ public record TransportConfig(
     return new TransportConfig(
         listenUrls,
         serverVersion,
-        64 << 20,
+        PeerLimits.maxFrameBytes(Features.OWN),
         RaftConfig.MAX_INFLIGHT_BYTES + SPARE_OUTBOX_BYTES,
         0,
         Timing.defaults());

@@ -59,6 +59,7 @@ final class Applier {
    *     needs is not read otherwise
    */
   ApplyResult apply(Command command, LogPosition entry, boolean answered) {
+    version.recordUse(store, command);
     answers.beginCommand();
     Optional<EtcdError> refusal =
         AlarmGate.refusal(command, alarms.raised()) // alarms (P6) come before permissions (AU40)

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.command.Command;
 import dev.keelson.raft.Bytes;
+import dev.keelson.server.cluster.version.CommandEnvelope;
 import java.io.IOException;
 
 /** Reads commands from the log. */
@@ -29,7 +30,7 @@ final class CommandCodec {
               .newCodedInput();
       input.enableAliasing(true);
       input.setRecursionLimit(MAX_DEPTH);
-      return Command.parseFrom(input);
+      return CommandEnvelope.unwrap(Command.parseFrom(input));
     } catch (IOException e) {
       throw new IllegalStateException("failed to parse a committed command", e);
     }

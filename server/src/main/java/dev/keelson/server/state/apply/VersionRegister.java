@@ -7,6 +7,7 @@ import dev.keelson.api.command.StateClaim;
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.cluster.version.Features;
 import dev.keelson.storage.mvcc.MvccStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +64,14 @@ public final class VersionRegister {
 
   /** One member is left of the cluster: it decides anew, and a downgrade is given up. */
   void recovered(MvccStore store) {
-    become(store, ClusterVersion.UNDECIDED);
+    become(store, current.afterRecovery());
+  }
+
+  /** Records the command's feature level. Members that lack it are rejected from now on. */
+  void recordUse(MvccStore store, Command command) {
+    if (command.getFeatureLevel() > 0) {
+      become(store, current.afterUseOf(command.getFeatureLevel()));
+    }
   }
 
   private void become(MvccStore store, ClusterVersion next) {
@@ -76,14 +84,31 @@ public final class VersionRegister {
     if (next.isDowngrading() && !current.isDowngrading()) {
       log.info("a downgrade to {} is in progress", ClusterVersion.text(next.target()));
     }
+    logChange(current.features(), next.features());
     current = next;
     var record =
         ClusterVersionRecord.newBuilder()
             .setMinor(next.minor())
             .setTarget(next.target())
             .setDowngrade(next.downgrade())
+            .setCapabilities(next.features().agreed())
+            .setUsedFeatureLevel(next.features().usedLevel())
             .build();
     store.putNote(NOTE, Bytes.wrap(record.toByteArray()));
+  }
+
+  private static void logChange(Features before, Features next) {
+    if (!next.agreed().equals(before.agreed())) {
+      log.info(
+          "feature level set to {} maxCommandBytes={}",
+          next.agreed().getFeatureLevel(),
+          Features.maxCommandBytes(next.agreed()));
+    }
+    if (next.usedLevel() > before.usedLevel()) {
+      log.info(
+          "feature level {} is in use: enable a downgrade before you start an older release",
+          next.usedLevel());
+    }
   }
 
   private static ClusterVersion read(MvccStore store) {
@@ -93,7 +118,9 @@ public final class VersionRegister {
   private static ClusterVersion decode(Bytes bytes) {
     try {
       var record = ClusterVersionRecord.parseFrom(bytes.toArray());
-      return new ClusterVersion(record.getMinor(), record.getTarget(), record.getDowngrade());
+      var features = new Features(record.getCapabilities(), record.getUsedFeatureLevel());
+      return new ClusterVersion(
+          record.getMinor(), record.getTarget(), record.getDowngrade(), features);
     } catch (InvalidProtocolBufferException e) {
       throw new IllegalStateException("failed to parse the stored cluster version", e);
     }

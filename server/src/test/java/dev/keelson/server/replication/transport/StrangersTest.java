@@ -13,6 +13,7 @@ import dev.keelson.api.peer.Welcome;
 import dev.keelson.raft.Message;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.cluster.version.Features;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -114,6 +115,23 @@ class StrangersTest {
     one.speak(() -> new ClusterVersion(6, 6, 1));
     try (var older = new RawPeer(portOfOne)) {
       older.send(FrameKind.HELLO, RawPeer.hello(2, 1).build());
+      assertThat(older.readKind()).isEqualTo(FrameKind.WELCOME);
+    }
+  }
+
+  @Test
+  @Tag("UP-level")
+  void aMemberWithoutTheFeatureLevelIsRefusedOnlyOnceTheLevelIsInUse() throws IOException {
+    var hello = RawPeer.hello(2, 1).setSpeaks(7).build();
+    one.speak(() -> new ClusterVersion(7, 0, 0, new Features(Features.OWN, 1)));
+    try (var older = new RawPeer(portOfOne)) {
+      older.send(FrameKind.HELLO, hello);
+      assertThat(Refusal.parseFrom(older.read().body().toArray()).getDetail())
+          .startsWith("the cluster uses feature level 1, but member 2 supports only level 0");
+    }
+    one.speak(() -> new ClusterVersion(7, 0, 0, new Features(Features.OWN, 0)));
+    try (var older = new RawPeer(portOfOne)) {
+      older.send(FrameKind.HELLO, hello);
       assertThat(older.readKind()).isEqualTo(FrameKind.WELCOME);
     }
   }

@@ -1,0 +1,113 @@
+package dev.keelson.server.replication;
+
+import dev.keelson.api.command.Capabilities;
+import dev.keelson.api.command.Command;
+import dev.keelson.api.etcdserverpb.RequestOp;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.raft.RaftStatus;
+import dev.keelson.server.cluster.version.FeatureLevel;
+import dev.keelson.server.cluster.version.Features;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.replication.replica.Replica;
+import dev.keelson.server.state.apply.ApplyResult;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Gives a client's command a feature level if it needs one and all members support it (UP-level).
+ * Other commands stay at the base level, so a cluster that never needed more can be rolled back
+ * without preparation. Thread-safe.
+ */
+public final class FeatureGate implements Replica {
+  private static final FeatureLevel LARGE = FeatureLevel.LARGE_REQUESTS;
+
+  private final Replica replica;
+  private final Supplier<Capabilities> usable;
+
+  /** The lease of the last command that needed a second attempt; 0 if it had none. */
+  private volatile long largeLease;
+
+  /**
+   * Wraps a replica.
+   *
+   * @param usable what all members support at the moment
+   */
+  public FeatureGate(Replica replica, Supplier<Capabilities> usable) {
+    this.replica = replica;
+    this.usable = usable;
+  }
+
+  @Override
+  public void propose(Command command, Completion<ApplyResult> completion) {
+    boolean needsLevel =
+        command.getSerializedSize() > Features.BASE_COMMAND_BYTES
+            || (largeLease != 0 && leaseOf(command) == largeLease);
+    if (needsLevel && isUsable(command)) {
+      replica.propose(LARGE.mark(command), completion);
+    } else if (command.getSerializedSize() > Features.BASE_COMMAND_BYTES) {
+      completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_EXCEEDS_HEAP));
+    } else {
+      replica.propose(command, new FirstAttempt(command, completion));
+    }
+  }
+
+  /** Only apply can count the keys. A refused command has had no effect, so it can be repeated. */
+  private final class FirstAttempt implements Completion<ApplyResult> {
+    private final Command command;
+    private final Completion<ApplyResult> caller;
+
+    FirstAttempt(Command command, Completion<ApplyResult> caller) {
+      this.command = command;
+      this.caller = caller;
+    }
+
+    @Override
+    public void complete(Outcome<ApplyResult> outcome) {
+      if (outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.Refused(var error))
+          && error == EtcdError.TOO_MANY_CHANGES
+          && isUsable(command)) {
+        largeLease = leaseOf(command);
+        replica.propose(LARGE.mark(command), caller);
+      } else {
+        caller.complete(outcome);
+      }
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return caller.isCancelled();
+    }
+  }
+
+  private boolean isUsable(Command command) {
+    var common = usable.get();
+    return common.getFeatureLevel() >= LARGE.number()
+        && command.getSerializedSize() <= Features.maxCommandBytes(common);
+  }
+
+  /** The first lease that the command attaches a key to; 0 if there is none. */
+  private static long leaseOf(Command command) {
+    var inTxn = command.getTxn().getSuccessList().stream().map(RequestOp::getRequestPut);
+    return Stream.concat(Stream.of(command.getPut()), inTxn)
+        .mapToLong(put -> put.getLease())
+        .filter(lease -> lease != 0)
+        .findFirst()
+        .orElse(0);
+  }
+
+  @Override
+  public void proposeAsLeader(Command command, Completion<ApplyResult> completion) {
+    replica.proposeAsLeader(command, completion);
+  }
+
+  @Override
+  public void awaitReadIndex(Completion<Long> completion) {
+    replica.awaitReadIndex(completion);
+  }
+
+  @Override
+  public RaftStatus status() {
+    return replica.status();
+  }
+}
