@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Summarizes the test reports that are newer than FILE: the slowest classes, the reasons for skipped
-# tests, and the totals.
+# tests, and the totals. Fails if a test failed.
 set -euo pipefail
 
 mapfile -t reports < <(find . -path '*/surefire-reports/TEST-*.xml' -newer "${1:?usage: test-summary.sh FILE}")
@@ -30,4 +30,7 @@ awk '$(NF - 1) > 0 { print "FAILED " $2 }' <<<"$classes"
 grep -ho '<skipped message="[^"]*"' "${reports[@]}" | sort | uniq -c |
   sed 's/ *\([0-9]*\) <skipped message="\(.*\)"/skipped \1: \2/' || true
 awk '{ tests += $(NF - 2); failed += $(NF - 1); skipped += $NF }
-  END { printf "%d passed, %d failed, %d skipped\n", tests - failed - skipped, failed, skipped }' <<<"$classes"
+  END {
+    printf "%d passed, %d failed, %d skipped\n", tests - failed - skipped, failed, skipped
+    exit failed > 0
+  }' <<<"$classes"

@@ -66,8 +66,8 @@ record BootstrapPlan(
         case Likeness.Different() ->
             throw new StartException(
                 ("--initial-cluster lists member %s with the peer URLs %s, but"
-                     + " --initial-advertise-peer-urls is %s, which resolves to a different"
-                     + " address")
+                        + " --initial-advertise-peer-urls is %s, which resolves to a different"
+                        + " address")
                     .formatted(
                         config.identity().name(),
                         String.join(",", told),
@@ -224,11 +224,11 @@ record BootstrapPlan(
                   config.identity().name(),
                   known.get().incarnation() == PeerDisks.RESTORED_ELSEWHERE
                       ? "the cluster was restored from a backup; restore this member from the same"
-                            + " backup"
+                          + " backup"
                       : "its data was lost or its volume is not mounted. If a majority of the other"
-                            + " members is running, remove the member, add it again and start it"
-                            + " with --initial-cluster-state=existing. Otherwise run keelson"
-                            + " recover on the newest remaining data"));
+                          + " members is running, remove the member, add it again and start it"
+                          + " with --initial-cluster-state=existing. Otherwise run keelson"
+                          + " recover on the newest remaining data"));
     }
   }
 
