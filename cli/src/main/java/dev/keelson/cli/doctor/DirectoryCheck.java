@@ -151,7 +151,7 @@ final class DirectoryCheck {
     find(
         Level.ACT_NOW,
         dataDir,
-        "holds no member: the file MEMBER is missing",
+        "contains no member data: the file MEMBER is missing",
         "Check the path, and that its volume is mounted. If the data is lost, start the member"
             + " while a majority of the others is running. If all members have lost their data,"
             + " move their directories aside and run `keelson snapshot restore` for each.");

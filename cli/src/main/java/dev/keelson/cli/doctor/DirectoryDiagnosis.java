@@ -127,7 +127,7 @@ public final class DirectoryDiagnosis {
                 successor.id(),
                 String.join(", ", successor.member().getPeerURLsList())),
         successor.serves()
-            ? "Its successor is running. Do not start a member on this directory."
+            ? "The replacement member is running. Do not start a member on this directory."
             : "Move this directory aside, and start the member with an empty one. It rejoins"
                 + " automatically.");
   }

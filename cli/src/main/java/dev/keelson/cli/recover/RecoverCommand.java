@@ -166,7 +166,7 @@ public final class RecoverCommand implements LocalCommand {
     int run() throws CtlException, IOException {
       if (survivors.areMajority()) {
         return refuse(
-            "%s: that is a majority of the cluster. Start %s normally; no data is lost."
+            "A majority of the cluster (%s) has its data. Start %s normally; no data is lost."
                 .formatted(
                     names(survivors.all().stream().map(StoppedMember::name).toList()),
                     survivors.all().size() == 1 ? "it" : "them"));

@@ -66,6 +66,7 @@ class DoctorCommandTest {
     Run found = Run.of("doctor " + none, Map.of());
 
     assertThat(found.exitCode()).isEqualTo(2);
-    assertThat(found.said()).startsWith("ACT NOW  " + none + " holds no member: the file MEMBER");
+    assertThat(found.said())
+        .startsWith("ACT NOW  " + none + " contains no member data: the file MEMBER");
   }
 }

@@ -244,7 +244,7 @@ class DoctorScenarioTest {
 
       var down = cluster.doctor("").about(cluster.endpoint(1), "does not respond");
       String dataDir = cluster.dataDir(1).toString();
-      var finding = follow(down, dataDir).about(dataDir, "holds no member");
+      var finding = follow(down, dataDir).about(dataDir, "contains no member data");
 
       cluster.moveAside(1);
       cluster.restore(1, finding.command("snapshot restore"), backups);

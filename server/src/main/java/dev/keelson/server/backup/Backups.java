@@ -377,7 +377,8 @@ public final class Backups implements Round, AutoCloseable {
       }
       health.failedOnce();
       log.warn(
-          "backup history ends at revision {} and a new one starts place={} reason={}",
+          "backup history ends at revision {}; continuing with a new full backup place={}"
+              + " reason={}",
           stream.revision(),
           place,
           outcome == Outcome.COMPACTED

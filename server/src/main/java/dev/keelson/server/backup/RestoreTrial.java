@@ -68,20 +68,21 @@ public final class RestoreTrial {
     boolean isHere = place.local(BackupFile.PREFIX).isPresent();
     if (!isHere && disk.usableBytes(directory) / 2 < backupBytes) {
       log.warn(
-          "skipped the test restore of the newest backup: not enough disk space place={}", place);
+          "skipped the trial restore of the newest backup: not enough disk space place={}", place);
       lastEpochSeconds = epochSeconds;
       return;
     }
     try {
       long revision = read(stream, bytes -> listen(reading, bytes));
       lastEpochSeconds = epochSeconds;
-      log.info("test restore of the newest backup succeeded place={} revision={}", place, revision);
+      log.info(
+          "trial restore of the newest backup succeeded place={} revision={}", place, revision);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (IOException | RuntimeException e) {
       failures.increment();
       log.error(
-          "test restore of the newest backup failed place={} reason={}: writing a new" + " backup",
+          "trial restore of the newest backup failed place={} reason={}: writing a new backup",
           place,
           e.toString());
     } finally {
