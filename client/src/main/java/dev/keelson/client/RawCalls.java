@@ -72,6 +72,12 @@ public final class RawCalls {
     return open(calls.pool().named(endpoint), method, listener, true);
   }
 
+  /** Opens a stream like {@link #openAt}, but does not require the member to have a leader. */
+  public <Q, R> ClientCall<Q, R> openLocallyAt(
+      String endpoint, MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
+    return open(calls.pool().named(endpoint), method, listener, false);
+  }
+
   private <Q, R> ClientCall<Q, R> open(
       Endpoint endpoint,
       MethodDescriptor<Q, R> method,

@@ -47,9 +47,9 @@ public final class Stream<Q, R> implements AutoCloseable {
     this(listener -> calls.open(method, listener), 1);
   }
 
-  /** Opens the stream at this member. */
+  /** Opens the stream at this member, even if it has no leader. */
   public Stream(RawCalls calls, MethodDescriptor<Q, R> method, String endpoint) {
-    this(listener -> calls.openAt(endpoint, method, listener), 1);
+    this(listener -> calls.openLocallyAt(endpoint, method, listener), 1);
   }
 
   private Stream(Function<ClientCall.Listener<R>, ClientCall<Q, R>> opening, int ahead) {

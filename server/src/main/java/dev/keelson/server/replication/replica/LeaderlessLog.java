@@ -53,7 +53,7 @@ final class LeaderlessLog {
       return true;
     }
     log.warn(
-        "no leader member={} term={} ms={}: a majority of {} is down, unreachable, or"
+        "no leader member={} term={} ms={}: a majority of the {} voters is down, unreachable, or"
             + " does not know this member",
         Long.toHexString(status.id()),
         status.term(),
