@@ -33,7 +33,10 @@ class RulesTest {
       Pattern.compile("(?m)^\\| (?!number |-)(\\S+) \\| (.+?) \\|(.*)\\|$");
 
   private static final Pattern TAG = Pattern.compile("@Tag\\(\"([^\"]+)\"\\)");
-  private static final Pattern COMMENT = Pattern.compile("(?s)//[^\n]*|/\\*.*?\\*/");
+
+  /** A comment, or the rule that a chaos checker reports as violated. */
+  private static final Pattern JAVA_PROSE =
+      Pattern.compile("(?s)//[^\n]*|/\\*.*?\\*/|violation\\(\\s*\"[^\"]+\"");
 
   /** Tags that are not rules: conformance cases, test tiers and seeded runs. */
   private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended|seeded");
@@ -117,7 +120,7 @@ class RulesTest {
     String text = Files.readString(file);
     return file.toString().endsWith(".md")
         ? Stream.of(text)
-        : COMMENT.matcher(text).results().map(MatchResult::group);
+        : JAVA_PROSE.matcher(text).results().map(MatchResult::group);
   }
 
   /** The sources of all modules, and all pages except the one that defines the rules. */
