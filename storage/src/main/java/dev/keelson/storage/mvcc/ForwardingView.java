@@ -34,6 +34,16 @@ public abstract class ForwardingView implements ReadView {
   }
 
   @Override
+  public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {
+    return view.scan(query, limits);
+  }
+
+  @Override
+  public boolean isReplaced() {
+    return view.isReplaced();
+  }
+
+  @Override
   public void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn) {
     view.walk(range, withValues, goOn);
   }

@@ -37,7 +37,7 @@ final class RangeReader {
     if (query.target() == SortTarget.KEY && query.order() != SortOrder.DESCEND) {
       return reader.readInKeyOrder(visibleKeys, OptionalLong::empty);
     }
-    if (query.order() == SortOrder.NONE && isLimited(query) && !query.filters().isActive()) {
+    if (sortsOnlyHead(query)) {
       return reader.readSortedHead(visibleKeys);
     }
     return reader.readSorted(visibleKeys);
@@ -143,7 +143,7 @@ final class RangeReader {
         kvs.add(memory.keep(fetch(visibleKeys)));
       }
     }
-    kvs.sort(order());
+    kvs.sort(order(query));
     boolean more = kvs.size() > query.limit();
     return found(more ? kvs.subList(0, (int) query.limit()) : kvs, more, count);
   }
@@ -160,7 +160,7 @@ final class RangeReader {
         kvs.add(memory.keep(fetch(visibleKeys)));
       }
     }
-    kvs.sort(order());
+    kvs.sort(order(query));
     return found(kvs, false, count);
   }
 
@@ -169,7 +169,7 @@ final class RangeReader {
    * end.
    */
   private RangeOutcome.Found readBest(VisibleKeys visibleKeys) {
-    var order = order();
+    var order = order(query);
     var best = new PriorityQueue<Ranked>(Comparator.comparing(Ranked::kv, order.reversed()));
     boolean byValue = query.target() == SortTarget.VALUE;
     long passed = 0;
@@ -215,7 +215,7 @@ final class RangeReader {
   }
 
   /** Orders equal elements by key, so that a limit always leaves the same ones (R11). */
-  private Comparator<KeyValue> order() {
+  static Comparator<KeyValue> order(RangeQuery query) {
     var ascending = ascending(query.target());
     var asked = query.order() == SortOrder.DESCEND ? ascending.reversed() : ascending;
     return asked.thenComparing(KeyValue::key);
@@ -231,6 +231,17 @@ final class RangeReader {
     };
   }
 
+  private static boolean sortsOnlyHead(RangeQuery query) {
+    return query.order() == SortOrder.NONE && isLimited(query) && !query.filters().isActive();
+  }
+
+  /** How many keys from the start of the range take part in a sort (R13). */
+  static long sortedKeys(RangeQuery query) {
+    return sortsOnlyHead(query) && query.limit() < Long.MAX_VALUE
+        ? query.limit() + 1
+        : Long.MAX_VALUE;
+  }
+
   private static boolean isLimited(RangeQuery query) {
     return query.limit() > 0;
   }
@@ -243,7 +254,7 @@ final class RangeReader {
    * Removes what the projection leaves out. {@code keys_only} keeps the lease only if values were
    * sorted by (R14).
    */
-  private static KeyValue project(RangeQuery query, KeyValue kv) {
+  static KeyValue project(RangeQuery query, KeyValue kv) {
     if (query.projection() == Projection.FULL) {
       return kv;
     }
@@ -253,7 +264,7 @@ final class RangeReader {
   }
 
   /** Whether the key is within the filters' bounds; 0 is no bound (R10). */
-  private static boolean passes(RevisionFilters filters, VersionHead head) {
+  static boolean passes(RevisionFilters filters, VersionHead head) {
     return (filters.maxMod() == 0 || head.main() <= filters.maxMod())
         && (filters.minMod() == 0 || head.main() >= filters.minMod())
         && (filters.maxCreate() == 0 || head.createRevision() <= filters.maxCreate())

@@ -37,6 +37,19 @@ public interface ReadView extends AutoCloseable {
   }
 
   /**
+   * As {@link #range(RangeQuery, ReadMemory)}, for a result of any size at a revision that is
+   * neither compacted nor in the future.
+   *
+   * @throws RangeScan.TooLargeException if the result exceeds the limits
+   */
+  RangeScan scan(RangeQuery query, RangeScan.Limits limits);
+
+  /** Whether a snapshot has replaced the store, which stays open for this view. Thread-safe. */
+  default boolean isReplaced() {
+    return false;
+  }
+
+  /**
    * Visits the newest keys of a range in order, until the visitor returns false. Keeps nothing.
    *
    * @param withValues whether to load the values; they are empty otherwise

@@ -84,6 +84,25 @@ public final class StoreView implements ReadView {
     return Optional.of(located);
   }
 
+  @Override
+  public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {
+    long revision = query.revision() > 0 ? query.revision() : revision();
+    Invariant.check(
+        revision >= compactRevision() && revision <= revision(),
+        "cannot scan revision %d",
+        revision);
+    operations.ranged(1);
+    var scan =
+        new StoredRangeScan(
+            query,
+            range -> visibleKeys(range, revision == revision(), revision),
+            (key, head) -> StoredValues.load(reader(), cache, key, head),
+            limits);
+    scan.measure(() -> known(query, revision));
+    scan.rememberPage(pageCounts, revision);
+    return scan;
+  }
+
   /** The keys of a page's range, if they need not all be counted. */
   private OptionalLong known(RangeQuery query, long revision) {
     return pageCounts.find(

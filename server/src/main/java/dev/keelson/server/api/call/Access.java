@@ -115,6 +115,16 @@ public record Access(PublishedAuthState published, Tokens tokens, LongSupplier a
    * @param session that began before the view was opened
    */
   public record ReadGuard(Access access, AuthSession session, Answer<?> answer) {
+    public AnswerSource.Opener ofSource(AnswerSource.Opener opener) {
+      return resources -> {
+        if (access.stillHolds(session)) {
+          return opener.open(resources);
+        }
+        answer.fail(EtcdError.AUTH_OLD_REVISION);
+        return Optional.empty();
+      };
+    }
+
     public Consumer<ReadView> of(Consumer<ReadView> read) {
       return view -> {
         if (access.stillHolds(session)) {

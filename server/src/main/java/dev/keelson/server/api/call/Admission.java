@@ -207,7 +207,7 @@ public final class Admission {
     charge(-bytes, false);
   }
 
-  /** The size of the share, and so of the largest response. */
+  /** The size of the share, and so of the largest response that is not streamed. */
   public long maxOutboundBytes() {
     return budget.maxOutboundBytes();
   }
@@ -215,6 +215,10 @@ public final class Admission {
   /** How long a range read waits until there is room for its answer. */
   public long roomPatienceMillis() {
     return budget.roomPatienceMillis();
+  }
+
+  public StreamingLimits streaming() {
+    return budget.streaming();
   }
 
   boolean hasOutboundMemory() {

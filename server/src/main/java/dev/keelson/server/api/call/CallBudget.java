@@ -17,7 +17,9 @@ public record CallBudget(
     long maxInboundBytes,
     long maxOutboundBytes,
     int maxQueuedRangeReads,
-    long roomPatienceMillis) {
+    long roomPatienceMillis,
+    StreamingLimits streaming) {
+
   /** API servers that start list everything at once, and go on after seconds if one is refused. */
   private static final long ROOM_PATIENCE_MILLIS = 30_000;
 
@@ -26,6 +28,24 @@ public record CallBudget(
 
   public static final CallBudget DEFAULT =
       new CallBudget(512L << 20, 100_000, 64L << 20, 256L << 20, 10_000, ROOM_PATIENCE_MILLIS);
+
+  /** With the default limits for streamed responses. */
+  public CallBudget(
+      long maxBytes,
+      int maxCalls,
+      long maxInboundBytes,
+      long maxOutboundBytes,
+      int maxQueuedRangeReads,
+      long roomPatienceMillis) {
+    this(
+        maxBytes,
+        maxCalls,
+        maxInboundBytes,
+        maxOutboundBytes,
+        maxQueuedRangeReads,
+        roomPatienceMillis,
+        StreamingLimits.DEFAULT);
+  }
 
   /** With the default total. */
   public CallBudget(

@@ -90,6 +90,15 @@ public interface CallContext {
   void read(Extent extent, Consumer<ReadView> read);
 
   /**
+   * As {@link #read}, for a read whose result is the response of this call. If a range needs more
+   * memory than the streaming threshold, the read is abandoned and the response is streamed
+   * instead.
+   */
+  default void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener streamed) {
+    read(extent, read);
+  }
+
+  /**
    * Whether another large answer may be made: false while clients have not taken those they have.
    */
   boolean hasAnswerMemory();

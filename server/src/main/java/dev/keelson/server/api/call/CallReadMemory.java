@@ -49,6 +49,16 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
     }
   }
 
+  /** The same memory for a read that fails above a size, instead of shortening its page. */
+  ReadMemory below(long maxBytes) {
+    return bytes -> {
+      if (used + bytes > maxBytes) {
+        throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
+      }
+      take(bytes);
+    };
+  }
+
   @Override
   public boolean couldTake(long bytes) {
     long steps = (used + bytes + STEP_BYTES - 1) / STEP_BYTES;

@@ -61,7 +61,9 @@ public final class MethodMeasures {
   }
 
   void messageSent(Object message) {
-    sent.increment();
+    if (!(message instanceof AnswerPart part) || part.isLast()) {
+      sent.increment();
+    }
     switch (message) {
       case MessageLite protobuf -> all.sent(protobuf.getSerializedSize()); // kept in the message
       case EncodedAnswer answer -> all.sent(answer.size());

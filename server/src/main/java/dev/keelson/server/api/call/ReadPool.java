@@ -69,8 +69,22 @@ public final class ReadPool implements AutoCloseable {
           case EVERYTHING -> everything;
           case COPY -> copies;
         };
+    return offer(pool, () -> ViewRead.runAll(List.of(read), views));
+  }
+
+  /** Runs one step of a read that keeps its own view; false as above. */
+  boolean offer(Runnable step) {
+    return offer(threads, step);
+  }
+
+  /** A view for a read in several steps, which closes it. */
+  ReadView openView() {
+    return views.get();
+  }
+
+  private static boolean offer(ThreadPoolExecutor pool, Runnable task) {
     try {
-      pool.execute(() -> ViewRead.runAll(List.of(read), views));
+      pool.execute(task);
       return true;
     } catch (RejectedExecutionException e) {
       return false;

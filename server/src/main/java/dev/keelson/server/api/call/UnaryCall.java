@@ -6,6 +6,7 @@ import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ServiceBinder.UnaryCalls;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
 import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -77,6 +78,9 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   /** The memory of the latest range read, which its response takes over. */
   private volatile @Nullable CallReadMemory reading;
+
+  /** Confined to the connection's thread. */
+  private @Nullable StreamedAnswer streamed;
 
   UnaryCall(
       ServerCall<InputStream, R> call, Metadata headers, UnaryCalls<Q, R> all, CallLane lane) {
@@ -196,8 +200,18 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     release();
   }
 
+  @Override
+  public void onReady() {
+    if (streamed != null) {
+      streamed.writable();
+    }
+  }
+
   private void release() {
     over = true;
+    if (streamed != null) {
+      streamed.close();
+    }
     atEnd.run();
     forgetMessage();
     building.close();
@@ -279,8 +293,38 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
         retainRequest();
         lane.read(new CallRead(read));
       }
-      case RANGE -> readRange(read, environment.admission().roomPatienceMillis());
-      case EVERYTHING, COPY -> readBounded(extent, read, this::fail);
+      case RANGE ->
+          readRange(
+              read, memory -> memory, this::fail, environment.admission().roomPatienceMillis());
+      case EVERYTHING, COPY -> readBounded(extent, read, memory -> memory, this::fail);
+    }
+  }
+
+  @Override
+  public void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener opener) {
+    if (extent != Extent.RANGE) {
+      read(extent, read);
+      return;
+    }
+    var admission = environment.admission();
+
+    readRange(
+        read,
+        memory -> memory.below(admission.streaming().thresholdBytes()),
+        error -> {
+          if (error == EtcdError.ANSWER_TOO_LARGE) {
+            resume(() -> stream(opener));
+          } else {
+            fail(error);
+          }
+        },
+        admission.roomPatienceMillis());
+  }
+
+  private void stream(AnswerSource.Opener opener) {
+    if (!over) {
+      streamed = new StreamedAnswer(opener, new Parts(), environment, lane, account);
+      streamed.start();
     }
   }
 
@@ -288,28 +332,37 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
    * Reads once the answers of others leave room. To be refused costs a client more than to wait: it
    * asks for the same again.
    */
-  private void readRange(Consumer<ReadView> read, long patienceMillis) {
+  private void readRange(
+      Consumer<ReadView> read,
+      Function<CallReadMemory, ReadMemory> limit,
+      Consumer<EtcdError> refused,
+      long patienceMillis) {
     readBounded(
         Extent.RANGE,
         read,
+        limit,
         error -> {
           if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS && patienceMillis > 0) {
             long wait = Admission.ROOM_LOOK_MILLIS;
-            resumeAfter(wait, () -> readRange(read, patienceMillis - wait));
+            resumeAfter(wait, () -> readRange(read, limit, refused, patienceMillis - wait));
           } else {
-            fail(error);
+            refused.accept(error);
           }
         });
   }
 
   /** The answer is in the connection's buffers, and counted there, when the read returns. */
-  private void readBounded(Extent extent, Consumer<ReadView> read, Consumer<EtcdError> refused) {
+  private void readBounded(
+      Extent extent,
+      Consumer<ReadView> read,
+      Function<CallReadMemory, ReadMemory> limit,
+      Consumer<EtcdError> refused) {
     var bounded =
         new CallRead(
             view -> {
               try (var memory = account.readMemory()) {
                 reading = memory;
-                read.accept(new BoundedView(view, memory));
+                read.accept(new BoundedView(view, limit.apply(memory)));
               } catch (AnswerTooLargeException e) {
                 refused.accept(e.error());
               }
@@ -405,6 +458,37 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   private void refuseMissingRequest() {
     fail(StatusCode.INTERNAL, "no request message for a unary call");
+  }
+
+  /** The call as the target of a streamed response. */
+  private final class Parts implements StreamedAnswer.Target {
+    @Override
+    public boolean isReady() {
+      return call.isReady();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the transports accept parts in place of any response
+    public void send(AnswerPart part) {
+      if (part.isFirst()) {
+        call.sendHeaders(new Metadata());
+      }
+      all.measures().messageSent(part);
+      ((ServerCall<InputStream, Object>) call).sendMessage(part);
+      if (part.isLast()) {
+        close(Status.OK);
+      }
+    }
+
+    @Override
+    public void close(Status status) {
+      UnaryCall.this.close(status);
+    }
+
+    @Override
+    public void failUnexpectedly(RuntimeException cause) {
+      UnaryCall.this.failUnexpectedly(cause);
+    }
   }
 
   /** The call, but that its end changes nothing. */

@@ -4,11 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.DynamicMessage;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.CallLane;
 import dev.keelson.server.api.call.CallTimeout;
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.Holding;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
@@ -25,7 +27,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.grpc.StatusException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.Future;
@@ -66,6 +67,8 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   /** The response of a unary call, from its printing until it is sent. */
   private final Holding output;
 
+  private final LargeResponses large;
+
   private final Attributes connection;
   private final boolean streamsIn;
   private final boolean streamsOut;
@@ -89,6 +92,10 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   private boolean closed;
   private boolean told;
   private ByteBuf answer = Unpooled.EMPTY_BUFFER;
+
+  /** How the call ends once its large responses are sent. */
+  private Optional<Status> ending = Optional.empty();
+
   private volatile boolean cancelled;
 
   GatewayCall(
@@ -107,6 +114,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     var type = method.descriptor();
     this.streamsIn = type.isClientStreaming();
     this.streamsOut = type.isServerStreaming();
+    this.large = new LargeResponses(type, exchange, account, this::drained);
     this.connection = connection(environment.lanes().of(exchange.loop()), head.client());
   }
 
@@ -149,7 +157,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   private void breakOff(Status status) {
     if (!closed) {
       cancelled = true;
-      finish(status);
+      finishNow(status);
       tell(false);
     }
   }
@@ -310,21 +318,34 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   @Override
   public void sendMessage(Object message) {
-    var printing = account.holding(Use.BUILDING);
-    try {
-      var json = new JsonResponse(method, environment, printing).print(message);
-      onLoop(() -> send(json, printing));
-    } catch (StatusException e) {
-      printing.close();
-      close(e.getStatus(), new Metadata());
-    } catch (RuntimeException e) {
-      printing.close();
-      throw e;
+    int size = EncodedAnswer.sizeOf(message);
+    // The responses of a stream come on the connection's thread, and keep their order.
+    if (size > ClientAccount.SMALL_BYTES
+        || message instanceof AnswerPart
+        || (streamsOut && !large.isIdle())) {
+      if (large.add(message, size)) {
+        onLoop(this::sendLarge);
+      } else {
+        onLoop(() -> breakOff(environment.admission().exhausted()));
+      }
+    } else {
+      var json = SmallResponse.print(message, method.descriptor(), environment.json());
+      onLoop(() -> send(json));
     }
   }
 
-  private void send(ByteBuf json, Holding printing) {
-    printing.close();
+  private void sendLarge() {
+    if (!closed) {
+      begin();
+      large.resume();
+    }
+  }
+
+  private void drained() {
+    ending.ifPresentOrElse(this::finishNow, this::writable);
+  }
+
+  private void send(ByteBuf json) {
     if (closed) {
       return;
     }
@@ -355,35 +376,43 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   }
 
   private void finish(Status status) {
+    if (!large.hasCompleteResponse()) {
+      finishNow(status);
+    } else if (ending.isEmpty()) {
+      ending = Optional.of(status);
+    }
+  }
+
+  private void finishNow(Status status) {
     if (closed) {
       return;
     }
     var json = answer;
+    boolean truncated = large.isWithinResponse();
     release();
-    if (!streamsOut && status.isOk()) {
-      respond(json);
-      return;
-    }
-    if (!status.isOk()) {
+    if (status.isOk() && !streamsOut && !begun) {
+      exchange.reply(new HttpReply(200, JSON, json.toString(UTF_8), HEADERS));
+    } else if (status.isOk()) {
+      begin();
+      exchange.finish();
+    } else if (begun) {
+      failAfterStart(GatewayError.of(status), truncated);
+    } else {
       var error = GatewayError.of(status);
-      if (!begun) {
-        exchange.reply(streamsOut ? error.streamReply() : error.reply());
-        return;
-      }
-      exchange.send(Unpooled.wrappedBuffer(error.line().getBytes(UTF_8)));
+      exchange.reply(streamsOut ? error.streamReply() : error.reply());
     }
-    begin();
-    exchange.finish();
   }
 
-  /** A large response is sent in chunked encoding, which saves two copies of it. */
-  private void respond(ByteBuf json) {
-    if (json.readableBytes() <= ClientAccount.SMALL_BYTES) {
-      exchange.reply(new HttpReply(200, JSON, json.toString(UTF_8), HEADERS));
-    } else {
-      begin();
-      exchange.send(json);
+  /** The status 200 has been sent, so a single response must not appear to be complete. */
+  private void failAfterStart(GatewayError error, boolean truncated) {
+    if (truncated) {
+      exchange.send(Unpooled.wrappedBuffer(new byte[] {'\n'}));
+    }
+    exchange.send(Unpooled.wrappedBuffer(error.line().getBytes(UTF_8)));
+    if (streamsOut) {
       exchange.finish();
+    } else {
+      exchange.abort();
     }
   }
 
@@ -398,11 +427,14 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     answer = Unpooled.EMPTY_BUFFER;
     input.close();
     output.close();
+    large.close();
   }
 
   @Override
   public void writable() {
-    if (!closed) {
+    if (!large.isIdle()) {
+      sendLarge();
+    } else if (!closed && exchange.isWritable()) {
       listener.onReady();
     }
   }
@@ -437,7 +469,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
 
   @Override
   public boolean isReady() {
-    return exchange.isWritable();
+    return large.isIdle() && exchange.isWritable();
   }
 
   @Override

@@ -56,11 +56,6 @@ final class JsonMessages {
     }
   }
 
-  /** As above, without holding the text as a string. */
-  void print(MessageOrBuilder message, Appendable target) throws IOException {
-    printer.appendTo(message, target);
-  }
-
   /** Estimates the memory of the objects that {@link #read} builds from this text. */
   static long objectBytes(byte[] text) {
     long values = 0;

@@ -2,6 +2,7 @@ package dev.keelson.server.api.grpc;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.MessageLite;
+import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.EncodedAnswer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
@@ -28,7 +29,11 @@ final class AnswerBytes {
 
   /** Writes a message of that size, in a buffer that has the room. */
   static void write(Object message, int size, ByteBuf target) {
-    target.writeByte(0).writeInt(size);
+    if (!(message instanceof AnswerPart part)) {
+      target.writeByte(0).writeInt(size);
+    } else if (part.isFirst()) {
+      target.writeByte(0).writeInt(part.messageSize());
+    }
     int start = target.writerIndex();
     var room = target.internalNioBuffer(start, size);
     switch (message) {

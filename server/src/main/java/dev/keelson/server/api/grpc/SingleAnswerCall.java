@@ -1,5 +1,7 @@
 package dev.keelson.server.api.grpc;
 
+import dev.keelson.server.api.call.AnswerPart;
+import dev.keelson.server.api.call.ClientAccount.Use;
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -11,13 +13,18 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.InputStream;
 
-/** A call with one answer, which may come from any thread. */
+/** A call with one answer, which may come from any thread; its parts, from the connection's. */
 final class SingleAnswerCall<R> extends GrpcCall<R> {
   /** These three are handed over to the connection's thread with the call. */
   private ByteBuf answer = Unpooled.EMPTY_BUFFER;
 
   private boolean failed;
   private Http2Headers end = GrpcHeaders.OK;
+
+  /** Whether the headers and a part of the answer were written. */
+  private boolean inParts;
+
+  private int unsentParts;
 
   SingleAnswerCall(
       GrpcConnection connection,
@@ -30,14 +37,56 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
 
   @Override
   public void sendMessage(R message) {
-    answer = WholeAnswer.of(message, stream.id(), context.alloc());
+    if (message instanceof AnswerPart part) {
+      writePart(part);
+    } else {
+      answer = WholeAnswer.of(message, stream.id(), context.alloc());
+    }
+  }
+
+  /** The next part is read while the socket takes this one. */
+  @Override
+  public boolean isReady() {
+    return !isOver() && unsentParts < 2;
+  }
+
+  private void writePart(AnswerPart part) {
+    if (isOver()) {
+      return;
+    }
+    var encoder = connection.encoder();
+    if (!inParts) {
+      inParts = true;
+      var _ =
+          encoder.writeHeaders(
+              context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
+    }
+    var frame = AnswerBytes.append(part, Unpooled.EMPTY_BUFFER, 0, context.alloc());
+    var output = connection.account().holding(Use.OUTPUT);
+    output.set(frame.capacity());
+    unsentParts++;
+    encoder
+        .writeData(context, stream.id(), frame, 0, false, context.newPromise())
+        .addListener(
+            _ -> {
+              output.close();
+              unsentParts--;
+              if (isReady()) {
+                tellReady();
+              }
+            });
+    connection.flush(context);
+  }
+
+  private Http2Headers trailers(Status status, Metadata trailers) {
+    return inParts ? GrpcHeaders.last(status, trailers) : GrpcHeaders.alone(status, trailers);
   }
 
   @Override
   public void close(Status status, Metadata trailers) {
     if (!status.isOk()) {
       failed = true;
-      end = GrpcHeaders.alone(status, trailers);
+      end = trailers(status, trailers);
     }
     connection.ready(this);
   }
@@ -46,7 +95,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
   void write() {
     if (isOver()) {
       answer.release();
-    } else if (failed) {
+    } else if (failed || inParts) {
       answer.release();
       writeEnd(end);
     } else if (connection.hasRoomFor(context, stream, answer)) {
@@ -65,7 +114,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
 
   @Override
   void end(Status refusal) {
-    writeEnd(GrpcHeaders.alone(refusal, new Metadata()));
+    writeEnd(trailers(refusal, new Metadata()));
     connection.flush(context);
   }
 }

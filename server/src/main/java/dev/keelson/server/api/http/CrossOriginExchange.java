@@ -43,6 +43,16 @@ final class CrossOriginExchange implements HttpExchange {
   }
 
   @Override
+  public void send(ByteBuf piece, boolean last) {
+    exchange.send(piece, last);
+  }
+
+  @Override
+  public void abort() {
+    exchange.abort();
+  }
+
+  @Override
   public void finish() {
     exchange.finish();
   }

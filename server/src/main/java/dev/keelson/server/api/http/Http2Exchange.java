@@ -228,6 +228,16 @@ final class Http2Exchange implements HttpExchange {
   }
 
   @Override
+  public void abort() {
+    if (!finished && !over) {
+      var _ =
+          handler.resetStream(
+              context, stream.id(), Http2Error.INTERNAL_ERROR.code(), context.newPromise());
+      handler.flush(context);
+    }
+  }
+
+  @Override
   public void finish() {
     if (started && !finished && !over) {
       write(Unpooled.EMPTY_BUFFER, true);

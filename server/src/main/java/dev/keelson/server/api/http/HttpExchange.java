@@ -20,6 +20,18 @@ public interface HttpExchange {
   /** Sends a part of the answer that was begun. */
   void send(ByteBuf part);
 
+  /**
+   * Sends a piece of one message. Only a WebSocket marks where its messages end.
+   *
+   * @param last whether the piece ends the message
+   */
+  default void send(ByteBuf piece, boolean last) {
+    send(piece);
+  }
+
+  /** Ends the answer that was begun so that the client notices that it is incomplete. */
+  void abort();
+
   /** Ends the answer that was begun. */
   void finish();
 

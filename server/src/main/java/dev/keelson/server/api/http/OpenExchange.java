@@ -153,6 +153,14 @@ final class OpenExchange implements HttpExchange {
   }
 
   @Override
+  public void abort() {
+    if (!finished) {
+      finished = true;
+      close();
+    }
+  }
+
+  @Override
   public void finish() {
     if (started && !finished && !gone) {
       finishWith(context.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT));

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
@@ -42,6 +43,7 @@ final class WebSocketExchange implements HttpExchange {
   private boolean reading = true;
   private boolean working;
   private boolean asked;
+  private boolean withinMessage;
   private boolean over;
 
   WebSocketExchange(ChannelHandlerContext connection, ClientAccount account) {
@@ -174,11 +176,26 @@ final class WebSocketExchange implements HttpExchange {
 
   @Override
   public void send(ByteBuf part) {
+    send(part, true);
+  }
+
+  @Override
+  public void send(ByteBuf piece, boolean last) {
     if (over) {
-      part.release();
-    } else {
-      write(new TextWebSocketFrame(part));
+      piece.release();
+      return;
     }
+    boolean continues = withinMessage;
+    withinMessage = !last;
+    write(
+        continues
+            ? new ContinuationWebSocketFrame(last, 0, piece)
+            : new TextWebSocketFrame(last, 0, piece));
+  }
+
+  @Override
+  public void abort() {
+    var _ = connection.close();
   }
 
   @Override

@@ -21,6 +21,7 @@ import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.AnswerSource;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.CallContext.Extent;
@@ -94,19 +95,28 @@ final class KvService {
         unary(KVGrpc.getDeleteRangeMethod(), this::deleteRange)
             .path("kv/deleterange")
             .needs(COMMAND),
-        unary(KVGrpc.getTxnMethod(), this::txn).path("kv/txn").needs(COMMAND),
+        unary(KVGrpc.getTxnMethod(), this::clientTxn).path("kv/txn").needs(COMMAND),
         unary(KVGrpc.getCompactMethod(), this::compact).path("kv/compaction").needs(COMMAND));
   }
 
   void range(RangeRequest request, CallContext call, Answer<RangeResponse> answer) {
     BiFunction<RangeOutcome.Found, ResponseHeader, RangeResponse> form =
         (found, header) -> WireKeyValues.responseOf(found).setHeader(header).build();
-    range(request, call, answer, view -> range(WireKeyValues.queryOf(request), view, answer, form));
+    range(
+        request,
+        call,
+        answer,
+        view -> range(WireKeyValues.queryOf(request), view, answer, form),
+        Optional.empty());
   }
 
   private void encodedRange(RangeRequest request, CallContext call, Answer<RangeAnswer> answer) {
     range(
-        request, call, answer, view -> encodedRange(WireKeyValues.queryOf(request), view, answer));
+        request,
+        call,
+        answer,
+        view -> encodedRange(WireKeyValues.queryOf(request), view, answer),
+        Optional.of(resources -> StreamedRanges.ofRange(request, headers, resources, answer)));
   }
 
   /** The answer is encoded before {@link Answer#success} returns, so while the view is open. */
@@ -120,7 +130,11 @@ final class KvService {
   }
 
   private void range(
-      RangeRequest request, CallContext call, Answer<?> answer, Consumer<ReadView> read) {
+      RangeRequest request,
+      CallContext call,
+      Answer<?> answer,
+      Consumer<ReadView> read,
+      Optional<AnswerSource.Opener> streamed) {
     var error = RequestChecks.ofRange(request);
     if (error.isPresent()) {
       answer.fail(error.get());
@@ -133,7 +147,8 @@ final class KvService {
         session -> mayRead(request, session),
         call,
         answer,
-        read);
+        read,
+        streamed);
   }
 
   private static Optional<EtcdError> mayRead(RangeRequest request, AuthSession session) {
@@ -155,16 +170,32 @@ final class KvService {
     }
   }
 
-  /** R16, R17; P4: the caller's rights are checked last. */
+  /**
+   * R16, R17; P4: the caller's rights are checked last.
+   *
+   * @param streamed makes the response instead of {@code read} if it is large
+   */
   private void read(
       boolean serializable,
       Extent extent,
       Function<AuthSession, Optional<EtcdError>> check,
       CallContext call,
       Answer<?> answer,
-      Consumer<ReadView> read) {
+      Consumer<ReadView> read,
+      Optional<AnswerSource.Opener> streamed) {
     Runnable begin =
-        () -> access.requireToRead(check, call, answer, guard -> call.read(extent, guard.of(read)));
+        () ->
+            access.requireToRead(
+                check,
+                call,
+                answer,
+                guard -> {
+                  if (streamed.isPresent()) {
+                    call.readOrStream(extent, guard.of(read), guard.ofSource(streamed.get()));
+                  } else {
+                    call.read(extent, guard.of(read));
+                  }
+                });
     if (serializable) {
       begin.run();
     } else {
@@ -216,7 +247,24 @@ final class KvService {
                     .build()));
   }
 
+  /** For other services, which use the response themselves. */
   void txn(TxnRequest request, CallContext call, Answer<TxnResponse> answer) {
+    txn(request, call, answer, Optional.empty());
+  }
+
+  private void clientTxn(TxnRequest request, CallContext call, Answer<TxnResponse> answer) {
+    txn(
+        request,
+        call,
+        answer,
+        Optional.of(resources -> StreamedRanges.ofTxn(request, headers, resources, answer)));
+  }
+
+  private void txn(
+      TxnRequest request,
+      CallContext call,
+      Answer<TxnResponse> answer,
+      Optional<AnswerSource.Opener> streamed) {
     if (space.refuses(Charge.of(request), call, answer)) {
       return;
     }
@@ -230,7 +278,8 @@ final class KvService {
           session -> CommandAccess.ofReadOnly(request, session.state(), session.caller()),
           call,
           answer,
-          view -> evaluate(request, view, answer));
+          view -> evaluate(request, view, answer),
+          streamed);
     } else {
       proposals.propose(
           Command.newBuilder().setTxn(request),

@@ -228,12 +228,17 @@ public final class LiveStore implements AutoCloseable {
     }
   }
 
-  private static final class HeldView extends ForwardingView {
+  private final class HeldView extends ForwardingView {
     private final Generation held;
 
     HeldView(ReadView view, Generation held) {
       super(view);
       this.held = held;
+    }
+
+    @Override
+    public boolean isReplaced() {
+      return held != generation;
     }
 
     @Override

@@ -202,10 +202,9 @@ class GatewayStreamTest {
     }
   }
 
-  /** Its text would take several times as much. */
   @Test
-  @Tag("MEM-bound")
-  void anAnswerThatIsTooLargeForTextEndsTheStream() throws Exception {
+  @Tag("MEM-stream")
+  void largeResponseArrivesWholeAndInOrder() throws Exception {
     var event =
         WatchResponse.newBuilder()
             .addEvents(
@@ -219,12 +218,12 @@ class GatewayStreamTest {
         var client = port.open()) {
       client.send(request(1));
       assertThat(client.result().getAsJsonArray("events")).hasSize(1);
-      client.send(request(33));
+      client.send(request(33)).send(request(0));
 
-      var error = EtcdError.ANSWER_TOO_LARGE;
-      assertLastLine(client, error.code().number(), error.message());
-      assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
+      assertThat(client.result().getAsJsonArray("events")).hasSize(33);
+      assertThat(client.result().has("events")).isFalse();
     }
+    assertThat(ended.await(60, TimeUnit.SECONDS)).isTrue();
   }
 
   /** Answers with as many events as it is asked for. */

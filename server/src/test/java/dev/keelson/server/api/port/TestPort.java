@@ -33,6 +33,7 @@ import dev.keelson.server.state.watch.WatchHistory;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.HashOutcome;
+import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.StoreStats;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -48,6 +49,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A client port on loopback, over a store in memory. */
 public final class TestPort implements AutoCloseable {
@@ -80,6 +82,9 @@ public final class TestPort implements AutoCloseable {
 
   /** Whether the member has caught up with its cluster once. */
   volatile boolean joined = true;
+
+  /** Where reads go; a test may put a real store here. */
+  public volatile Supplier<ReadView> views = store::openView;
 
   private final List<ManagedChannel> channels = new ArrayList<>();
 
@@ -206,7 +211,7 @@ public final class TestPort implements AutoCloseable {
     return new ServiceDependencies(
         new ServerIdentity(CLUSTER, FakeReplica.MEMBER),
         replica,
-        store::openView,
+        () -> views.get(),
         store::revision,
         () -> table,
         (revision, done) -> compactions.add(done),

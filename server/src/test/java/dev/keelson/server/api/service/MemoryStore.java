@@ -6,6 +6,7 @@ import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
 import dev.keelson.storage.mvcc.RangeQuery.Projection;
+import dev.keelson.storage.mvcc.RangeScan;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.StoreContent;
@@ -147,6 +148,11 @@ public final class MemoryStore {
       boolean more = query.limit() > 0 && found.size() > query.limit();
       return new RangeOutcome.Found(
           more ? found.subList(0, (int) query.limit()) : found, more, found.size());
+    }
+
+    @Override
+    public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {
+      throw new RangeScan.TooLargeException(); // tests of streamed ranges use the real store
     }
 
     @Override

@@ -1,0 +1,267 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.server.state.apply.AnswerTooLargeException;
+import dev.keelson.storage.mvcc.ReadMemory;
+import dev.keelson.storage.mvcc.ReadView;
+import io.grpc.Status;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends one response from a view of the store, as fast as the client reads it (MEM-stream). Each
+ * part is a task of its own in the read pool, so that no thread waits for the client. Confined to
+ * the connection's thread, except for {@link Reader}.
+ */
+final class StreamedAnswer {
+  // A view keeps compacted data on the disk. Time is counted in checks, so that a pause of this
+  // process is not blamed on the client.
+  private static final int MAX_STALLED_CHECKS = 600;
+  private static final int MAX_CHECKS = 3_600;
+
+  /** The fraction of the share of responses that one sort may use. */
+  private static final int SORT_FRACTION = 4;
+
+  private static final Status STALLED =
+      Status.UNAVAILABLE.withDescription(
+          "etcdserver: response canceled because the client read too slowly (limits: 10 min without"
+              + " progress, 1 h in total)");
+  private static final Status REPLACED =
+      Status.UNAVAILABLE.withDescription(
+          "etcdserver: response canceled because this member installed a snapshot; retry the"
+              + " request");
+
+  private final Target target;
+  private final CallEnvironment environment;
+  private final CallLane lane;
+  private final ClientAccount account;
+  private final StreamingLimits limits;
+  private final Reader reader;
+  private long patienceMillis;
+  private boolean waitsForClient;
+  private int stalledChecks;
+  private int checks;
+  private volatile boolean closed;
+
+  /** The call that the response belongs to. */
+  interface Target {
+    boolean isReady();
+
+    /** Sends a part, and ends the call after the last one. */
+    void send(AnswerPart part);
+
+    void close(Status status);
+
+    /** Thread-safe. */
+    void failUnexpectedly(RuntimeException cause);
+  }
+
+  StreamedAnswer(
+      AnswerSource.Opener opener,
+      Target target,
+      CallEnvironment environment,
+      CallLane lane,
+      ClientAccount account) {
+    this.target = target;
+    this.environment = environment;
+    this.lane = lane;
+    this.account = account;
+    this.limits = environment.admission().streaming();
+    this.patienceMillis = environment.admission().roomPatienceMillis();
+    this.reader = new Reader(opener);
+  }
+
+  void start() {
+    readNext();
+    lane.schedule(limits.checkMillis(), this::check);
+  }
+
+  /** The client may have room for more. */
+  void writable() {
+    if (waitsForClient && target.isReady()) {
+      waitsForClient = false;
+      stalledChecks = 0;
+      readNext();
+    }
+  }
+
+  /** Releases the view and the memory, once no thread reads from them. */
+  void close() {
+    closed = true;
+    reader.releaseIfIdle();
+  }
+
+  private void readNext() {
+    if (!closed && !environment.readPool().offer(reader::read)) {
+      lane.schedule(Admission.ROOM_LOOK_MILLIS, this::readNext);
+    }
+  }
+
+  private void send(AnswerPart part) {
+    if (closed) {
+      return;
+    }
+    try {
+      target.send(part);
+    } catch (RuntimeException e) {
+      close();
+      target.failUnexpectedly(e);
+    }
+    if (part.isLast()) {
+      close();
+    } else {
+      waitsForClient = true;
+      writable();
+    }
+  }
+
+  /** Nothing was sent yet, so the read starts again. */
+  private void waitForMemory() {
+    if (patienceMillis > 0) {
+      patienceMillis -= Admission.ROOM_LOOK_MILLIS;
+      lane.schedule(Admission.ROOM_LOOK_MILLIS, this::readNext);
+    } else {
+      var error = EtcdError.REQUEST_TOO_MANY_REQUESTS;
+      fail(Status.fromCodeValue(error.code().number()).withDescription(error.message()));
+    }
+  }
+
+  private void check() {
+    if (closed) {
+      return;
+    }
+    if (reader.isReplaced()) {
+      fail(REPLACED); // the member accepts no further snapshot while the old store is open
+    } else if (++checks > MAX_CHECKS || (waitsForClient && ++stalledChecks > MAX_STALLED_CHECKS)) {
+      fail(STALLED);
+    } else {
+      lane.schedule(limits.checkMillis(), this::check);
+    }
+  }
+
+  private void fail(Status status) {
+    if (!closed) {
+      close();
+      target.close(status);
+    }
+  }
+
+  /**
+   * The side of the read threads. Memory is admitted while the first part is read, and stays
+   * reserved at its peak, so that a response that has begun never waits for others.
+   */
+  private final class Reader implements ReadMemory {
+    private final Holding building = account.holding(Use.BUILDING);
+
+    /** The reservation while it is the client's turn. */
+    private final Holding waiting = account.holding(Use.OUTPUT);
+
+    private final AnswerSource.Opener opener;
+    private volatile @Nullable ReadView view;
+    private @Nullable AnswerSource source;
+    private boolean begun;
+    private long usedBytes;
+    private long reservedBytes;
+
+    // Guarded by this.
+    private boolean reading;
+
+    Reader(AnswerSource.Opener opener) {
+      this.opener = opener;
+    }
+
+    void read() {
+      if (!enter()) {
+        return;
+      }
+      Runnable next = StreamedAnswer.this::close;
+      try {
+        var part = nextPart();
+        if (part.isPresent()) {
+          begun = true;
+          next = () -> send(part.get());
+        }
+      } catch (AnswerTooLargeException e) {
+        release();
+        next =
+            begun
+                ? () -> fail(account.admission().exhausted())
+                : StreamedAnswer.this::waitForMemory;
+      } catch (RuntimeException e) {
+        target.failUnexpectedly(e);
+      } finally {
+        leave();
+      }
+      lane.execute(next);
+    }
+
+    private Optional<AnswerPart> nextPart() {
+      if (source == null) {
+        take(limits.partBytes()); // the encoded part
+        var opened = environment.readPool().openView();
+        view = opened;
+        long sortBytes = account.admission().maxOutboundBytes() / SORT_FRACTION;
+        source =
+            opener.open(new AnswerSource.Resources(opened, this, sortBytes, limits)).orElse(null);
+      }
+      return Optional.ofNullable(source).map(AnswerSource::next);
+    }
+
+    @Override
+    public void take(long bytes) {
+      usedBytes += bytes;
+      boolean admitted = !closed;
+      if (admitted && usedBytes > reservedBytes) {
+        reservedBytes = usedBytes + limits.partBytes() / 4;
+        admitted =
+            (begun || account.hasResponseMemory(reservedBytes)) && building.set(reservedBytes);
+      }
+      if (!admitted) {
+        throw new AnswerTooLargeException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      }
+    }
+
+    boolean isReplaced() {
+      var held = view;
+      return held != null && held.isReplaced();
+    }
+
+    private synchronized boolean enter() {
+      reading = !closed;
+      if (reading) {
+        waiting.set(0);
+        building.set(reservedBytes);
+      }
+      return reading;
+    }
+
+    private synchronized void leave() {
+      reading = false;
+      building.set(0);
+      if (closed) {
+        release();
+      } else {
+        waiting.set(reservedBytes);
+      }
+    }
+
+    synchronized void releaseIfIdle() {
+      if (!reading) {
+        release();
+      }
+    }
+
+    private void release() {
+      var held = view;
+      view = null;
+      source = null;
+      usedBytes = 0;
+      reservedBytes = 0;
+      waiting.set(0);
+      if (held != null) {
+        held.close();
+      }
+    }
+  }
+}
