@@ -115,6 +115,23 @@ public final class Lessor {
     }
   }
 
+  /** Moves the deadlines between now and a later time to that time. Expired leases stay expired. */
+  public void postpone(long nowNanos, long untilNanos) {
+    var due = new ArrayList<Lease>();
+    while (primary && queue.hasDue(untilNanos)) {
+      due.add(queue.first());
+      queue.remove(queue.first());
+    }
+    for (var lease : due) {
+      if (lease.expiring || lease.deadlineNanos <= nowNanos) {
+        queue.queue(lease, lease.queuedNanos);
+      } else {
+        lease.deadlineNanos = Math.max(lease.deadlineNanos, untilNanos);
+        queue.queue(lease, lease.dueNanos());
+      }
+    }
+  }
+
   private void beginAnew(long nowNanos) {
     var order = new ArrayList<Lease>(leases.values());
     for (var lease : order) {

@@ -45,6 +45,26 @@ class LessorTest {
   }
 
   @Test
+  void postponingMovesOnlyTheDeadlinesThatAreNear() {
+    primary();
+    grant(1, 2);
+    grant(2, 4);
+    grant(3, 10);
+    now += 3 * SECOND;
+
+    lessor.postpone(now, now + 5 * SECOND);
+
+    now += 5 * SECOND - 1;
+    assertThat(expired()).containsExactly(1L);
+    lessor.remove(1);
+    now++;
+    assertThat(expired()).containsExactly(2L);
+    lessor.remove(2);
+    now += 2 * SECOND;
+    assertThat(expired()).containsExactly(3L);
+  }
+
+  @Test
   @Tag("L6")
   void aRenewalGivesTheWholeTimeAgain() {
     primary();

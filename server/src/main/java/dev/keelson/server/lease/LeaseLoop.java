@@ -47,6 +47,12 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
   private final LeaseExpiry expiry;
   private final Worker worker;
   private long nextTickNanos;
+  private volatile MvccStore store;
+
+  /** The last applied index, and when it last changed or no large command was in progress. */
+  private long appliedIndex;
+
+  private long appliedNanos;
   private volatile boolean open = true;
 
   /** The last round is over: nothing takes from the queue any more. */
@@ -87,6 +93,7 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
             () -> clock.nanoTime() - origin,
             timing.requestTimeoutNanos,
             new LeaseContext.Counters());
+    this.store = store;
     this.failure = failure;
     this.worker = worker;
     this.electionNanos = timing.electionNanos;
@@ -224,6 +231,7 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
 
   @Override
   public void replaced(MvccStore installed) {
+    store = installed;
     var leases = new ArrayList<StoredLease>();
     installed.forEachLease(leases::add);
     enqueueChange(
@@ -307,10 +315,25 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
     if (now >= nextTickNanos) {
       nextTickNanos = now + TICK_NANOS;
       renewals.tick();
+      outlastLargeCommand(now);
     }
     expiry.proposeDue();
     renewals.dispatch();
     count = lessor.size();
+  }
+
+  /**
+   * Some renewals wait for apply, such as those that need a permission check. No expiry can be
+   * applied during a large command either, so the leases stay renewable until shortly after it.
+   */
+  private void outlastLargeCommand(long now) {
+    long applied = store.applied().index();
+    if (!store.isUnfinished() || applied != appliedIndex) {
+      appliedIndex = applied;
+      appliedNanos = now;
+    } else if (now - appliedNanos >= electionNanos) {
+      lessor.postpone(now, now + electionNanos);
+    }
   }
 
   private long waitNanos() {

@@ -9,8 +9,11 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.lease.Lessor;
 import dev.keelson.lease.Remaining;
 import dev.keelson.lease.Renewal;
+import dev.keelson.raft.Entry;
 import dev.keelson.server.lease.LeaseQuestion.Asker;
+import dev.keelson.server.replication.replica.EarlyRead;
 import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.state.apply.AffectedLeases;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -207,7 +210,42 @@ final class LeaseRenewals {
     unsent.clear();
     context
         .replica()
-        .awaitReadIndex(outcome -> context.owner().execute(() -> roundEnded(term, asked, outcome)));
+        .awaitReadIndex(
+            new EarlyRead() {
+              @Override
+              public void complete(Outcome<Long> outcome) {
+                context.owner().execute(() -> roundEnded(term, asked, outcome));
+              }
+
+              @Override
+              public void completeEarly(List<Entry> unapplied) {
+                context.owner().execute(() -> roundEndedEarly(term, asked, unapplied));
+              }
+            });
+  }
+
+  /**
+   * Handles the read index while a long command delays apply. The lessor already knows the state at
+   * that index of every lease that no unapplied entry names. The other requests are repeated.
+   */
+  private void roundEndedEarly(long term, List<LeaseQuestion> asked, List<Entry> unapplied) {
+    inRound = false;
+    var affected = AffectedLeases.of(unapplied);
+    var known = new ArrayList<LeaseQuestion>();
+    for (var question : asked) {
+      (affected.contains(question.leaseId()) ? refused : known).add(question);
+    }
+    confirmed(term, known);
+  }
+
+  private void confirmed(long term, List<LeaseQuestion> asked) {
+    // A follower gets its read index from the leader. Only a member that led throughout the round
+    // has confirmed its own leadership.
+    if (primary.isPrimary() && primary.term() == term) {
+      answerAll(term, asked);
+    } else {
+      unsent.addAll(asked);
+    }
   }
 
   /**
@@ -217,15 +255,7 @@ final class LeaseRenewals {
   private void roundEnded(long term, List<LeaseQuestion> asked, Outcome<Long> outcome) {
     inRound = false;
     switch (outcome) {
-      case Outcome.Success<Long> _ -> {
-        // A follower gets its read index from the leader. Only a member that led throughout the
-        // round has confirmed its own leadership.
-        if (primary.isPrimary() && primary.term() == term) {
-          answerAll(term, asked);
-        } else {
-          unsent.addAll(asked);
-        }
-      }
+      case Outcome.Success<Long> _ -> confirmed(term, asked);
       case Outcome.Failure<Long>(var error) -> {
         if (error == EtcdError.LEADER_CHANGED
             || error == EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST) {

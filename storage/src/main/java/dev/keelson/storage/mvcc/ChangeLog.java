@@ -13,10 +13,14 @@ public final class ChangeLog implements AutoCloseable {
   private final EngineIterator entries;
 
   ChangeLog(EngineReader reader, long from, long to) {
-    long first = Math.max(from, 0);
+    this(reader, new Revision(from, 0), to);
+  }
+
+  ChangeLog(EngineReader reader, Revision from, long to) {
+    long first = Math.max(from.main(), 0);
     long end = Math.max(first, to == Long.MAX_VALUE ? to : to + 1);
-    this.entries =
-        reader.iterate(Family.CHANGES, KeyCodec.changeKey(first, 0), KeyCodec.changeKey(end, 0));
+    byte[] start = KeyCodec.changeKey(first, Math.toIntExact(from.sub()));
+    this.entries = reader.iterate(Family.CHANGES, start, KeyCodec.changeKey(end, 0));
   }
 
   /** The next change; empty at the end. */

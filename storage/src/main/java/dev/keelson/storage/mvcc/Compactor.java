@@ -225,7 +225,9 @@ public final class Compactor {
           ScanBounds.after(Bytes.wrap(KeyCodec.historyKey(kv.key(), main, sub))).toArray();
       if (history.seek(after)) {
         byte[] older = history.key();
-        if (KeyCodec.isVersionOf(older, kv.key())) {
+        // A revision is examined again after a compaction at it. The version that this change
+        // replaced is gone by then, and the next older one may be a tombstone of the same revision.
+        if (KeyCodec.isVersionOf(older, kv.key()) && history.value().length > 0) {
           int wireBytes = VersionHead.decode(history.value()).wireBytes();
           remove(older, Footprint.of(kv.key().length(), wireBytes));
         }

@@ -1,7 +1,6 @@
 package dev.keelson.storage.mvcc;
 
 import dev.keelson.storage.mvcc.engine.EngineIterator;
-import dev.keelson.storage.mvcc.engine.EngineSnapshot;
 import dev.keelson.storage.mvcc.engine.Family;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +12,16 @@ import org.jspecify.annotations.Nullable;
 public final class ContentAudit implements AutoCloseable {
   private static final byte[] EVERYTHING = new byte[0];
 
-  private final EngineSnapshot snapshot;
+  private final StoreView view;
   private final Optional<StoreState> kept;
   private @Nullable EngineIterator latest;
   private @Nullable EngineIterator leases;
   private StoreState.Totals totals;
 
-  /** Takes ownership of the snapshot. */
-  ContentAudit(EngineSnapshot snapshot) {
-    this.snapshot = snapshot;
+  /** Takes ownership of the view. */
+  ContentAudit(StoreView view) {
+    this.view = view;
+    var snapshot = view.reader();
     // Data of an earlier version has no sums yet.
     this.kept =
         snapshot
@@ -88,6 +88,6 @@ public final class ContentAudit implements AutoCloseable {
     if (leases != null) {
       leases.close();
     }
-    snapshot.close();
+    view.close();
   }
 }

@@ -64,6 +64,11 @@ public abstract class ForwardingView implements ReadView {
   }
 
   @Override
+  public Iterable<Bytes> attachedKeys(long lease) {
+    return view.attachedKeys(lease);
+  }
+
+  @Override
   public StoreContent content() {
     return view.content();
   }

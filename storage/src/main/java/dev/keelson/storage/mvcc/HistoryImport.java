@@ -11,8 +11,8 @@ import java.util.Optional;
  */
 public final class HistoryImport {
   /**
-   * Changes that wait in memory, few so that collections find little alive. A revision is never
-   * divided, and may exceed it.
+   * Changes that wait in memory, few so that collections find little alive. A larger revision
+   * spills.
    */
   private static final long MAX_PENDING_BYTES = 512 << 10;
 
@@ -63,6 +63,9 @@ public final class HistoryImport {
 
   private void begin(long main) {
     if (main == newest) {
+      if (batch.isSpillDue()) {
+        store.spill();
+      }
       return;
     }
     Invariant.check(main > newest, "revision %d is imported after %d", main, newest);

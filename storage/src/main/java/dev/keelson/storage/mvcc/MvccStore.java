@@ -12,10 +12,11 @@ import dev.keelson.storage.mvcc.engine.Family;
 import dev.keelson.storage.mvcc.engine.KvEngine;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The multi-version store: all versions of all keys. One thread applies: only it calls {@link
@@ -25,8 +26,14 @@ import java.util.function.Consumer;
  * <p>A batch contains the changes of many commands. It becomes visible in one engine write,
  * together with the log position it stands for. Written data is durable only after {@link #flush}:
  * after a crash the log is applied again from {@link #applied} on.
+ *
+ * <p>A command that is too large for memory spills: it reaches the engine in several writes (ADR
+ * 16). Readers see none of them before the commit, and {@link #open} rolls them back after a crash.
  */
 public final class MvccStore implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(MvccStore.class);
+
+  private final Runnable spill = this::spill;
   private final KvEngine engine;
   private final LatestCache cache;
   private final PendingBatch batch;
@@ -39,21 +46,34 @@ public final class MvccStore implements AutoCloseable {
 
   private volatile PublishedState published;
   private volatile LogPosition applied;
+  private volatile boolean unfinished;
 
   private MvccStore(KvEngine engine, MvccConfig config, StoreState state) {
     this.engine = engine;
     this.cache = new LatestCache(config.cacheBytes());
-    this.batch = new PendingBatch(engine, cache, state);
+    this.batch = new PendingBatch(engine, cache, state, config.spillBytes());
     this.published = new PublishedState(state, engine.snapshot(), cache.updates());
     this.applied = state.applied();
     this.compactor = new Compactor(engine, config, state.compactRevision(), this::republish);
   }
 
-  /** Takes ownership of the engine and resumes from its data (M8, C6). */
+  /**
+   * Takes ownership of the engine and resumes from its data (M8, C6). A read-only engine cannot be
+   * rolled back. If it {@link #isUnfinished}, then its views must not be used to read keys: only
+   * {@link StoreView#content}, hashes and the server's records are exact.
+   */
   public static MvccStore open(KvEngine engine, MvccConfig config) {
     var stored = engine.get(Family.META, MetaKeys.STATE.toArray());
-    return new MvccStore(
-        engine, config, stored.map(encoded -> stateOf(engine, encoded)).orElse(StoreState.FRESH));
+    var state = stored.map(encoded -> stateOf(engine, encoded)).orElse(StoreState.FRESH);
+    boolean interrupted = stored.filter(StoreState::isUnfinished).isPresent();
+    if (interrupted && !engine.isReadOnly()) {
+      log.info(
+          "rolling back a large write that was interrupted after revision={}", state.revision());
+      Rollback.run(engine, state, config.spillBytes());
+    }
+    var store = new MvccStore(engine, config, state);
+    store.unfinished = interrupted && engine.isReadOnly();
+    return store;
   }
 
   private static StoreState stateOf(EngineReader engine, byte[] encoded) {
@@ -104,7 +124,27 @@ public final class MvccStore implements AutoCloseable {
 
   /** Begins a command; the one before must have ended. */
   public WriteTxn begin() {
-    return new PendingTxn(batch, operations);
+    return new PendingTxn(batch, operations, spill);
+  }
+
+  /** Writes the batch's changes of keys to the engine, without making them visible. */
+  void spill() {
+    synchronized (publishing) {
+      unfinished = true;
+      engine.write(batch.sealSpill());
+      batch.updateCache();
+    }
+    batch.spilled();
+  }
+
+  /** Whether the engine holds spilled changes that are not committed. */
+  public boolean isUnfinished() {
+    return unfinished;
+  }
+
+  /** A count that keeps rising during a long command, which tells it from a stalled thread. */
+  public long steps() {
+    return batch.steps();
   }
 
   /** Begins to add the history of another store to this one, which nothing else uses yet. */
@@ -112,7 +152,7 @@ public final class MvccStore implements AutoCloseable {
     return new HistoryImport(this, batch);
   }
 
-  /** The memory of the commands since the last batch. Apply thread only. */
+  /** The size of the commands since the last batch, spilled or not. Apply thread only. */
   public long pendingBytes() {
     return batch.bytes();
   }
@@ -162,8 +202,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** The keys of a lease, ascending, with changes of the open batch. Apply thread only. */
-  public NavigableSet<Bytes> attachedKeys(long lease) {
-    return batch.leases().keysOf(lease);
+  public Iterable<Bytes> attachedKeys(long lease) {
+    return batch.attachedKeys(lease);
   }
 
   /** The size of {@link #attachedKeys}, without reading them. Apply thread only. */
@@ -213,7 +253,8 @@ public final class MvccStore implements AutoCloseable {
    *
    * @param position of the last entry in the batch. The entry must be durable in this member's own
    *     log, as the engine may flush at any moment (DU-apply: the store is never ahead of the log)
-   * @return the changes of those commands, in order
+   * @return the changes of those commands, in order. Empty if the store {@link #isUnfinished}
+   *     before the call: those changes are too many, and must be read from a view
    */
   public List<AppliedChange> commitBatch(LogPosition position) {
     Invariant.check(
@@ -227,6 +268,7 @@ public final class MvccStore implements AutoCloseable {
       engine.write(batch.seal(position));
       batch.updateCache();
       publish(written);
+      unfinished = false;
     }
     var changes = batch.takeChanges();
     batch.clear(written);
@@ -240,7 +282,9 @@ public final class MvccStore implements AutoCloseable {
   /** Replaces the engine snapshot, which would keep removed versions on disk in an idle store. */
   private void republish() {
     synchronized (publishing) {
-      publish(published.state());
+      if (!unfinished) { // a new snapshot would show spilled changes
+        publish(published.state());
+      }
     }
   }
 
@@ -306,7 +350,7 @@ public final class MvccStore implements AutoCloseable {
    * Begins to verify the content hash by reading all data. The caller runs the steps and closes it.
    */
   public ContentAudit auditContent() {
-    return new ContentAudit(engine.snapshot());
+    return new ContentAudit(openView());
   }
 
   /** The files that hold the durable data at this moment. */
@@ -349,7 +393,10 @@ public final class MvccStore implements AutoCloseable {
     engine.cancelRewrites();
   }
 
-  /** Copies the store into a new directory; the copy holds at least what is committed now. */
+  /**
+   * Copies the store into a new directory; the copy holds at least what is committed now. It may be
+   * {@link #isUnfinished unfinished}, like a store after a crash.
+   */
   public void checkpoint(Path directory) {
     engine.checkpoint(directory);
   }

@@ -2,7 +2,6 @@ package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
-import dev.keelson.raft.InvariantViolation;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.storage.mvcc.engine.EngineBatch;
 import dev.keelson.storage.mvcc.engine.EngineReader;
@@ -15,13 +14,22 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
 /**
  * The changes of the apply thread since the last engine write: as records to write, and in a form
  * that later commands of the batch can read.
+ *
+ * <p>A large command spills: the changes of keys so far are written to the engine before the batch
+ * is committed (ADR 16). Everything else stays here until then.
  */
 final class PendingBatch {
+  /** The heap that a change takes in addition to its record. */
+  private static final int CHANGE_BYTES = 384;
+
+  private final long spillBytes;
+  private final AtomicLong steps = new AtomicLong();
   private final EngineReader engine;
   private final LatestCache cache;
   private final EngineBatch records = new EngineBatch();
@@ -44,6 +52,10 @@ final class PendingBatch {
   private StoreState.Totals totals;
   private long windowSince;
   private long windowHash;
+  private long storedRevision;
+  private int heldChanges;
+  private long heldBeforeCommand;
+  private long spilledBytes;
 
   /** A version that is not in the engine yet. */
   sealed interface Version {
@@ -59,7 +71,9 @@ final class PendingBatch {
     record Delete(long main, int sub) implements Version {}
   }
 
-  PendingBatch(EngineReader engine, LatestCache cache, StoreState committed) {
+  PendingBatch(EngineReader engine, LatestCache cache, StoreState committed, long spillBytes) {
+    this.spillBytes = spillBytes;
+    this.storedRevision = committed.revision();
     this.engine = engine;
     this.journal = new StateJournal(committed.revision());
     this.cache = cache;
@@ -81,20 +95,39 @@ final class PendingBatch {
     return compactRevision;
   }
 
-  /** The newest revision in the engine. */
-  long committedRevision() {
-    return committed.revision();
+  /** The newest revision of which the engine has any change, committed or spilled. */
+  long storedRevision() {
+    return storedRevision;
   }
 
-  /** The size of the batch without its indexes. */
+  /** The size of the batch, including what it has spilled. */
   long bytes() {
-    return records.sizeBytes();
+    return spilledBytes + heldBytes();
+  }
+
+  private long heldBytes() {
+    return records.sizeBytes() + (long) heldChanges * CHANGE_BYTES;
+  }
+
+  /** Only the current command counts, so that a batch of small commands never spills. */
+  boolean isSpillDue() {
+    return heldChanges > 0 && heldBytes() - heldBeforeCommand > spillBytes;
+  }
+
+  /** See {@link MvccStore#steps}. */
+  long steps() {
+    return steps.get();
+  }
+
+  void step() {
+    steps.setRelease(steps.getPlain() + 1);
   }
 
   /** Begins a command; each has its own main revision (M2). */
   void beginCommand() {
     Invariant.check(!inCommand, "a command started inside another command");
     inCommand = true;
+    heldBeforeCommand = heldBytes();
   }
 
   void endCommand(boolean changed) {
@@ -162,6 +195,18 @@ final class PendingBatch {
     return leases;
   }
 
+  /** The keys of a lease, ascending, with changes of the batch. */
+  Iterable<Bytes> attachedKeys(long lease) {
+    long pageBytes = Math.min(spillBytes, AttachedKeys.PAGE_BYTES);
+    return () ->
+        new AttachedKeys(this::readStep, lease, leases.pendingAttachments(lease), pageBytes);
+  }
+
+  private EngineReader readStep() {
+    step();
+    return engine;
+  }
+
   void putLease(StoredLease lease) {
     var stored = leases.find(lease.id());
     stored.ifPresent(old -> totals = totals.minus(old));
@@ -215,16 +260,12 @@ final class PendingBatch {
   }
 
   KeyValue load(Bytes key, VersionHead head) {
-    if (head.main() <= committed.revision()) {
-      return StoredValues.load(engine, cache, key, head);
-    }
     for (var version : changedByKey.getOrDefault(key, List.of())) {
       if (version instanceof Version.Put(var own, var value) && own.equals(head)) {
         return head.with(key, value);
       }
     }
-    throw new InvariantViolation(
-        "revision " + head.main() + "." + head.sub() + " is not in this batch");
+    return StoredValues.load(engine, cache, key, head);
   }
 
   /** The newest visible keys without this batch. */
@@ -232,7 +273,7 @@ final class PendingBatch {
     return new LatestVisibleKeys(engine, cache, range);
   }
 
-  /** The keys visible at a revision before this batch. */
+  /** The keys visible at a revision below {@link #storedRevision}. */
   VisibleKeys visibleKeysBefore(KeyRange range, long revision) {
     return new VisibleKeysAtRevision(engine, cache, range, revision);
   }
@@ -281,14 +322,18 @@ final class PendingBatch {
             kv.lease(),
             wireBytes,
             (int) crc.getValue());
-    changes.add(
-        new AppliedChange(
-            new Change.Put(new Revision(main, sub), kv), previous(key, previous.isPresent())));
+    report(new Change.Put(new Revision(main, sub), kv), previous.isPresent());
     previous.ifPresent(old -> totals = totals.minus(old));
     hashed(totals.plus(head));
     writtenBytes += Footprint.of(key.length(), wireBytes);
     leases.move(key, previous.isPresent() ? previous.get().lease() : 0, kv.lease());
     remember(key, new Version.Put(head, kv.value()));
+  }
+
+  private void report(Change change, boolean keyExists) {
+    if (spilledBytes == 0) {
+      changes.add(new AppliedChange(change, previous(change.key(), keyExists)));
+    }
   }
 
   /** The key before this command, if it is known without a read. */
@@ -310,9 +355,7 @@ final class PendingBatch {
   }
 
   void delete(Bytes key, VersionHead previous, int sub) {
-    changes.add(
-        new AppliedChange(
-            new Change.Delete(new Revision(revision + 1, sub), key), previous(key, true)));
+    report(new Change.Delete(new Revision(revision + 1, sub), key), true);
     hashed(totals.minus(previous));
     leases.move(key, previous.lease(), 0);
     putTombstone(key, sub);
@@ -338,6 +381,7 @@ final class PendingBatch {
       changed.put(key, versions);
     }
     versions.add(version);
+    heldChanges++;
   }
 
   /**
@@ -346,13 +390,34 @@ final class PendingBatch {
    */
   EngineBatch seal(LogPosition applied) {
     Invariant.check(!inCommand, "a batch ended inside a command");
-    changed.forEach(this::writeHistory);
-    changed.forEach(this::writeLatest);
-    leases.writeTo(records);
+    writeIndexes();
+    leases.writeRecordsTo(records);
     meta.forEach((key, value) -> records.put(Family.META, MetaKeys.opaque(key), value.toArray()));
     notes.forEach((key, value) -> records.put(Family.META, key.toArray(), value.toArray()));
     records.put(Family.META, MetaKeys.STATE.toArray(), state(applied).encode());
     return records;
+  }
+
+  /** The changes of keys so far, with the last committed state marked as unfinished. */
+  EngineBatch sealSpill() {
+    spilledBytes += heldBytes();
+    writeIndexes();
+    records.put(Family.META, MetaKeys.STATE.toArray(), committed.encodeUnfinished());
+    return records;
+  }
+
+  /** Continues the current revision after the engine has received {@link #sealSpill}. */
+  void spilled() {
+    storedRevision = revision + 1;
+    changes.clear();
+    clearKeys();
+    step();
+  }
+
+  private void writeIndexes() {
+    changed.forEach(this::writeHistory);
+    changed.forEach(this::writeLatest);
+    leases.drainAttachmentsTo(records);
   }
 
   /** Updates the cache, after the write and before readers see the batch. */
@@ -408,7 +473,7 @@ final class PendingBatch {
     return new StoreState(applied, revision, compactRevision, writtenBytes, totals, window);
   }
 
-  /** All changes of the batch, in order. The caller owns the list. */
+  /** All changes of the batch, in order; none if it has spilled. The caller owns the list. */
   List<AppliedChange> takeChanges() {
     if (changes.isEmpty()) {
       return List.of();
@@ -421,10 +486,18 @@ final class PendingBatch {
   /** Starts the next batch after the written state. */
   void clear(StoreState written) {
     committed = written;
+    storedRevision = written.revision();
+    spilledBytes = 0;
+    clearKeys();
+    leases.clear();
+    meta.clear();
+  }
+
+  private void clearKeys() {
     records.clear();
     changed.clear();
     changedByKey = new HashMap<>(); // to clear one takes as long as its largest batch was
-    leases.clear();
-    meta.clear();
+    heldChanges = 0;
+    heldBeforeCommand = heldBytes();
   }
 }

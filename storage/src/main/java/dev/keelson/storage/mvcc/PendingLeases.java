@@ -9,10 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -35,10 +33,6 @@ final class PendingLeases {
 
   PendingLeases(EngineReader engine) {
     this.engine = engine;
-  }
-
-  boolean isEmpty() {
-    return records.isEmpty() && attachments.isEmpty();
   }
 
   Optional<StoredLease> find(long id) {
@@ -83,13 +77,13 @@ final class PendingLeases {
     return attachments.computeIfAbsent(lease, _ -> new HashMap<>());
   }
 
-  /** The size of {@link #keysOf}. Reads the keys at the first call, and counts from then on. */
+  /** The size of a lease. Reads the keys at the first call, and counts from then on. */
   Attachments sizeOf(long lease) {
     return sizes.computeIfAbsent(lease, this::measure);
   }
 
   private Attachments measure(long lease) {
-    var changed = attachments.getOrDefault(lease, Map.of());
+    var changed = pendingAttachments(lease);
     var size = Attachments.NONE;
     try (var stored = storedEntries(engine, lease)) {
       while (stored.next()) {
@@ -103,20 +97,9 @@ final class PendingLeases {
     return size;
   }
 
-  /** The keys of a lease, ascending, with changes of the batch. */
-  NavigableSet<Bytes> keysOf(long lease) {
-    var keys = new TreeSet<Bytes>(storedKeys(engine, lease, ReadMemory.UNBOUNDED));
-    attachments
-        .getOrDefault(lease, Map.of())
-        .forEach(
-            (key, attached) -> {
-              if (attached) {
-                keys.add(key);
-              } else {
-                keys.remove(key);
-              }
-            });
-    return keys;
+  /** The attachments that the engine does not have yet: true attaches, false detaches. */
+  Map<Bytes, Boolean> pendingAttachments(long lease) {
+    return attachments.getOrDefault(lease, Map.of());
   }
 
   /** The keys of a lease in the engine, ascending. */
@@ -146,7 +129,7 @@ final class PendingLeases {
     }
   }
 
-  void writeTo(EngineBatch batch) {
+  void writeRecordsTo(EngineBatch batch) {
     records.forEach(
         (id, change) -> {
           switch (change) {
@@ -155,7 +138,12 @@ final class PendingLeases {
             case RecordChange.Deleted() -> batch.delete(Family.LEASES, LeaseCodec.recordKey(id));
           }
         });
+  }
+
+  /** Moves the attachments to the batch. The records of the leases stay pending. */
+  void drainAttachmentsTo(EngineBatch batch) {
     attachments.forEach((lease, keys) -> keys.forEach((key, on) -> write(batch, lease, key, on)));
+    attachments.clear();
   }
 
   private static void write(EngineBatch batch, long lease, Bytes key, boolean attached) {
@@ -168,9 +156,6 @@ final class PendingLeases {
   }
 
   void clear() {
-    if (!isEmpty()) {
-      records.clear();
-      attachments.clear();
-    }
+    records.clear();
   }
 }

@@ -9,6 +9,7 @@ import java.util.function.Predicate;
 final class PendingTxn implements WriteTxn {
   private final PendingBatch batch;
   private final OperationCounts operations;
+  private final Runnable spill;
   private final long baseRevision;
   private int nextSub;
   private boolean ended;
@@ -17,8 +18,9 @@ final class PendingTxn implements WriteTxn {
   private int ranges;
   private long putBytes;
 
-  PendingTxn(PendingBatch batch, OperationCounts operations) {
+  PendingTxn(PendingBatch batch, OperationCounts operations, Runnable spill) {
     this.batch = batch;
+    this.spill = spill;
     this.operations = operations;
     this.baseRevision = batch.revision();
     batch.beginCommand();
@@ -47,6 +49,7 @@ final class PendingTxn implements WriteTxn {
   @Override
   public RangeOutcome range(RangeQuery query, ReadMemory memory) {
     ranges++;
+    batch.step();
     if (query.revision() > baseRevision) {
       return new RangeOutcome.Future(baseRevision);
     }
@@ -72,7 +75,13 @@ final class PendingTxn implements WriteTxn {
     ranges++;
     if (!ScanBounds.isEmpty(range)) {
       try (var visibleKeys = visibleKeys(range, 0)) {
-        RangeReader.walk(visibleKeys, withValues, goOn);
+        RangeReader.walk(
+            visibleKeys,
+            withValues,
+            kv -> {
+              batch.step();
+              return goOn.test(kv);
+            });
       }
     }
   }
@@ -81,7 +90,7 @@ final class PendingTxn implements WriteTxn {
   private VisibleKeys visibleKeys(KeyRange range, long revision) {
     // Changes of this command are visible at the latest revision only (T8, T20).
     long at = revision > 0 ? revision : Long.MAX_VALUE;
-    if (at < batch.committedRevision()) {
+    if (at < batch.storedRevision()) {
       return batch.visibleKeysBefore(range, at);
     }
     var latest = batch.latestCandidates(range);
@@ -91,6 +100,7 @@ final class PendingTxn implements WriteTxn {
   @Override
   public KeyValue put(Bytes key, Bytes value, long lease) {
     checkOpen();
+    spillIfDue();
     puts++;
     putBytes += key.length() + value.length();
     return batch.put(key, value, lease, nextSub++);
@@ -99,6 +109,7 @@ final class PendingTxn implements WriteTxn {
   @Override
   public int deleteRange(KeyRange range) {
     checkOpen();
+    spillIfDue();
     deletes++;
     int before = nextSub;
     if (range instanceof KeyRange.Single(var key)) {
@@ -108,21 +119,39 @@ final class PendingTxn implements WriteTxn {
     if (ScanBounds.isEmpty(range)) {
       return 0;
     }
+    // Each part has a new iterator, because an open one would keep the engine's memtables alive.
+    for (var rest = deletePart(range); rest.isPresent(); rest = deletePart(rest.get())) {
+      spill.run();
+    }
+    return nextSub - before;
+  }
+
+  /** Deletes keys until a spill is due. Returns the rest of the range, if it has keys. */
+  private Optional<KeyRange> deletePart(KeyRange range) {
+    batch.step();
     // Deleting during the iteration is safe: the iterator has a copy of the batch's changes, and
     // they are not in the engine yet.
     try (var visibleKeys = visibleKeys(range, 0)) {
       while (visibleKeys.next()) {
-        batch.delete(visibleKeys.key(), visibleKeys.head(), nextSub++);
+        var key = visibleKeys.key();
+        if (batch.isSpillDue()) {
+          return Optional.of(
+              range instanceof KeyRange.HalfOpen(_, var to)
+                  ? new KeyRange.HalfOpen(key, to)
+                  : new KeyRange.From(key));
+        }
+        batch.delete(key, visibleKeys.head(), nextSub++);
       }
     }
-    return nextSub - before;
+    return Optional.empty();
   }
 
   @Override
   public int deleteAttached(long lease) {
     checkOpen();
     int deleted = 0;
-    for (var key : batch.leases().keysOf(lease)) {
+    for (var key : batch.attachedKeys(lease)) {
+      spillIfDue();
       var head = batch.head(key);
       Invariant.check(
           head.isPresent() && head.get().lease() == lease,
@@ -133,6 +162,12 @@ final class PendingTxn implements WriteTxn {
       deleted++;
     }
     return deleted;
+  }
+
+  private void spillIfDue() {
+    if (batch.isSpillDue()) {
+      spill.run();
+    }
   }
 
   private void checkOpen() {

@@ -69,8 +69,11 @@ public interface ReadView extends AutoCloseable {
   /** The keys whose latest put carried the lease, ascending (L12). */
   List<Bytes> attachedKeys(long lease, ReadMemory memory);
 
-  /** As {@link #attachedKeys(long, ReadMemory)}, for callers that keep none of the keys. */
-  default List<Bytes> attachedKeys(long lease) {
+  /**
+   * As {@link #attachedKeys(long, ReadMemory)}, for callers that keep none of the keys. They are
+   * read during the iteration, so the view must still be open.
+   */
+  default Iterable<Bytes> attachedKeys(long lease) {
     return attachedKeys(lease, ReadMemory.UNBOUNDED);
   }
 

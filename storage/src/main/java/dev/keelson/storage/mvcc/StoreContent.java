@@ -96,7 +96,7 @@ public final class StoreContent {
   /** Visits the sizes of the same changes in the same order, without loading them. */
   public <E extends Exception> void forEachChangeSize(SizeVisitor<E> visitor) throws E {
     var batch = new SizeBatch();
-    while (batch.read(reader)) {
+    while (batch.read(reader, end())) {
       for (int i = 0; i < batch.count; i++) {
         visitor.change(batch.deletes[i], batch.bytes[i]);
       }
@@ -110,7 +110,7 @@ public final class StoreContent {
   private boolean read(byte[] from, List<Entry> batch) {
     batch.clear();
     int bytes = 0;
-    try (var entries = reader.scan(Family.CHANGES, from, EVERYTHING)) {
+    try (var entries = reader.scan(Family.CHANGES, from, end())) {
       while (bytes < BATCH_BYTES && entries.next()) {
         var entry = new Entry(entries.key(), entries.value());
         batch.add(entry);
@@ -118,6 +118,11 @@ public final class StoreContent {
       }
     }
     return !batch.isEmpty();
+  }
+
+  /** A read-only store may hold spilled changes after the newest revision. */
+  private byte[] end() {
+    return KeyCodec.changeKey(revision() + 1, 0);
   }
 
   /** Visits all leases, by id as an unsigned number. */
@@ -140,12 +145,12 @@ public final class StoreContent {
     private boolean ended;
 
     /** Reads the next ones; false if there are none. */
-    boolean read(EngineReader reader) {
+    boolean read(EngineReader reader, byte[] to) {
       count = 0;
       if (ended) {
         return false;
       }
-      try (var entries = reader.scan(Family.CHANGES, from, EVERYTHING)) {
+      try (var entries = reader.scan(Family.CHANGES, from, to)) {
         while (entries.next()) {
           if (count == BATCH_SIZES) {
             from = entries.key();

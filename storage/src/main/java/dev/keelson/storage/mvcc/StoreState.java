@@ -30,6 +30,12 @@ record StoreState(
    */
   private static final byte FORMAT_WITHOUT_WINDOW = 2;
 
+  /**
+   * The same fields, in a store that also holds spilled changes above the record's revision. The
+   * number differs so that a release which cannot roll them back refuses to open the store.
+   */
+  private static final byte FORMAT_UNFINISHED = 4;
+
   private static final int ENCODED_BYTES = 1 + 10 * Long.BYTES;
 
   /** The state of a new store: revision 1, never compacted (M1). */
@@ -113,6 +119,17 @@ record StoreState(
     return encoded;
   }
 
+  /** The record to write with spilled changes, which this state does not include. */
+  byte[] encodeUnfinished() {
+    byte[] encoded = encode();
+    encoded[0] = FORMAT_UNFINISHED;
+    return encoded;
+  }
+
+  static boolean isUnfinished(byte[] encoded) {
+    return encoded[0] == FORMAT_UNFINISHED;
+  }
+
   /** Whether the record is in the older format, which {@link #plusMetaHash} completes. */
   static boolean lacksMetaHash(byte[] encoded) {
     return encoded[0] == FORMAT_WITHOUT_WINDOW;
@@ -122,7 +139,7 @@ record StoreState(
     var cursor = new ByteCursor(encoded, 0, encoded.length);
     byte format = cursor.next();
     Invariant.check(
-        format == FORMAT || format == FORMAT_WITHOUT_WINDOW,
+        format == FORMAT || format == FORMAT_UNFINISHED || format == FORMAT_WITHOUT_WINDOW,
         "the store has format %d, but this version reads format %d",
         format,
         FORMAT);
@@ -132,7 +149,7 @@ record StoreState(
         cursor.fixed64(),
         cursor.fixed64(),
         new Totals(cursor.fixed64(), cursor.fixed64(), cursor.fixed64()),
-        format == FORMAT
+        format != FORMAT_WITHOUT_WINDOW
             ? new Window(cursor.fixed64(), cursor.fixed64())
             : new Window(Window.UNKNOWN, 0));
   }

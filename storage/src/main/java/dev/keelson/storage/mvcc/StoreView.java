@@ -4,6 +4,7 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
 import dev.keelson.storage.mvcc.engine.EngineReader;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -190,6 +191,11 @@ public final class StoreView implements ReadView {
   }
 
   @Override
+  public Iterable<Bytes> attachedKeys(long lease) {
+    return () -> new AttachedKeys(this::reader, lease, Map.of(), AttachedKeys.PAGE_BYTES);
+  }
+
+  @Override
   public StoreContent content() {
     return new StoreContent(reader(), published.state(), journal);
   }
@@ -200,10 +206,15 @@ public final class StoreView implements ReadView {
    * @throws dev.keelson.raft.InvariantViolation if {@code from} lies below {@link #compactRevision}
    */
   public ChangeLog changes(long from, long to) {
+    return changes(new Revision(from, 0), to);
+  }
+
+  /** The same from a change within a revision. */
+  public ChangeLog changes(Revision from, long to) {
     Invariant.check(
-        from >= compactRevision(),
+        from.main() >= compactRevision(),
         "cannot read changes from revision %d: compacted to %d",
-        from,
+        from.main(),
         compactRevision());
     return new ChangeLog(reader(), from, Math.min(to, revision()));
   }

@@ -77,6 +77,9 @@ public final class Checkpoint implements SnapshotSource {
       throws IOException {
     // The store went on meanwhile: only the copy itself knows where it stands.
     try (var copy = MvccStore.open(engines.openReadOnly(directory), MvccConfig.defaults())) {
+      if (copy.isUnfinished()) { // a member of an earlier release could not open it
+        throw new SnapshotException("a large write started during the checkpoint");
+      }
       var descriptor = new SnapshotDescriptor(copy.applied(), configuration.apply(copy));
       var files = new ArrayList<SnapshotManifest.Entry>();
       for (String name : disk.list(directory)) {

@@ -21,7 +21,9 @@ class MvccStoreCrashTest {
 
   static LongStream seeds() {
     Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 6);
+    return pinned != null
+        ? LongStream.of(pinned)
+        : LongStream.range(0, Long.getLong("keelson.seeds", 6));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -36,7 +38,7 @@ class MvccStoreCrashTest {
     var random = new Random(seed);
     var commands = new RandomCommands(seed);
     Path store = directory.resolve("store");
-    var run = new StoreRun(RocksEngine.open(store, EngineConfig.small()));
+    var run = new StoreRun(RocksEngine.open(store, EngineConfig.small()), StoreRun.configOf(seed));
     long flushed = 0;
     for (int life = 0; life < 4; life++) {
       for (int batch = 0; batch < StoreCrashes.BATCHES; batch++) {
@@ -51,8 +53,13 @@ class MvccStoreCrashTest {
         }
         assertThat(run.store.flushedIndex()).isBetween(flushed, run.store.applied().index());
       }
+      for (int i = 0; i < 20 && !run.store.isUnfinished(); i++) {
+        run.submit(commands.command(run.model.revision));
+      }
+      if (run.store.isUnfinished()) {
+        run.store.flush();
+      }
       run.store.close();
-
       run.reopen(RocksEngine.open(store, EngineConfig.small()));
 
       run.checkEveryRevision();

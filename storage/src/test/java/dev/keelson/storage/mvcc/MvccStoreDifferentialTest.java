@@ -1,5 +1,7 @@
 package dev.keelson.storage.mvcc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -17,7 +19,9 @@ class MvccStoreDifferentialTest {
 
   static LongStream seeds() {
     Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 60);
+    return pinned != null
+        ? LongStream.of(pinned)
+        : LongStream.range(0, Long.getLong("keelson.seeds", 60));
   }
 
   static Stream<Arguments> runs() {
@@ -35,12 +39,17 @@ class MvccStoreDifferentialTest {
   void everyAnswerIsThatOfTheModel(long seed, TestEngines engine) {
     var random = new Random(seed);
     var commands = new RandomCommands(seed);
-    var run = new StoreRun(engine.open(directory.resolve("store")));
+    var run = new StoreRun(engine.open(directory.resolve("store")), StoreRun.configOf(seed));
 
     for (int batch = 0; batch < BATCHES; batch++) {
+      var committed = run.visible();
       int size = random.nextInt(6);
       for (int i = 0; i < size; i++) {
         run.submit(commands.command(run.model.revision));
+        if (run.store.isUnfinished()) {
+          run.store.compactor().step(1_000); // publishes a new snapshot when it finishes
+          assertThat(run.visible()).isEqualTo(committed);
+        }
       }
       run.commit();
       run.checkReads(random, commands);
@@ -55,6 +64,7 @@ class MvccStoreDifferentialTest {
     }
 
     run.checkCompacted();
+    assertThat(run.spilledBatches > 0).as("spilled").isEqualTo(seed % 3 != 2);
     run.store.close();
   }
 }

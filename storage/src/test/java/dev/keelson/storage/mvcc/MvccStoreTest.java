@@ -469,4 +469,23 @@ class MvccStoreTest {
     assertThatThrownBy(() -> store.commitBatch(LogPosition.ZERO))
         .isInstanceOf(InvariantViolation.class);
   }
+
+  @Test
+  @Tag("C5")
+  void aRevisionThatDeletesAKeyTwiceCanBeCompactedAtAndThenPast() {
+    put("k", "1");
+    var txn = store.begin();
+    txn.deleteRange(ALL);
+    txn.put(bytes("k"), bytes("2"), 0);
+    txn.deleteRange(ALL);
+    compact(txn.commit());
+    removeAll();
+
+    compact(put("other", "1"));
+    removeAll();
+
+    try (var view = store.openView()) {
+      assertThat(StoredVersions.count(view.reader())).isEqualTo(1);
+    }
+  }
 }

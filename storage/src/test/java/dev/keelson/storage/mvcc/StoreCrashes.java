@@ -29,13 +29,15 @@ record StoreCrashes(UnaryOperator<KvEngine> engines) {
     var disk = new SimulatedDisk(seed);
     var random = new Random(seed * 1_000 + stopAt);
     var engine = engines.apply(TestEngines.memory(disk));
-    var run = new StoreRun(new WatchedEngine(engine, new Random(seed), stopAt));
+    var run =
+        new StoreRun(new WatchedEngine(engine, new Random(seed), stopAt), StoreRun.configOf(seed));
     if (finishes(run, seed)) {
       return false;
     }
     long flushed = flushedIndex(disk);
     disk.powerLoss(random.nextBoolean() ? Survival.NOTHING : Survival.TORN);
 
+    crashWhileOpening(disk, run.config, random);
     run.reopen(engines.apply(MemoryEngine.open(disk, TestEngines.SIMULATED)));
 
     assertThat(flushed).isEqualTo(flushedIndex(disk));
@@ -44,9 +46,24 @@ record StoreCrashes(UnaryOperator<KvEngine> engines) {
     return true;
   }
 
+  /** Opening writes only if it has spilled changes to roll back. */
+  private static void crashWhileOpening(SimulatedDisk disk, MvccConfig config, Random random) {
+    var engine = MemoryEngine.open(disk, TestEngines.SIMULATED);
+    try {
+      MvccStore.open(new WatchedEngine(engine, random, random.nextInt(12)), config).close();
+    } catch (SimulatedCrash e) {
+      disk.powerLoss(Survival.TORN);
+    }
+  }
+
   private static long flushedIndex(SimulatedDisk disk) {
     var engine = new MemoryEngines(disk).openReadOnly(TestEngines.SIMULATED);
     try (var store = MvccStore.open(engine, MvccConfig.defaults())) {
+      try (var view = store.openView()) {
+        view.content()
+            .forEachChange(
+                (at, _, _) -> assertThat(at.main()).isLessThanOrEqualTo(view.revision()));
+      }
       return store.applied().index();
     }
   }

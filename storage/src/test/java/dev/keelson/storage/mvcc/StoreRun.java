@@ -22,18 +22,37 @@ final class StoreRun {
   ModelStore model = new ModelStore();
   MvccStore store;
 
+  final MvccConfig config;
+
+  /** Batches that had spilled at their commit. */
+  int spilledBatches;
+
   StoreRun(KvEngine engine) {
-    this.store = MvccStore.open(engine, CONFIG);
+    this(engine, CONFIG);
+  }
+
+  StoreRun(KvEngine engine, MvccConfig config) {
+    this.config = config;
+    this.store = MvccStore.open(engine, config);
+  }
+
+  /** By turns: a spill after every change, after every other change, and never. */
+  static MvccConfig configOf(long seed) {
+    return seed % 3 == 2 ? CONFIG : CONFIG.withSpillBytes(seed % 3 * 600);
   }
 
   /** Continues with the data after a crash: applies the log again from there. */
   void reopen(KvEngine engine) {
-    store = MvccStore.open(engine, CONFIG);
+    store = MvccStore.open(engine, config);
     model = new ModelStore();
     int applied = (int) store.applied().index();
     log.subList(0, applied).forEach(model::apply);
     assertThat(store.revision()).isEqualTo(model.revision);
     assertThat(store.compactRevision()).isEqualTo(model.compactRevision);
+    assertThat(store.isUnfinished()).isFalse();
+    checkEveryRevision();
+    checkLeases();
+    checkTotals();
     if (applied < log.size()) {
       log.subList(applied, log.size()).forEach(this::applyBoth);
       commit();
@@ -46,7 +65,23 @@ final class StoreRun {
     applyBoth(command);
   }
 
+  /** Everything that readers can see at this moment, whatever the open batch has done. */
+  List<Object> visible() {
+    try (var view = store.openView()) {
+      var all = (RangeOutcome.Found) view.range(RangeQuery.all(new KeyRange.From(Bytes.EMPTY)));
+      var seen = new ArrayList<Object>(List.of(view.revision(), all, Audits.differenceIn(store)));
+      for (var kv : all.kvs()) { // through the cache
+        seen.add(view.range(RangeQuery.all(new KeyRange.Single(kv.key()))));
+      }
+      view.attachedKeys(-1).forEach(seen::add);
+      view.attachedKeys(1).forEach(seen::add);
+      seen.add(store.hashAt(0));
+      return seen;
+    }
+  }
+
   void commit() {
+    spilledBatches += store.isUnfinished() ? 1 : 0;
     store.commitBatch(new LogPosition(1, log.size()));
   }
 
@@ -148,7 +183,8 @@ final class StoreRun {
       for (long id = -1; id <= 1; id++) {
         assertThat(view.lease(id)).isEqualTo(Optional.ofNullable(model.leases.get(id)));
         var attached = id == 0 ? List.<Bytes>of() : model.attached(id);
-        assertThat(view.attachedKeys(id)).isEqualTo(attached);
+        assertThat(view.attachedKeys(id)).containsExactlyElementsOf(attached);
+        assertThat(view.attachedKeys(id, ReadMemory.UNBOUNDED)).isEqualTo(attached);
         checkAttachments(id, attached);
       }
     }
@@ -157,6 +193,7 @@ final class StoreRun {
   private void checkAttachments(long lease, List<Bytes> attached) {
     long bytes = attached.stream().mapToLong(Bytes::length).sum();
     assertThat(store.attachments(lease)).isEqualTo(new Attachments(attached.size(), bytes));
+    assertThat(store.attachedKeys(lease)).containsExactlyElementsOf(attached);
     attached.forEach(key -> assertThat(store.isAttached(key, lease)).isTrue());
   }
 

@@ -76,8 +76,10 @@ record MemberSetup(Settings settings, List<String> flags) {
 
   MemberTuning tuning() {
     var sizes = settings.sizes();
+    // 25% of the runs treat a revision of a few changes as too large for memory.
+    long spillBytes = sizes.compactionBatch() % 4 != 3 ? 4L << 20 : sizes.scanChanges() % 2 * 500L;
     return new MemberTuning(
-        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10),
+        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10, spillBytes),
         WalConfig.DEFAULT.withAllocationBytes(sizes.allocationBytes()),
         new WatchLimits(
             1_000,
@@ -90,7 +92,8 @@ record MemberSetup(Settings settings, List<String> flags) {
             1L << 20,
             1L << 20,
             sizes.scanChanges(),
-            8),
+            8,
+            4L << 20),
         1L << 16,
         5 * SECOND,
         1L << 20,

@@ -94,7 +94,7 @@ final class HubBugs {
     }
 
     @Override
-    public ChangeLog changes(long from, long to) {
+    public ChangeLog changes(Revision from, long to) {
       return sound.changes(from, to);
     }
 
@@ -116,7 +116,7 @@ final class HubBugs {
         view ->
             new AlteredView(view) {
               @Override
-              public ChangeLog changes(long from, long to) {
+              public ChangeLog changes(Revision from, long to) {
                 return view.changes(from, to - 1);
               }
             });
@@ -136,7 +136,7 @@ final class HubBugs {
       revision = now.revision();
       return new AlteredView(now) {
         @Override
-        public ChangeLog changes(long from, long to) {
+        public ChangeLog changes(Revision from, long to) {
           return now.changes(from, Math.min(to, before));
         }
       };
@@ -155,8 +155,8 @@ final class HubBugs {
               }
 
               @Override
-              public ChangeLog changes(long from, long to) {
-                return view.changes(Math.max(from, view.compactRevision()), to);
+              public ChangeLog changes(Revision from, long to) {
+                return view.changes(Math.max(from.main(), view.compactRevision()), to);
               }
             });
   }

@@ -24,6 +24,11 @@ public abstract class ForwardingRound implements Round {
   }
 
   @Override
+  public long steps() {
+    return round.steps();
+  }
+
+  @Override
   public void end() {
     round.end();
   }

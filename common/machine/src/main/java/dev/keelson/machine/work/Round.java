@@ -29,6 +29,14 @@ public interface Round {
     return false;
   }
 
+  /**
+   * A count that keeps changing while a long round makes progress. Unlike the other methods, it may
+   * be called by any thread.
+   */
+  default long steps() {
+    return 0;
+  }
+
   /** The worker was closed: what must be done before it ends. */
   default void end() {}
 

@@ -49,12 +49,6 @@ final class BoundedView extends ForwardingView {
     return super.attachedKeys(lease, both(asked));
   }
 
-  /** A caller that keeps none of the keys needs no room for them. */
-  @Override
-  public List<Bytes> attachedKeys(long lease) {
-    return super.attachedKeys(lease, ReadMemory.UNBOUNDED);
-  }
-
   @Override
   public void close() {}
 }

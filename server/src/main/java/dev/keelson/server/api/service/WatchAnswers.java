@@ -50,6 +50,13 @@ final class WatchAnswers {
       case Delivery.Progress(long id, long revision) ->
           target.accept(alone(envelope(id, revision)));
       case Delivery.Events events -> events(events, target);
+      case Delivery.LargeRevision large -> {
+        var encoded = new ArrayList<byte[]>();
+        for (var cursor = large.events().cursor(); cursor.hasNext(); ) {
+          encoded.addAll(cursor.next(Long.MAX_VALUE));
+        }
+        target.accept(new WatchAnswer(eventEnvelope(large.watchId(), large.revision()), encoded));
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.keelson.server.bootstrap.restore;
 
 import dev.keelson.api.command.Command;
-import dev.keelson.api.status.EtcdError;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.wal.EntryConsumer;
 import dev.keelson.etcd.wal.EtcdLog;
@@ -156,13 +155,7 @@ final class EtcdMember {
           var request = EtcdRequest.of(entry);
           var command =
               request.isPresent() ? translation.command(request.get()) : Optional.<Command>empty();
-          // Refused by etcd as well, but for a size that it does not bound.
-          if (command.flatMap(copy::run).filter(EtcdError.TOO_MANY_CHANGES::equals).isPresent()) {
-            throw new RestoreException(
-                ("failed to import entry %d of etcd's WAL: it changes too many keys at once;"
-                        + " start etcd again so that it applies the entry, then stop it")
-                    .formatted(entry.index()));
-          }
+          command.ifPresent(copy::run);
         };
     log.forEach(
         entry -> {

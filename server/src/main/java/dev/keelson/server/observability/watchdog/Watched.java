@@ -18,6 +18,7 @@ final class Watched {
   private final boolean core;
   private final Pulse pulse;
   private long seenBeats;
+  private long seenSteps;
   private long looks;
   private boolean said;
 
@@ -34,11 +35,13 @@ final class Watched {
   /** Whether it has got nowhere for longer than that. Says so once, and when it is over. */
   Optional<Stall> look(long patienceLooks) {
     long beats = pulse.beats();
-    if (beats != seenBeats) {
+    long steps = pulse.steps();
+    if (beats != seenBeats || steps != seenSteps) {
       if (said) {
         log.warn("{} has resumed seconds={}", name, looks);
       }
       seenBeats = beats;
+      seenSteps = steps;
       looks = 0;
       said = false;
       return Optional.empty();

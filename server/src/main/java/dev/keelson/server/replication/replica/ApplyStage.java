@@ -85,6 +85,11 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   }
 
   @Override
+  public long steps() {
+    return store.current().steps();
+  }
+
+  @Override
   public void decline() {
     installation.decline();
   }

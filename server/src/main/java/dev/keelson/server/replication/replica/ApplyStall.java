@@ -12,6 +12,9 @@ final class ApplyStall {
 
   private final int patienceTicks;
   private long appliedIndex;
+  private long seenSteps;
+  private boolean waiting;
+  private boolean inLongCommand;
   private int ticks;
   private boolean said;
 
@@ -29,9 +32,14 @@ final class ApplyStall {
    *
    * @param handedOver index of the last entry that it was given
    * @param applied index of the last entry that it has applied
+   * @param steps see {@link StateMachine#steps}
    */
-  boolean isStalled(long handedOver, long applied) {
-    if (applied >= handedOver || applied != appliedIndex) {
+  boolean isStalled(long handedOver, long applied, long steps) {
+    boolean stepped = steps != seenSteps;
+    seenSteps = steps;
+    waiting = applied < handedOver && applied == appliedIndex;
+    inLongCommand = waiting && (inLongCommand || stepped);
+    if (!waiting || stepped) {
       if (said) {
         log.warn("apply loop resumed index={}", applied);
       }
@@ -49,6 +57,17 @@ final class ApplyStall {
           applied,
           handedOver);
     }
+    inLongCommand &= !stalled;
     return stalled;
+  }
+
+  /** Whether entries wait, and none was applied between the last two ticks. */
+  boolean isWaiting() {
+    return waiting;
+  }
+
+  /** Whether they wait for a long command that makes progress. */
+  boolean isInLongCommand() {
+    return inLongCommand;
   }
 }

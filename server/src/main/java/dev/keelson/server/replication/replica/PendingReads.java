@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.replica;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.raft.Entry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -8,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.function.Supplier;
 
 /**
  * Linearizable reads on their way: first they wait for an index, then for the store to reach it.
@@ -69,6 +71,32 @@ final class PendingReads {
         next = withIndex.peek()) {
       withIndex.poll();
       answer(next.batch, new Outcome.Success<>(next.index));
+    }
+  }
+
+  /**
+   * Completes each {@link EarlyRead} that waits only for entries which the state machine has.
+   *
+   * @param handedOver index of the last of those entries
+   */
+  void completeEarly(long handedOver, Supplier<List<Entry>> unapplied) {
+    for (var indexed : List.copyOf(withIndex)) {
+      var readers = indexed.batch.readers;
+      if (indexed.index > handedOver || readers.stream().noneMatch(EarlyRead.class::isInstance)) {
+        continue;
+      }
+      withIndex.remove(indexed);
+      var others = new ArrayList<Completion<Long>>();
+      for (var reader : readers) {
+        if (reader instanceof EarlyRead early) {
+          early.completeEarly(unapplied.get());
+        } else {
+          others.add(reader);
+        }
+      }
+      if (!others.isEmpty()) {
+        withIndex.add(new Indexed(indexed.index, new Batch(others, indexed.batch.deadlineNanos)));
+      }
     }
   }
 

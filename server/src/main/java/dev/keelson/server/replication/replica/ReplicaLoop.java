@@ -5,6 +5,7 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.raft.Consensus;
 import dev.keelson.raft.Effect;
+import dev.keelson.raft.Entry;
 import dev.keelson.raft.Input;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Output;
@@ -13,6 +14,7 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.MembershipChange;
 import dev.keelson.server.replication.transport.PeerTransport;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +58,7 @@ public final class ReplicaLoop implements AutoCloseable {
   private final LeaderlessLog leaderless;
   private final TickSource ticks;
   private final LogRelease logRelease;
+  private final ArrayDeque<List<Entry>> unapplied = new ArrayDeque<>();
   private List<Proposal> offering = List.of();
   private RaftStatus status;
   private long persistedSeen;
@@ -258,6 +261,9 @@ public final class ReplicaLoop implements AutoCloseable {
     long index = inbox.applied.get();
     if (index != appliedSeen) {
       appliedSeen = index;
+      while (!unapplied.isEmpty() && unapplied.getFirst().getLast().index() <= index) {
+        unapplied.removeFirst();
+      }
       step(new Input.Applied(index));
       reads.applied(index);
     }
@@ -267,7 +273,7 @@ public final class ReplicaLoop implements AutoCloseable {
     boolean cannotWrite = stall.isStalled(log.busyNanos());
     // Alone it would only elect itself again, at each tick.
     boolean cannotApply =
-        applyStall.isStalled(handedToApply, appliedSeen)
+        applyStall.isStalled(handedToApply, appliedSeen, stateMachine.steps())
             && status.configuration().voters().size() > 1;
     if ((cannotWrite || cannotApply) && status.isLeader()) {
       // A leader that cannot write or answer must not go on by its heartbeats (DK-hang).
@@ -276,7 +282,12 @@ public final class ReplicaLoop implements AutoCloseable {
     step(new Input.Tick());
     leaderless.tick(status, nowNanos);
     held.tick(nowNanos, status.hasLeader());
-    pending.expire(nowNanos);
+    if (!applyStall.isInLongCommand()) { // its client gets the result, however long that takes
+      pending.expire(nowNanos);
+    }
+    if (applyStall.isWaiting()) {
+      reads.completeEarly(handedToApply, () -> unapplied.stream().flatMap(List::stream).toList());
+    }
     reads.expire(nowNanos);
     offerHeld();
     logRelease.release(inbox.flushed.get(), status.lastIndex(), node.progress());
@@ -328,6 +339,7 @@ public final class ReplicaLoop implements AutoCloseable {
         case Effect.SendAfterDurable(var message, var sequence) -> gate.send(message, sequence);
         case Effect.Apply(var entries) -> {
           handedToApply = entries.getLast().index();
+          unapplied.add(entries);
           stateMachine.apply(entries);
         }
         case Effect.ServeRead(var readId, var index) -> {

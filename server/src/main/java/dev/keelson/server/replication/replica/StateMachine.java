@@ -11,6 +11,11 @@ import java.util.List;
 public interface StateMachine {
   void apply(List<Entry> committed);
 
+  /** A count that keeps changing while a long command makes progress. */
+  default long steps() {
+    return 0;
+  }
+
   /** Answered with {@link ReplicaInbox#snapshotInstalled}. */
   void install(SnapshotDescriptor snapshot);
 

@@ -115,6 +115,10 @@ public final class OutgoingSnapshots implements SnapshotShipper, AutoCloseable {
 
   private void takeAndShip(Wanted order) {
     long peer = order.peer;
+    if (store.current().isUnfinished()) {
+      inbox.snapshotShipped(peer, order.atLeastIndex, false); // ordered again after a pause
+      return;
+    }
     try {
       var checkpoint = take();
       if (!stillLeads(order.term)) {

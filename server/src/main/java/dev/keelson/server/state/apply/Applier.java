@@ -10,6 +10,7 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.membership.ConfigurationCodec;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.storage.mvcc.CompactOutcome;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
@@ -70,10 +71,13 @@ final class Applier {
   }
 
   private ApplyResult execute(Command command, LogPosition entry, boolean answered) {
+    boolean unlimited = FeatureLevel.LARGE_REQUESTS.isEnabledFor(command);
     return switch (command.getOperationCase()) {
-      case PUT -> put(command.getPut(), answered);
-      case DELETE_RANGE -> delete(command.getDeleteRange(), answered);
-      case TXN -> TxnEvaluator.evaluate(store.begin(), command.getTxn(), leases, answered, answers);
+      case PUT -> put(command.getPut(), unlimited, answered);
+      case DELETE_RANGE -> delete(command.getDeleteRange(), unlimited, answered);
+      case TXN ->
+          TxnEvaluator.evaluate(
+              store.begin(), command.getTxn(), leases, unlimited, answered, answers);
       case COMPACTION -> compact(command.getCompaction());
       case MEMBER_ATTRIBUTES -> publish(command.getMemberAttributes());
       case ALARM -> alarms.apply(store, command.getAlarm(), currentRevision());
@@ -105,9 +109,10 @@ final class Applier {
     return done;
   }
 
-  private ApplyResult put(PutRequest request, boolean answered) {
+  private ApplyResult put(PutRequest request, boolean unlimited, boolean answered) {
     var txn = store.begin();
-    Optional<EtcdError> error = new TxnPathChecks(KvReader.of(txn), leases).ofPut(request);
+    Optional<EtcdError> error =
+        new TxnPathChecks(KvReader.of(txn), leases, unlimited).ofPut(request);
     if (error.isPresent()) {
       txn.commit();
       return new ApplyResult.Refused(error.get());
@@ -123,9 +128,10 @@ final class Applier {
     return new ApplyResult.PutDone(txn.commit(), previous);
   }
 
-  private ApplyResult delete(DeleteRangeRequest request, boolean answered) {
+  private ApplyResult delete(DeleteRangeRequest request, boolean unlimited, boolean answered) {
     var txn = store.begin();
-    Optional<EtcdError> error = new TxnPathChecks(KvReader.of(txn), leases).ofDelete(request);
+    Optional<EtcdError> error =
+        new TxnPathChecks(KvReader.of(txn), leases, unlimited).ofDelete(request);
     if (error.isPresent()) {
       txn.commit();
       return new ApplyResult.Refused(error.get());

@@ -150,6 +150,11 @@ public final class ApplyLoop implements AutoCloseable {
     }
 
     @Override
+    public long steps() {
+      return store.current().steps();
+    }
+
+    @Override
     public boolean gathersLoad() {
       return lastEntries >= BUSY_BATCH;
     }
@@ -257,6 +262,11 @@ public final class ApplyLoop implements AutoCloseable {
         long commitNanos = clock.nanoTime();
         // readers of the new state must not be checked against the old permissions
         store.auth().announce();
+        boolean spilled = store.current().isUnfinished();
+        if (spilled) {
+          bytes +=
+              store.current().pendingBytes(); // flushed soon, so that a restart need not repeat it
+        }
         var changes = store.current().commitBatch(last);
         store.auth().publish(); // nor readers of the old state against the new permissions (I21)
         measures.committed(clock.nanoTime() - commitNanos);
@@ -265,7 +275,12 @@ public final class ApplyLoop implements AutoCloseable {
           // before the client gets the answer to its grant (L9)
           listener.leasesChanged(leaseChanges);
         }
-        store.announce(changes); // before any client sees the new revision
+        // before any client sees the new revision
+        if (spilled) {
+          store.announceSpilled();
+        } else {
+          store.announce(changes);
+        }
         for (var answer : answers) {
           answer.giveTo(listener);
         }

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Bounds the keys that one command attaches to a lease. A lease is revoked in one revision, which
- * every member must be able to hold in memory: a lease has no more keys than one delete may remove.
+ * The limit of earlier releases on the keys that a command attaches to a lease: no more than one
+ * delete may remove. See {@link TxnPathChecks}.
  */
 final class AttachmentLimit {
   private final LeaseDirectory leases;

@@ -8,6 +8,9 @@ public interface ChangeListener {
   /** The changes of a batch, in order; may be empty. */
   void committed(List<AppliedChange> changes);
 
-  /** A snapshot has replaced the whole store, which is at this revision now. */
+  /**
+   * The store is at this revision now, and the changes that led to it must be read from history: a
+   * snapshot has replaced the store, or a batch had too many changes for memory.
+   */
   void replaced(long revision);
 }

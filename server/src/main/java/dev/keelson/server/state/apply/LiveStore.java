@@ -101,6 +101,11 @@ public final class LiveStore implements AutoCloseable {
     listener.committed(changes);
   }
 
+  /** The same for a batch that has spilled, whose changes are only in the store. */
+  void announceSpilled() {
+    listener.replaced(current().revision());
+  }
+
   /** A view of the newest state; closed by the caller. */
   public ReadView openView() {
     var held = acquire();

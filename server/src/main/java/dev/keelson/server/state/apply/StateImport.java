@@ -5,11 +5,11 @@ import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Completes a store that was filled with the history of another one, before a member has it: with
@@ -54,18 +54,17 @@ public final class StateImport {
     return new StateImport(store, applier);
   }
 
-  /**
-   * Runs a command of the other log, in its order.
-   *
-   * @return why it changed nothing; empty if it was not refused
-   */
-  public Optional<EtcdError> run(Command command) {
+  /** Runs a command of the other log, in its order. What is refused here, etcd has refused too. */
+  public void run(Command command) {
     var result = applier.apply(command, ENTRY, false);
+    if (result.equals(new ApplyResult.Refused(EtcdError.TOO_MANY_CHANGES))) {
+      // etcd has no such limit. Marking only these commands keeps a downgrade possible otherwise.
+      var _ = applier.apply(FeatureLevel.LARGE_REQUESTS.mark(command), ENTRY, false);
+    }
     var _ = applier.takeLeaseChanges(); // no lease runs yet
     if (store.pendingBytes() > MAX_PENDING_BYTES) {
       store.commitBatch(store.applied());
     }
-    return result instanceof ApplyResult.Refused(var error) ? Optional.of(error) : Optional.empty();
   }
 
   /**

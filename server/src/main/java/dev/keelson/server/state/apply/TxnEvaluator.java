@@ -38,7 +38,9 @@ public final class TxnEvaluator {
     var compares = new CompareEvaluator(state);
     var path = TxnPath.choose(request, compares);
     Optional<EtcdError> error =
-        compares.refusal().or(() -> new TxnPathChecks(state, LeaseDirectory.NONE).firstError(path));
+        compares
+            .refusal()
+            .or(() -> new TxnPathChecks(state, LeaseDirectory.NONE, true).firstError(path));
     if (error.isPresent()) {
       return new ApplyResult.Refused(error.get());
     }
@@ -56,6 +58,7 @@ public final class TxnEvaluator {
   /**
    * Runs a transaction and commits it.
    *
+   * @param unlimited see {@link TxnPathChecks}
    * @param answered whether a client of this member waits for the response: ranges and previous
    *     values are read only then
    * @param answers bounds the response; the transaction is executed even if its response does not
@@ -65,13 +68,14 @@ public final class TxnEvaluator {
       WriteTxn txn,
       TxnRequest request,
       LeaseDirectory leases,
+      boolean unlimited,
       boolean answered,
       PendingAnswers answers) {
     var state = KvReader.of(txn);
     var compares = new CompareEvaluator(state);
     var path = TxnPath.choose(request, compares);
     Optional<EtcdError> error =
-        compares.refusal().or(() -> new TxnPathChecks(state, leases).firstError(path));
+        compares.refusal().or(() -> new TxnPathChecks(state, leases, unlimited).firstError(path));
     if (error.isPresent()) {
       txn.commit();
       return new ApplyResult.Refused(error.get());

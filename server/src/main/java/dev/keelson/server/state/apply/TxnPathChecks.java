@@ -5,6 +5,7 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
+import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import java.util.ArrayList;
@@ -15,14 +16,15 @@ import java.util.Optional;
  * Checks a command before its first write, since it cannot be undone (T10). One instance checks one
  * command.
  *
- * <p>That includes its size: every member must hold all changes of a command in memory, and would
- * fail on it again after a restart. The bounds are equal on all members, whatever their heaps.
+ * <p>Earlier releases hold all changes of a command in memory, and refuse a command above the
+ * limits here. A command that is not marked for {@link FeatureLevel#LARGE_REQUESTS} must have the
+ * same result on every release, so these limits never change.
  */
 final class TxnPathChecks {
-  /** Together with their bytes these take some 150 MB of heap until they are written. */
+
   static final int MAX_DELETED_KEYS = 100_000;
 
-  /** Bytes of the deleted keys: each is in memory several times. */
+  /** Bytes of the deleted keys, without their values. */
   static final long MAX_DELETED_KEY_BYTES = 8L << 20;
 
   /** Bytes of values that {@code ignore_value} writes again without their being in the request. */
@@ -32,11 +34,16 @@ final class TxnPathChecks {
   private final LeaseDirectory leases;
   private final AttachmentLimit attachments;
   private final List<KeyRange> deleted = new ArrayList<>();
+  private final boolean unlimited;
   private int deletedKeys;
   private long deletedKeyBytes;
   private long keptBytes;
 
-  TxnPathChecks(KvReader state, LeaseDirectory leases) {
+  /**
+   * @param unlimited whether the command is exempt from the limits of earlier releases
+   */
+  TxnPathChecks(KvReader state, LeaseDirectory leases, boolean unlimited) {
+    this.unlimited = unlimited;
     this.state = state;
     this.leases = leases;
     this.attachments = new AttachmentLimit(leases);
@@ -75,7 +82,7 @@ final class TxnPathChecks {
     if (!leases.exists(put.getLease())) {
       return Optional.of(EtcdError.LEASE_NOT_FOUND);
     }
-    return attachments.takes(WireBytes.of(put.getKey()), put.getLease())
+    return unlimited || attachments.takes(WireBytes.of(put.getKey()), put.getLease())
         ? Optional.empty()
         : Optional.of(EtcdError.TOO_MANY_CHANGES);
   }
@@ -89,7 +96,9 @@ final class TxnPathChecks {
       }
       keptBytes += put.getIgnoreValue() ? before.get().value().length() : 0;
     }
-    return keptBytes > MAX_KEPT_BYTES ? Optional.of(EtcdError.TOO_MANY_CHANGES) : Optional.empty();
+    return !unlimited && keptBytes > MAX_KEPT_BYTES
+        ? Optional.of(EtcdError.TOO_MANY_CHANGES)
+        : Optional.empty();
   }
 
   /** A range may name a revision of the past, but not the one being written (T20). */
@@ -107,7 +116,7 @@ final class TxnPathChecks {
   Optional<EtcdError> ofDelete(DeleteRangeRequest delete) {
     var range = KeyRange.of(WireBytes.of(delete.getKey()), WireBytes.of(delete.getRangeEnd()));
     deleted.add(range);
-    if (!(range instanceof KeyRange.Single)) {
+    if (!unlimited && !(range instanceof KeyRange.Single)) {
       state.walk(range, false, this::hasRoomToDelete);
     }
     return hasRoom() ? Optional.empty() : Optional.of(EtcdError.TOO_MANY_CHANGES);

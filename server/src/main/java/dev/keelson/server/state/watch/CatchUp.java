@@ -35,7 +35,7 @@ final class CatchUp {
     /** Scans on another thread, then calls {@link #finished} on the hub's thread. */
     void scan(List<Lag> lags);
 
-    /** Scans on this thread, up to a revision. */
+    /** Scans on this thread, up to a revision. Stops before a revision with many changes. */
     void scanNow(List<Lag> lags, long to);
   }
 
@@ -175,8 +175,7 @@ final class CatchUp {
    */
   private boolean send(Lag lag) {
     var watcher = lag.watcher;
-    if (!lag.events.isEmpty()
-        && !hub.offer(watcher, Delivery.Events.of(watcher, lag.reached - 1, lag.events))) {
+    if (lag.count() > 0 && !hub.offer(watcher, lag.delivery(history), lag.count())) {
       lag.trim(0); // the first revision is all that must fit next time
       hub.block(watcher, Delivery.OVERHEAD_BYTES + lag.bytes());
       return false;

@@ -61,4 +61,12 @@ public sealed interface Delivery {
       return OVERHEAD_BYTES + eventBytes;
     }
   }
+
+  /**
+   * All matching events of one revision that is too large for memory. The outlet reads them from
+   * the store as it sends them.
+   */
+  record LargeRevision(
+      long watchId, long revision, WatchSpec.Options options, RevisionEvents events)
+      implements Delivery {}
 }

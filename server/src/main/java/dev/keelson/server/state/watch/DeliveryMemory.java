@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>Backlogs may fill half of {@link WatchLimits#maxWaitingBytes}. The other half is reserved
  *       for streams that have little waiting.
- *   <li>A revision is never split, so one delivery may be larger than that half. One such delivery
+ *   <li>An event is never split, so one delivery may be larger than that half. One such delivery
  *       may wait at a time, outside the limit.
  *   <li>If a stream that keeps up still finds no memory, the stalled streams that hold it are
  *       ended.

@@ -13,12 +13,22 @@ final class HistoryScan {
   /** Up to this many watchers are checked one by one rather than through an index. */
   private static final int FEW = 4;
 
+  /** All watchers of a scan together hold this many times a watcher's share of one revision. */
+  private static final int REVISION_SHARES = 8;
+
+  private static final int REFERENCE_BYTES = 8;
+
   private final WatchLimits limits;
   private final List<Lag> lags;
   private final WatcherIndex index;
   private long revision;
-  private int scanned;
+  private long scanned;
   private long bytes;
+
+  /** The heap that the current revision takes, and the part of it for the current event. */
+  private long revisionBytes;
+
+  private long eventBytes;
 
   private HistoryScan(WatchLimits limits, List<Lag> lags, RandomGenerator random) {
     this.limits = limits;
@@ -30,13 +40,20 @@ final class HistoryScan {
    * Scans on for these watchers and adds to each the events that match.
    *
    * @param to the last revision to scan; the store may be further
+   * @param maxChanges after which the scan stops even within a revision
    */
   static void run(
-      WatchHistory history, List<Lag> lags, long to, WatchLimits limits, RandomGenerator random) {
+      WatchHistory history,
+      List<Lag> lags,
+      long to,
+      long maxChanges,
+      WatchLimits limits,
+      RandomGenerator random) {
     try (var view = history.open()) {
       var readable = new ArrayList<Lag>();
       for (var lag : lags) {
         lag.scans++;
+        lag.scannedCompactRevision = view.compactRevision();
         if (lag.reached < view.compactRevision()) {
           lag.compactRevision = view.compactRevision();
         } else {
@@ -44,12 +61,13 @@ final class HistoryScan {
         }
       }
       if (!readable.isEmpty()) {
-        new HistoryScan(limits, readable, random).read(view, Math.min(to, view.revision()));
+        new HistoryScan(limits, readable, random)
+            .read(view, Math.min(to, view.revision()), maxChanges);
       }
     }
   }
 
-  private void read(WatchHistory.View view, long to) {
+  private void read(WatchHistory.View view, long to, long maxChanges) {
     long from = Long.MAX_VALUE;
     for (var lag : lags) {
       from = Math.min(from, lag.reached);
@@ -58,17 +76,22 @@ final class HistoryScan {
         index.add(lag.watcher);
       }
     }
-    var previous = new PreviousWithinBounds(view, limits);
+
     try (var changes = view.changes(from, to)) {
       for (var change = changes.next(); change.isPresent(); change = changes.next()) {
         long main = change.get().revision().main();
-        if (main != revision && isEnough()) {
-          lags.forEach(lag -> lag.scannedBefore(main));
+        if (scanned >= maxChanges || (main != revision && isEnough())) {
+          for (var lag : lags) {
+            lag.abandon(main);
+            lag.scannedBefore(main);
+          }
           return;
         }
+        revisionBytes = main == revision ? revisionBytes + eventBytes : 0;
+        eventBytes = 0;
         revision = main;
         scanned++;
-        offer(change.get(), previous);
+        offer(change.get(), view);
       }
     }
     lags.forEach(lag -> lag.scannedBefore(to + 1));
@@ -87,7 +110,7 @@ final class HistoryScan {
     } else {
       for (var lag : lags) {
         if (lag.watcher.range.contains(change.key())) {
-          bytes += lag.offer(event, limits);
+          offer(event, lag.watcher);
         }
       }
     }
@@ -95,8 +118,15 @@ final class HistoryScan {
 
   private void offer(WatchEvent event, Watcher watcher) {
     var lag = watcher.lag;
-    if (lag != null) {
-      bytes += lag.offer(event, limits);
+    if (lag == null) {
+      return;
+    }
+    long kept =
+        lag.offer(event, limits, revisionBytes / REVISION_SHARES > limits.maxRevisionBytes());
+    if (kept > 0) {
+      bytes += kept;
+      revisionBytes += REFERENCE_BYTES;
+      eventBytes = Math.max(eventBytes, Lag.EVENT_OVERHEAD_BYTES + kept); // watchers share it
     }
   }
 }

@@ -287,27 +287,33 @@ final class HubState {
           }
         });
     for (var watcher : missing) {
-      index.remove(watcher);
-      watcher.next = Math.max(watcher.next, processed + 1);
-      watcher.state = State.LAGGING;
-      fallBehind(watcher);
-      catchUp.add(watcher);
+      readFromHistory(watcher, Math.max(watcher.next, processed + 1));
     }
     processed = revision;
     answerAwaitedProgress();
   }
 
+  private void readFromHistory(Watcher watcher, long from) {
+    index.remove(watcher);
+    watcher.next = from;
+    watcher.state = State.LAGGING;
+    fallBehind(watcher);
+    catchUp.add(watcher);
+  }
+
   /**
    * Sends the events of one revision. Watchers whose streams are full read them from history later.
    */
-  private void deliver(List<AppliedChange> changes, long main, WatchEvent.PreviousValues previous) {
+  private void deliver(List<AppliedChange> changes, long main, PreviousWithinBounds previous) {
     for (var change : changes) {
       gather(change, main, previous);
     }
     for (var watcher : matching) {
       var events = Delivery.Events.of(watcher, main, watcher.gathered);
       watcher.gathered = List.of();
-      if (!offer(watcher, events)) {
+      if (watcher.options.previous() && previous.isIncomplete(main)) {
+        readFromHistory(watcher, main);
+      } else if (!offer(watcher, events, events.events().size())) {
         index.remove(watcher);
         watcher.next = main; // it has got all earlier events that match
         fallBehind(watcher);
@@ -335,12 +341,12 @@ final class HubState {
   // Watchers, live and lagging
 
   /** Sends events to a watcher; returns false if its stream has no room. */
-  boolean offer(Watcher watcher, Delivery.Events events) {
+  boolean offer(Watcher watcher, Delivery events, long count) {
     if (!memory.admit(watcher.stream, events.bytes())) {
       return false;
     }
     watcher.answered = true;
-    eventsSent += events.events().size();
+    eventsSent += count;
     send(watcher.stream, events);
     return true;
   }

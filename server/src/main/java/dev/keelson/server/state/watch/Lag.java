@@ -1,10 +1,15 @@
 package dev.keelson.server.state.watch;
 
+import dev.keelson.storage.mvcc.Revision;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The events found for one lagging watcher's next answer, by one scan or several. */
 final class Lag {
+  /** The heap that an event takes in addition to its encoding. */
+  static final int EVENT_OVERHEAD_BYTES = 384;
+
   private static final long NOT_COMPACTED = -1;
 
   final Watcher watcher;
@@ -22,11 +27,35 @@ final class Lag {
    */
   long compactRevision = NOT_COMPACTED;
 
+  /** The compacted revision in the view of the latest scan. */
+  long scannedCompactRevision;
+
   private final long maxBytes;
   private int revisions;
   private long bytes;
   private long lastRevision;
   private boolean full;
+
+  /** The index of the first event of the last revision, and the heap that its events take. */
+  private int revisionStart;
+
+  private long revisionBytes;
+
+  /** Takes the place of the events if their first revision is too large for memory. */
+  private @Nullable Large large;
+
+  /** Where the matching changes of a large revision are. */
+  private static final class Large {
+    final Revision first;
+    final long compactRevision;
+    long lastSub;
+    long count;
+
+    Large(Revision first, long compactRevision) {
+      this.first = first;
+      this.compactRevision = compactRevision;
+    }
+  }
 
   /**
    * @param maxBytes from which no further revision is added
@@ -49,26 +78,98 @@ final class Lag {
     return compactRevision != NOT_COMPACTED;
   }
 
-  /** Adds an event if it matches the watcher; returns its bytes. */
-  long offer(WatchEvent event, WatchLimits limits) {
+  /** The number of events found. */
+  long count() {
+    return large == null ? events.size() : large.count;
+  }
+
+  /** The events found, of which there must be at least one. */
+  Delivery delivery(WatchHistory history) {
+    if (large == null) {
+      return Delivery.Events.of(watcher, reached - 1, events);
+    }
+    var stored =
+        new RevisionEvents(history, watcher, large.first, large.lastSub, large.compactRevision);
+    return new Delivery.LargeRevision(watcher.id, large.first.main(), watcher.options, stored);
+  }
+
+  /**
+   * Adds an event if it matches the watcher; returns the bytes that it keeps.
+   *
+   * @param noMemory whether the scan holds too much of this revision already
+   */
+  long offer(WatchEvent event, WatchLimits limits, boolean noMemory) {
     long revision = event.revision();
-    if (full || revision < reached || !event.isWantedBy(watcher.options)) {
+    if (!event.isWantedBy(watcher.options)) {
+      return 0;
+    }
+    if (large != null && revision == large.first.main()) {
+      large.lastSub = event.change().revision().sub();
+      large.count++;
+    }
+    if (full || revision < reached) {
       return 0;
     }
     if (revision != lastRevision) {
-      if (revisions >= limits.maxScanRevisions()
-          || bytes >= Math.min(maxBytes, limits.maxAnswerBytes())) {
+      if (isEnough(limits)) {
         full = true; // W14: a batch ends between two revisions
         reached = revision;
         return 0;
       }
       revisions++;
       lastRevision = revision;
+      revisionStart = events.size();
+      revisionBytes = 0;
+    }
+    if (noMemory || revisionBytes > limits.maxRevisionBytes()) {
+      overflow(event.change().revision());
+      return 0;
     }
     int size = event.wire(watcher.options.previous()).length;
     bytes += size;
+    revisionBytes += EVENT_OVERHEAD_BYTES + size;
     events.add(event);
     return size;
+  }
+
+  private boolean isEnough(WatchLimits limits) {
+    return revisions >= limits.maxScanRevisions()
+        || bytes >= Math.min(maxBytes, limits.maxAnswerBytes())
+        || (long) events.size() * EVENT_OVERHEAD_BYTES > limits.maxRevisionBytes();
+  }
+
+  /** A large revision is a delivery of its own: earlier events are sent first. */
+  private void overflow(Revision at) {
+    full = true;
+    reached = at.main();
+    if (revisionStart == 0) {
+      var first = events.isEmpty() ? at : events.getFirst().change().revision();
+      large = new Large(first, scannedCompactRevision);
+      large.lastSub = at.sub();
+      large.count = events.size() + 1L;
+      reached++;
+    }
+    drop(at.main());
+  }
+
+  /** The scan stops within this revision: forgets its events, which the next scan reads again. */
+  void abandon(long revision) {
+    if (large != null && large.first.main() == revision) {
+      large = null;
+      reached = revision;
+      full = false;
+    }
+    if (lastRevision == revision && reached <= revision) { // else an earlier scan has completed it
+      drop(revision);
+      lastRevision = 0;
+      revisions--;
+    }
+  }
+
+  private void drop(long revision) {
+    while (!events.isEmpty() && events.getLast().revision() == revision) {
+      bytes -= events.removeLast().wire(watcher.options.previous()).length;
+    }
   }
 
   /**
@@ -80,9 +181,7 @@ final class Lag {
         && Delivery.OVERHEAD_BYTES + bytes > deliveryBytes
         && events.getLast().revision() != events.getFirst().revision()) {
       reached = events.getLast().revision();
-      while (events.getLast().revision() == reached) {
-        bytes -= events.removeLast().wire(watcher.options.previous()).length;
-      }
+      drop(reached);
       full = true;
       compactRevision = NOT_COMPACTED;
     }

@@ -6,19 +6,19 @@ import dev.keelson.storage.mvcc.ReadMemory;
 import java.util.Optional;
 
 /**
- * Previous values of one revision, within a bound of memory. The events of a revision are sent
- * together (W14), and one delete may remove more than the heap can hold. Values past the bound are
- * left out like compacted ones (W10). Not thread-safe; expects changes in order.
+ * The previous values that the hub reads for one revision, within a limit of memory: one delete may
+ * remove more than the heap can hold. Not thread-safe; expects changes in order.
  */
 final class PreviousWithinBounds implements WatchEvent.PreviousValues {
   private final WatchEvent.PreviousValues source;
   private final long maxBytes;
   private long revision;
   private long bytes;
+  private long incompleteRevision;
 
   PreviousWithinBounds(WatchEvent.PreviousValues source, WatchLimits limits) {
     this.source = source;
-    this.maxBytes = limits.maxWaitingBytes();
+    this.maxBytes = limits.maxRevisionBytes();
   }
 
   @Override
@@ -29,10 +29,16 @@ final class PreviousWithinBounds implements WatchEvent.PreviousValues {
       bytes = 0;
     }
     if (bytes >= maxBytes) {
+      incompleteRevision = main;
       return Optional.empty();
     }
     var before = source.before(change);
     bytes += before.map(ReadMemory::footprint).orElse(0L);
     return before;
+  }
+
+  /** Whether a value of this revision was left out, so that its events must not be sent. */
+  boolean isIncomplete(long main) {
+    return incompleteRevision == main;
   }
 }

@@ -7,6 +7,7 @@ import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
+import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.StoreView;
 import java.util.Optional;
 
@@ -40,7 +41,7 @@ public record StoreHistory(LiveStore store) implements WatchHistory {
     }
 
     @Override
-    public ChangeLog changes(long from, long to) {
+    public ChangeLog changes(Revision from, long to) {
       return view.changes(from, to);
     }
 

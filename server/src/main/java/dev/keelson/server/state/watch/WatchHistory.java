@@ -3,6 +3,7 @@ package dev.keelson.server.state.watch;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.ChangeLog;
 import dev.keelson.storage.mvcc.KeyValue;
+import dev.keelson.storage.mvcc.Revision;
 import java.util.Optional;
 
 /** The store as watchers need it. Thread-safe. */
@@ -28,10 +29,15 @@ public interface WatchHistory {
     long compactRevision();
 
     /**
-     * Changes of the revisions {@code [from, to]}; {@code from} is not below the compacted
-     * revision.
+     * The changes from {@code from} to the end of revision {@code to}; {@code from} is not below
+     * the compacted revision.
      */
-    ChangeLog changes(long from, long to);
+    ChangeLog changes(Revision from, long to);
+
+    /** The same from the start of a revision. */
+    default ChangeLog changes(long from, long to) {
+      return changes(new Revision(from, 0), to);
+    }
 
     @Override
     Optional<KeyValue> before(Change change);

@@ -291,19 +291,21 @@ public final class WatchHub implements ChangeListener {
     public void scan(List<Lag> lags) {
       executor.execute(
           () -> {
-            HistoryScan.run(history, lags, Long.MAX_VALUE, limits, random);
+            HistoryScan.run(history, lags, Long.MAX_VALUE, Long.MAX_VALUE, limits, random);
             post(hub -> hub.catchUp().finished(lags));
           });
     }
 
     @Override
     public void scanNow(List<Lag> lags, long to) {
-      HistoryScan.run(history, lags, to, limits, ownerRandom);
+      HistoryScan.run(history, lags, to, limits.maxScanChanges(), limits, ownerRandom);
     }
   }
 
   /** Passes deliveries to a listener within the member at once. */
   private static final class ListenerOutlet implements WatchOutlet {
+    private static final long PAGE_BYTES = 256 << 10;
+
     private final WatchListener listener;
     private volatile boolean closed;
     private @Nullable WatchStream stream;
@@ -333,11 +335,28 @@ public final class WatchHub implements ChangeListener {
 
     private void send(Delivery delivery) {
       switch (delivery) {
-        case Delivery.Events events ->
-            listener.changed(events.events().stream().map(WatchEvent::change).toList());
+        case Delivery.Events events -> send(events.events());
+        case Delivery.LargeRevision large -> send(large.events().cursor());
         case Delivery.Compacted compacted -> listener.compacted(compacted.compactRevision());
         case Delivery.Created _, Delivery.Canceled _, Delivery.Progress _ -> {}
         case Delivery.Refused refused -> listener.refused(refused.reason());
+      }
+    }
+
+    private void send(RevisionEvents.Cursor cursor) {
+      try {
+        while (cursor.hasNext() && !closed) {
+          send(cursor.nextEvents(PAGE_BYTES));
+        }
+      } catch (RevisionEvents.CompactedException e) {
+        closed = true;
+        listener.compacted(e.compactRevision());
+      }
+    }
+
+    private void send(List<WatchEvent> events) {
+      if (!events.isEmpty()) {
+        listener.changed(events.stream().map(WatchEvent::change).toList());
       }
     }
   }

@@ -7,8 +7,7 @@ package dev.keelson.server.state.watch;
  * @param maxWatcherBytes of all watchers with their keys
  * @param maxStreamDeliveries waiting for one client; those of one revision always fit
  * @param maxStreamBytes waiting for one client; a single delivery may exceed it
- * @param maxWaitingBytes waiting for all clients, as {@link DeliveryMemory} shares it; also bounds
- *     the previous values of one revision
+ * @param maxWaitingBytes waiting for all clients, as {@link DeliveryMemory} shares it
  * @param maxBatchBytes of changes that wait for the hub; those beyond it are read from history
  * @param maxScanRevisions in one answer to a lagging watcher (W14)
  * @param maxAnswerBytes in one answer to a lagging watcher, except for its last revision. It bounds
@@ -17,6 +16,9 @@ package dev.keelson.server.state.watch;
  * @param maxScanChanges read by one scan
  * @param closingRevisions that the hub reads itself to bring watchers level that are nearly up to
  *     date
+ * @param maxRevisionBytes of heap for one watcher's events of one revision, or for the previous
+ *     values that the hub reads for a revision. Above it, the events are sent as a {@link
+ *     Delivery.LargeRevision}
  */
 public record WatchLimits(
     int maxWatchers,
@@ -29,7 +31,8 @@ public record WatchLimits(
     long maxAnswerBytes,
     long maxScanBytes,
     int maxScanChanges,
-    int closingRevisions) {
+    int closingRevisions,
+    long maxRevisionBytes) {
 
   /** The limits for a heap of this size: streams and hub together stay below half of it. */
   public static WatchLimits of(long heapBytes) {
@@ -44,6 +47,7 @@ public record WatchLimits(
         16L << 20,
         32L << 20,
         20_000,
-        64);
+        64,
+        4L << 20);
   }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /** Receives changes within the member, on the hub's thread; must not block. */
 public interface WatchListener {
-  /** Changes of whole revisions, in order, each once. */
+  /** Changes in order, each once. Only a very large revision takes several calls. */
   void changed(List<Change> changes);
 
   /** The next revision was compacted; no more changes follow. */

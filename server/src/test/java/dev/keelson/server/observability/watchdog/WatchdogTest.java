@@ -60,6 +60,22 @@ class WatchdogTest {
   }
 
   @Test
+  void aLongRoundThatMakesProgressIsNotStalled() {
+    var apply = start("keelson-apply", Round.WHEN_WOKEN);
+    apply.work =
+        () -> {
+          for (int i = 0; i < 10; i++) {
+            apply.steps++;
+            look(PATIENCE);
+            assertThat(watchdog.stalls()).isEmpty();
+          }
+          look(2);
+          assertThat(watchdog.stalls()).hasSize(1);
+        };
+    apply.worker.run();
+  }
+
+  @Test
   void whoSleepsUntilWokenMaySleep() {
     start("keelson-apply", Round.WHEN_WOKEN).worker.run();
 
@@ -161,6 +177,7 @@ class WatchdogTest {
     private final long nanos;
     private ManualWorker worker = new ManualWorker();
     private Runnable work = () -> {};
+    private long steps;
 
     Sleeper(long nanos) {
       this.nanos = nanos;
@@ -170,6 +187,11 @@ class WatchdogTest {
     public long run() {
       work.run();
       return nanos;
+    }
+
+    @Override
+    public long steps() {
+      return steps;
     }
 
     @Override

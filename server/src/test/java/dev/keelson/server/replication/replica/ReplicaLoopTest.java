@@ -9,6 +9,7 @@ import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Effect.ProposalRejection;
+import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.ScriptedMember;
@@ -204,6 +205,62 @@ final class ReplicaLoopTest {
 
     assertThat(replica.status().isLeader()).isFalse();
     assertThat(replica.sent(Message.TimeoutNow.class)).hasSize(1);
+  }
+
+  @Test
+  @Tag("MEM-apply")
+  void aLongCommandKeepsItsLeaderAndItsClientWhileItMakesProgress() {
+    commitALongCommand();
+
+    stayInContact(60 * ELECTION_NANOS / TICK_NANOS);
+    assertThat(replica.status().isLeader()).isTrue();
+    assertThat(writes).as("no timeout").isEmpty();
+
+    replica.applierHangs();
+    stayInContact(11 * ELECTION_NANOS / TICK_NANOS);
+    assertThat(replica.status().isLeader()).isFalse();
+    assertThat(writes).containsExactly(new Outcome.Failure<>(EtcdError.TIMEOUT));
+  }
+
+  @Test
+  @Tag("LE-renew")
+  void anEarlyReadWaitsForAQuorumButNotForALongCommand() {
+    commitALongCommand();
+    var early = new ArrayList<Long>();
+    replica.inbox.awaitReadIndex(reads::add);
+    replica.inbox.awaitReadIndex(
+        new EarlyRead() {
+          @Override
+          public void completeEarly(List<Entry> unapplied) {
+            unapplied.forEach(entry -> early.add(entry.index()));
+          }
+
+          @Override
+          public void complete(Outcome<Long> outcome) {
+            throw new AssertionError(outcome);
+          }
+        });
+    replica.ticks(3);
+    assertThat(early).isEmpty();
+
+    long round = replica.sent(Message.Heartbeat.class).getLast().readRound();
+    replica.receive(new Message.HeartbeatResponse(2, 1, 1, round));
+    replica.ticks(3);
+    assertThat(early).containsExactly(2L);
+    assertThat(reads).isEmpty();
+
+    replica.inbox.applied(2);
+    replica.round(0);
+    assertThat(reads).containsExactly(new Outcome.Success<>(2L));
+  }
+
+  private void commitALongCommand() {
+    replica.leading();
+    replica.applierWorksOnOneCommand();
+    replica.inbox.propose(PUT, writes::add);
+    replica.round(0);
+    replica.receive(new Message.AppendAccepted(2, 1, 1, 2));
+    replica.round(0);
   }
 
   @Test

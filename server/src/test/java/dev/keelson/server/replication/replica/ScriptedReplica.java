@@ -38,6 +38,7 @@ final class ScriptedReplica {
   private final ManualClock clock = new ManualClock(1_000);
   private long diskBusyNanos;
   private boolean applies = true;
+  private boolean steps;
 
   ScriptedReplica() {
     this(3);
@@ -92,7 +93,14 @@ final class ScriptedReplica {
   }
 
   void applierHangs() {
+    steps = false;
     applies = false;
+  }
+
+  /** From now on no entry is completed, but the state machine reports progress. */
+  void applierWorksOnOneCommand() {
+    applies = false;
+    steps = true;
   }
 
   void diskIsBusyFor(long nanos) {
@@ -176,6 +184,11 @@ final class ScriptedReplica {
     @Override
     public void install(SnapshotDescriptor snapshot) {
       installing.add(snapshot);
+    }
+
+    @Override
+    public long steps() {
+      return steps ? clock.nanoTime() : 0;
     }
 
     @Override

@@ -7,12 +7,14 @@ import dev.keelson.api.command.LeaseCheckpoints;
 import dev.keelson.api.command.LeaseCheckpoints.Checkpoint;
 import dev.keelson.api.command.LeaseGrant;
 import dev.keelson.api.command.LeaseRevocation;
+import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -113,7 +115,7 @@ class LeaseCommandsTest {
     assertThat(revoke()).isEqualTo(new ApplyResult.Refused(EtcdError.LEASE_NOT_FOUND));
   }
 
-  /** A lease ends in one revision, which every member must be able to hold. */
+  /** The limit of earlier releases applies to commands that do not name a feature level. */
   @Test
   @Tag("MEM-bound")
   @Tag("LE-keys")
@@ -137,17 +139,43 @@ class LeaseCommandsTest {
     assertThat(put("new", LEASE)).isInstanceOf(ApplyResult.PutDone.class);
   }
 
-  /** The lease is from a version without a bound. */
   @Test
   @Tag("MEM-bound")
-  void aLeaseThatIsTooLargeKeepsItsKeysAndTakesNoOthers() {
+  void aLeaseAboveTheOldLimitTakesNewKeysOnlyFromMarkedCommands() {
     grant(LEASE, 60);
     attach(TxnPathChecks.MAX_DELETED_KEYS + 1);
 
     assertThat(put("1", LEASE)).isInstanceOf(ApplyResult.PutDone.class);
     assertThat(put("new", LEASE)).isEqualTo(new ApplyResult.Refused(EtcdError.TOO_MANY_CHANGES));
+    var put = PutRequest.newBuilder().setKey(TestStore.bytes("new")).setLease(LEASE);
+    assertThat(applyMarked(Command.newBuilder().setPut(put)))
+        .isInstanceOf(ApplyResult.PutDone.class);
     revoke();
     assertThat(test.get("1")).isEmpty();
+    assertThat(test.get("new")).isEmpty();
+  }
+
+  @Test
+  @Tag("UP-level")
+  void onlyAMarkedCommandDeletesMoreThanEarlierReleases() {
+    var longKeys = test.store.begin();
+    for (int i = 0; i < 9; i++) {
+      longKeys.put(
+          WireBytes.of(TestStore.bytes(Integer.toString(i).repeat(1 << 20))), Bytes.EMPTY, 0);
+    }
+    longKeys.commit();
+    var all =
+        DeleteRangeRequest.newBuilder()
+            .setKey(TestStore.bytes("0"))
+            .setRangeEnd(TestStore.bytes("a"));
+    var delete = Command.newBuilder().setDeleteRange(all);
+
+    assertThat(apply(TERM, delete)).isEqualTo(new ApplyResult.Refused(EtcdError.TOO_MANY_CHANGES));
+    assertThat(applyMarked(delete)).isEqualTo(new ApplyResult.DeleteDone(3, 9, List.of()));
+  }
+
+  private ApplyResult applyMarked(Command.Builder command) {
+    return apply(TERM, FeatureLevel.LARGE_REQUESTS.mark(command.build()).toBuilder());
   }
 
   private void attach(int keys) {

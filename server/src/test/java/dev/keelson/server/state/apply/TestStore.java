@@ -32,7 +32,7 @@ final class TestStore {
     answers.beginCommand();
     var leases = new LeaseCommands(store);
     var result =
-        answers.judged(TxnEvaluator.evaluate(store.begin(), request, leases, true, answers));
+        answers.judged(TxnEvaluator.evaluate(store.begin(), request, leases, false, true, answers));
     store.commitBatch(new LogPosition(1, ++index));
     return result;
   }

@@ -77,12 +77,32 @@ final class CheckedClient {
             }
           }
         }
-        case Delivery.Events events -> events(events);
+        case Delivery.Events events -> events(events, watcher(events.watchId()).options.previous());
+        case Delivery.LargeRevision large -> large(large);
       }
     }
   }
 
-  private void events(Delivery.Events events) {
+  private void large(Delivery.LargeRevision large) {
+    var events = new ArrayList<WatchEvent>();
+    try {
+      for (var cursor = large.events().cursor(); cursor.hasNext(); ) {
+        events.addAll(cursor.nextEvents(100));
+      }
+    } catch (RevisionEvents.CompactedException e) {
+      assertThat(world.store.compactRevision()).isGreaterThanOrEqualTo(large.revision());
+      watcher(large.watchId()).canceled = true;
+      return;
+    }
+
+    boolean previous =
+        large.options().previous() && world.store.compactRevision() < large.revision();
+    var options = watcher(large.watchId()).options;
+    assertThat(events).allMatch(event -> event.revision() == large.revision());
+    events(new Delivery.Events(large.watchId(), large.revision(), events, options, 0), previous);
+  }
+
+  private void events(Delivery.Events events, boolean previous) {
     var watcher = watcher(events.watchId());
     assertThat(watcher.canceled).isFalse();
     var changes = events.events().stream().map(WatchEvent::change).toList();
@@ -92,7 +112,7 @@ final class CheckedClient {
     assertThat(events.revision()).isGreaterThanOrEqualTo(last);
     watcher.named = events.revision();
     for (var event : events.events()) {
-      checkPrevious(event, watcher.options.previous());
+      checkPrevious(event, previous);
     }
     watcher.told = last;
   }
@@ -103,6 +123,15 @@ final class CheckedClient {
       assertThat(previous).isTrue();
       var before = valueBefore(event.change());
       assertThat(wire.getPrevKv().getValue().toByteArray()).isEqualTo(before.toArray());
+    } else if (previous && world.store.compactRevision() < event.revision()) {
+      boolean created = wire.getKv().getCreateRevision() == event.revision();
+      assertThat(created || !existedBefore(event.change())).as("prev_kv is absent").isTrue();
+    }
+  }
+
+  private boolean existedBefore(Change change) {
+    try (var view = world.open()) {
+      return view.before(change).isPresent();
     }
   }
 

@@ -78,6 +78,11 @@ final class TestOutlet implements WatchOutlet {
           events.add(decode(event.encoded(told.options().previous())));
         }
       }
+      if (delivery instanceof Delivery.LargeRevision large && large.watchId() == watchId) {
+        for (var cursor = large.events().cursor(); cursor.hasNext(); ) {
+          cursor.next(1 << 20).forEach(field -> events.add(decode(field)));
+        }
+      }
     }
     return events;
   }

@@ -60,7 +60,8 @@ class WatchHubModelTest {
               300L << roomy,
               600L << roomy,
               1 + random.nextInt(40),
-              random.nextInt(6));
+              random.nextInt(6),
+              1L << (8 + 2 * (seed % 5)));
       world = new WatchWorld(limits, seed);
     }
 

@@ -13,6 +13,7 @@ import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
+import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.WriteTxn;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import java.nio.charset.StandardCharsets;
@@ -160,7 +161,7 @@ final class WatchWorld implements WatchHistory {
       }
 
       @Override
-      public ChangeLog changes(long from, long to) {
+      public ChangeLog changes(Revision from, long to) {
         return view.changes(from, to);
       }
 

@@ -15,6 +15,11 @@ public interface KvEngine extends EngineReader, AutoCloseable {
 
   EngineSnapshot snapshot();
 
+  /** Whether it was opened for reading only, so that writes fail. */
+  default boolean isReadOnly() {
+    return false;
+  }
+
   /** The files that hold the durable data at this moment; none if it is in memory. */
   default List<EngineFile> files() {
     return List.of();

@@ -183,6 +183,11 @@ public final class MemoryEngine implements KvEngine {
   }
 
   @Override
+  public boolean isReadOnly() {
+    return readOnly;
+  }
+
+  @Override
   public void flush() {
     withFiles("flush failed", () -> {});
   }

@@ -48,6 +48,8 @@ public final class RocksEngine implements KvEngine {
   // Users of the native memory: one for the owner, one for each snapshot. The last one frees it.
   private final AtomicInteger users = new AtomicInteger(1);
 
+  private boolean readOnly;
+
   private RocksEngine(
       Path directory, RocksResources resources, RocksDB db, List<ColumnFamilyHandle> handles) {
     this.directory = directory;
@@ -122,13 +124,15 @@ public final class RocksEngine implements KvEngine {
   public static RocksEngine openReadOnly(Path directory, EngineConfig config) {
     var resources = RocksResources.allocate(directory, config);
     try {
-      return open(
+      var engine =
+          open(
               directory,
               resources,
               (descriptors, handles) ->
                   RocksDB.openReadOnly(
-                      resources.options(), directory.toString(), descriptors, handles))
-          .complete();
+                      resources.options(), directory.toString(), descriptors, handles));
+      engine.readOnly = true;
+      return engine.complete();
     } catch (RuntimeException e) {
       resources.close();
       throw e;
@@ -257,6 +261,11 @@ public final class RocksEngine implements KvEngine {
     } catch (RocksDBException e) {
       throw failure("write", e);
     }
+  }
+
+  @Override
+  public boolean isReadOnly() {
+    return readOnly;
   }
 
   @Override
