@@ -46,8 +46,7 @@
     <jdk.bin>${java.home}/bin/</jdk.bin>
     <!-- Set to skip by `./dev test`, which checks nothing but the tests. -->
     <format.skip>false</format.skip>
-    <!-- Checkstyle finds long strings, so the check skips the slow pass that wraps them. -->
-    <format.mode>--dry-run --set-exit-if-changed --skip-reflowing-long-strings</format.mode>
+    <format.mode>--dry-run --set-exit-if-changed</format.mode>
     <!-- The JVM's first compiler alone, which costs least where tests run for seconds. Modules that
          simulate for minutes set 4, for both. -->
     <test.compilers>1</test.compilers>

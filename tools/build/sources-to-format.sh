@@ -9,6 +9,6 @@ if [ -e target/formatted ] && [ -z "$(find pom.xml -newer target/formatted)" ]; 
   changed='-newer target/formatted'
 fi
 # shellcheck disable=SC2086 # two words, or none
-find . -name '*.java' -path '*/src/*' -not -path '*/target/*' $changed | sort > target/java-files
+find ./* -name target -prune -o -name '*.java' -path '*/src/*' $changed -print | sort > target/java-files
 # The formatter takes no empty list.
-[ -s target/java-files ] || find . -name package-info.java -path '*/src/*' | head -n 1 > target/java-files
+[ -s target/java-files ] || find ./* -name package-info.java -path '*/src/*' | head -n 1 > target/java-files

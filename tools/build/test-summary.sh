@@ -3,7 +3,7 @@
 # tests, and the totals. Fails if a test failed.
 set -euo pipefail
 
-mapfile -t reports < <(find . -path '*/surefire-reports/TEST-*.xml' -newer "${1:?usage: test-summary.sh FILE}")
+mapfile -t reports < <(find ./* -path '*/surefire-reports/TEST-*.xml' -newer "${1:?usage: test-summary.sh FILE}")
 if [ ${#reports[@]} -eq 0 ]; then
   echo 'no test ran' >&2
   exit 1
