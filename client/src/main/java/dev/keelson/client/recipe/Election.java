@@ -30,8 +30,13 @@ public final class Election {
   private final Bytes prefix;
 
   public Election(KeelsonClient client, String name) {
+    this(client, Bytes.of(name));
+  }
+
+  /** Creates an election whose name need not be text. */
+  public Election(KeelsonClient client, Bytes name) {
     this.client = client;
-    this.prefix = Bytes.of(name + "/");
+    this.prefix = name.plus("/");
   }
 
   /**

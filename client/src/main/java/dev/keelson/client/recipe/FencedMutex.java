@@ -23,7 +23,12 @@ public final class FencedMutex {
   private final QueuedSession queued;
 
   public FencedMutex(KeelsonClient client, KeptLease session, String name) {
-    this.prefix = Bytes.of(name + "/");
+    this(client, session, Bytes.of(name));
+  }
+
+  /** Creates a mutex whose name need not be text. */
+  public FencedMutex(KeelsonClient client, KeptLease session, Bytes name) {
+    this.prefix = name.plus("/");
     this.queued =
         new QueuedSession(client, session, prefix, prefix.plus(QueuedSession.hex(session)));
   }

@@ -12,6 +12,7 @@ import java.net.Proxy;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
@@ -90,20 +91,20 @@ final class ConnectionSocket {
 
   /** Tries each address of the host name. */
   private Socket connect() throws IOException {
-    InetAddress[] addresses;
-    try {
-      addresses = InetAddress.getAllByName(target.host());
-    } catch (UnknownHostException e) {
-      throw new IOException("unknown host", e);
+    Path file = target.unixSocket();
+    if (file != null) {
+      var local = new UnixSocket(file);
+      socket = local;
+      return target.security().over(local, target.host(), target.port());
     }
     IOException failure = new IOException("no address");
-    for (InetAddress address : addresses) {
+    for (InetAddress address : addresses()) {
       // Looking for a proxy would take as long as the call, and gRPC uses none for plain text.
       var candidate = new Socket(Proxy.NO_PROXY);
       try {
         candidate.setTcpNoDelay(true);
         var where = new InetSocketAddress(address, target.port());
-        int timeout = Math.toIntExact(target.connectTimeout().toMillis());
+        int timeout = (int) Math.min(target.connectTimeout().toMillis(), Integer.MAX_VALUE);
         candidate.connect(where, timeout);
         candidate.setSoTimeout(timeout);
         Socket secured = target.security().over(candidate, target.host(), target.port());
@@ -117,6 +118,18 @@ final class ConnectionSocket {
       }
     }
     throw failure;
+  }
+
+  private InetAddress[] addresses() throws IOException {
+    try {
+      InetAddress[] found = InetAddress.getAllByName(target.host());
+      // For 0.0.0.0 the JDK would connect to the address of the host name, and the kernel does not.
+      return found[0].isAnyLocalAddress()
+          ? new InetAddress[] {InetAddress.getLoopbackAddress(), InetAddress.getAllByName("::1")[0]}
+          : found;
+    } catch (UnknownHostException e) {
+      throw new IOException("unknown host", e);
+    }
   }
 
   private void read(Socket from) {
@@ -136,7 +149,8 @@ final class ConnectionSocket {
   private void fail(IOException failure) {
     if (!closed) {
       String reason = failure.getMessage() == null ? "connection closed" : failure.getMessage();
-      String trouble = target.authority() + ": " + reason;
+      Path file = target.unixSocket();
+      String trouble = (file == null ? target.authority() : file.toString()) + ": " + reason;
       target.reach().failed(trouble);
       var status = Status.UNAVAILABLE.withDescription(trouble);
       loop.tryExecute(() -> connection.close(status));

@@ -5,12 +5,10 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.Deadline;
-import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -49,7 +47,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   private boolean halfClosed;
   private boolean halfCloseSent;
 
-  private final MessageFraming incoming = new MessageFraming();
+  private final MessageFraming incoming;
   private int wanted;
   private int taken;
   private @Nullable Status answered;
@@ -59,6 +57,11 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     this.channel = channel;
     this.method = method;
     this.options = options;
+    this.incoming =
+        new MessageFraming(
+            method.getResponseMarshaller() instanceof IncrementalResponses responses
+                ? length -> new ArrivingMessage(length, responses.readTimeout(), () -> request(0))
+                : null);
   }
 
   // ---- on the caller's thread
@@ -140,7 +143,12 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
       var info = StreamInfo.newBuilder().setCallOptions(options).build();
       factory.newClientStreamTracer(info, headers).streamCreated(Attributes.EMPTY, headers);
     }
-    ByteBuffer block = RequestHeaders.of(method, on.authority(), options.getDeadline(), headers);
+    // The server would apply the deadline to the time that the caller takes to read the response.
+    Deadline limit =
+        method.getResponseMarshaller() instanceof IncrementalResponses
+            ? null
+            : options.getDeadline();
+    ByteBuffer block = RequestHeaders.of(method, on.authority(), limit, headers);
     if (block.remaining() > Frame.MAX_PAYLOAD_BYTES) {
       end(
           Status.INTERNAL.withDescription(
@@ -218,7 +226,11 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     while (responses != null && wanted > 0 && incoming.hasNext()) {
       wanted--;
       try {
-        responses.onMessage(parseNext());
+        InputStream message = incoming.next();
+        responses.onMessage(parse(message));
+        if (message instanceof ArrivingMessage && method.getType().serverSendsOneMessage()) {
+          succeedEarly(responses);
+        }
       } catch (StatusRuntimeException e) {
         abort(e.getStatus()); // the bytes are no message of this type, or too many
       }
@@ -226,18 +238,28 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     }
     Http2Connection open = connection;
     // Enlarges the window while a message is incomplete, so that one of any size can arrive.
-    if (open != null && !incoming.hasNext() && taken >= LEAST_GRANT_BYTES && answered == null) {
+    if (open != null && !incoming.isFull() && taken >= LEAST_GRANT_BYTES && answered == null) {
       open.grant(stream, taken);
       taken = 0;
     }
     if (answered != null && !incoming.hasNext()) {
-      end(answered);
+      boolean truncated = answered.isOk() && incoming.isInsideMessage();
+      end(truncated ? Status.INTERNAL.withDescription("the response is truncated") : answered);
     }
   }
 
-  private R parseNext() {
+  /** Ends the call for its listener. From now on, a failure goes to the reader of the response. */
+  private void succeedEarly(Listener<R> responses) {
+    listener = new Listener<>() {};
+    if (deadline != null) {
+      deadline.cancel(false);
+    }
+    responses.onClose(Status.OK, new Metadata());
+  }
+
+  private R parse(InputStream message) {
     try {
-      return method.parseResponse(new WholeMessage(incoming.next()));
+      return method.parseResponse(message);
     } catch (OutOfMemoryError e) {
       throw tooLarge().asRuntimeException();
     }
@@ -273,13 +295,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
     if (open != null) {
       open.remove(this, stream);
     }
+    incoming.fail(status);
     responses.onClose(status, new Metadata());
-  }
-
-  /** A message of known length is parsed at once, and any other in pieces of 4 KiB. */
-  private static final class WholeMessage extends ByteArrayInputStream implements KnownLength {
-    WholeMessage(byte[] message) {
-      super(message);
-    }
   }
 }

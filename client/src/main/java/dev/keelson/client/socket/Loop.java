@@ -44,7 +44,7 @@ final class Loop extends ScheduledThreadPoolExecutor {
     }
   }
 
-  /** Logs a task's exception, which would otherwise stay in its future. */
+  /** Reports a task's exception, which would otherwise stay in its future. */
   @Override
   protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
     super.afterExecute(task, thrown);
@@ -54,10 +54,19 @@ final class Loop extends ScheduledThreadPoolExecutor {
       } catch (CancellationException e) {
         // The task was cancelled meanwhile.
       } catch (ExecutionException e) {
-        log().log(Level.ERROR, "uncaught exception on the client's I/O thread", e.getCause());
+        report(e.getCause());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  private static void report(@Nullable Throwable failure) {
+    var handler = Thread.getDefaultUncaughtExceptionHandler();
+    if (handler != null && failure instanceof Error) {
+      handler.uncaughtException(Thread.currentThread(), failure);
+    } else {
+      log().log(Level.ERROR, "uncaught exception on the client's I/O thread", failure);
     }
   }
 

@@ -2,7 +2,9 @@ package dev.keelson.client.socket;
 
 import dev.keelson.client.Transport;
 import io.grpc.ManagedChannel;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +20,7 @@ public final class SocketTransport implements Transport {
   private final Loop loop = new Loop();
   private final Duration connectTimeout;
   private final SecureSockets security;
+  private final Map<String, Path> unixSockets;
   private final Reach reach = new Reach();
 
   /**
@@ -35,6 +38,19 @@ public final class SocketTransport implements Transport {
    * @param connectTimeout the timeout of each connection attempt and each handshake
    */
   public SocketTransport(Duration connectTimeout, SecureSockets security) {
+    this(connectTimeout, security, Map.of());
+  }
+
+  /**
+   * Creates a transport that reaches some endpoints through Unix domain sockets.
+   *
+   * @param connectTimeout the timeout of each TCP connection attempt and its handshake
+   * @param unixSockets socket files by the {@code host:port} endpoints that stand for them. The
+   *     host is only used to verify the server's certificate
+   */
+  public SocketTransport(
+      Duration connectTimeout, SecureSockets security, Map<String, Path> unixSockets) {
+    this.unixSockets = Map.copyOf(unixSockets);
     this.connectTimeout = connectTimeout;
     this.security = security;
   }
@@ -52,7 +68,9 @@ public final class SocketTransport implements Transport {
   @Override
   public ManagedChannel connect(String authority, KeepAlive keepAlive) {
     return new MemberChannel(
-        loop, new Target(authority, connectTimeout, keepAlive, security, reach));
+        loop,
+        new Target(
+            authority, unixSockets.get(authority), connectTimeout, keepAlive, security, reach));
   }
 
   /**
@@ -83,6 +101,7 @@ public final class SocketTransport implements Transport {
    */
   record Target(
       String authority,
+      @Nullable Path unixSocket,
       Duration connectTimeout,
       KeepAlive keepAlive,
       SecureSockets security,
