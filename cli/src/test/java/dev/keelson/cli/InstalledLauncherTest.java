@@ -39,6 +39,11 @@ class InstalledLauncherTest {
   @CsvSource({
     "server, member.jvm, keelson.aot, store.jar, false",
     "etcdutl snapshot restore f, member.jvm, keelson.aot, store.jar, false",
+    "etcdutl --name save snap -w json rest f, member.jvm, keelson.aot, store.jar, false",
+    "etcdctl --debug snapshot --endpoints e:1 save restore, save.jvm, command.aot, cli.jar, true",
+    "etcdctl put snapshot restore, command.jvm, command.aot, cli.jar, false",
+    "lock l -- etcdctl snapshot save f, command.jvm, command.aot, cli.jar, false",
+    "--endpoints e:1 doctor, member.jvm, keelson.aot, store.jar, false",
     "bench put, bench.jvm, keelson.aot, store.jar, false",
     "up, command.jvm, keelson.aot, store.jar, false",
     "get a, command.jvm, command.aot, cli.jar, false",
@@ -63,6 +68,8 @@ class InstalledLauncherTest {
     assertThat(run(Map.of("KEELSON_JAVA_OPTS", "-Xmx2g *"), "server", "a  b", "*"))
         .containsSequence("-Xmx2g", "*", "-cp")
         .endsWith(MAIN, "server", "a  b", "*");
+    assertThat(run(Map.of("KEELSON_JAVA_OPTS", "-Xmx2g"), "etcdctl", "get", "a"))
+        .containsSequence("-Xmx2g", "-cp");
   }
 
   @Test

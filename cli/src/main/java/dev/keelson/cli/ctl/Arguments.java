@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.server.config.FlagSuggestion;
 import dev.keelson.server.config.GoDuration;
 import java.time.Duration;
@@ -8,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /** Parses a command's arguments like etcdctl: flags may be anywhere before {@code --}. */
@@ -19,12 +21,21 @@ public final class Arguments {
   /** The number of words before {@code --}; all if there is none. */
   private int ownWords = Integer.MAX_VALUE;
 
+  /** Whether numbers have Go's syntax, in which 0x10 is 16 and 010 is 8. */
+  private boolean goNumbers;
+
   private Arguments(Collection<Flag> known) {
     known.forEach(flag -> flags.put(flag.name(), flag));
   }
 
   static Arguments parse(List<String> given, Collection<Flag> known) throws CtlException {
+    return parse(given, known, Program.KEELSON);
+  }
+
+  static Arguments parse(List<String> given, Collection<Flag> known, Program program)
+      throws CtlException {
     var arguments = new Arguments(known);
+    arguments.goNumbers = program != Program.KEELSON;
     int next = 0;
     while (next < given.size()) {
       next = arguments.take(given, next);
@@ -163,7 +174,7 @@ public final class Arguments {
     }
   }
 
-  private static void check(Flag flag, String source, String value) throws CtlException {
+  private void check(Flag flag, String source, String value) throws CtlException {
     String wanted =
         switch (flag.kind()) {
           case TEXT, LIST -> "";
@@ -176,13 +187,31 @@ public final class Arguments {
     }
   }
 
-  private static boolean isNumber(String value) {
+  private boolean isNumber(String value) {
     try {
-      long _ = Long.parseLong(value);
+      long _ = parseNumber(value);
       return true;
     } catch (NumberFormatException e) {
       return false;
     }
+  }
+
+  private long parseNumber(String text) {
+    if (!goNumbers || text.matches("[1-9][0-9]*|0")) {
+      return Long.parseLong(text);
+    }
+    String plain = text.toLowerCase(Locale.ROOT).replaceAll("(?<=[0-9a-fox])_(?=[0-9a-f])", "");
+    return plain.matches("[+-]?0b[01]+")
+        ? Long.parseLong(plain.replace("0b", ""), 2)
+        : Long.decode(plain.replaceFirst("^([+-]?0)o", "$1").replace('#', '?'));
+  }
+
+  /** Refuses bytes that a text field of the API cannot hold, rather than sending other ones. */
+  static String utf8(String what, String text) throws CtlException {
+    if (!RawText.isUtf8(text)) {
+      throw new CtlException(CtlException.FAILED, what + " is not valid UTF-8");
+    }
+    return text;
   }
 
   public String text(String name) {
@@ -192,6 +221,21 @@ public final class Arguments {
   /** The parts of a list, without spaces around them. */
   public List<String> list(String name) {
     return Arrays.stream(text(name).split(",", -1)).map(String::strip).toList();
+  }
+
+  /** The parts of a list that are not empty, without CSV quotes around them. */
+  List<String> items(String name) {
+    var items = new ArrayList<String>();
+    for (String part : list(name)) {
+      String item = part;
+      if (item.length() > 1 && item.startsWith("\"") && item.endsWith("\"")) {
+        item = item.substring(1, item.length() - 1).strip();
+      }
+      if (!item.isEmpty()) {
+        items.add(item);
+      }
+    }
+    return List.copyOf(items);
   }
 
   public boolean isOn(String name) {
@@ -204,11 +248,19 @@ public final class Arguments {
   }
 
   public long number(String name) {
-    return Long.parseLong(text(name));
+    return parseNumber(text(name));
   }
 
   Duration duration(String name) {
     return Duration.ofNanos(GoDuration.parse(text(name)).orElseThrow());
+  }
+
+  /** A duration for which zero means the default. */
+  Duration timeout(String name) {
+    Duration given = duration(name);
+    return given.isPositive()
+        ? given
+        : Duration.ofNanos(GoDuration.parse(known(name).initial()).orElseThrow());
   }
 
   private Flag known(String name) {

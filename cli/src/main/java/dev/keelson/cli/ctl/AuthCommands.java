@@ -107,6 +107,9 @@ final class AuthCommands {
     if (arguments.words().size() != count) {
       throw new CtlException(CtlException.BAD_ARGS, otherwise);
     }
+    for (String word : arguments.words()) {
+      String _ = Arguments.utf8("a name or password", word);
+    }
     return arguments.words();
   }
 }

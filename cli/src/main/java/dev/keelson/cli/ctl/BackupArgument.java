@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.BackupPlaces;
@@ -36,7 +37,7 @@ final class BackupArgument {
                               + " lower-case letters, digits, dots or hyphens"));
       return Optional.of(BackupPlaces.open(bucket, disk));
     }
-    Path path = Path.of(text);
+    Path path = RawText.path(text);
     if (!Files.isDirectory(path)) {
       return Optional.empty();
     }

@@ -7,9 +7,15 @@ import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchProgressRequest;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.api.mvccpb.Event;
+import dev.keelson.cli.ctl.print.Listing;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.UnavailableException;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import java.io.InputStream;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
 /** A watch. It resumes at another member when one is lost, and delivers no change twice. */
@@ -21,15 +27,18 @@ final class Changes {
   private final Reconnects reconnects;
   private long next;
 
+  /** The events of revision {@link #next} that were delivered before their response broke off. */
+  private long delivered;
+
   /** The highest revision that this watch knows to exist. */
   private long seen;
 
-  private volatile @Nullable Stream<WatchRequest, WatchResponse> open;
+  private volatile @Nullable Stream<WatchRequest, InputStream> open;
 
   /** Takes the changes in order. */
   @FunctionalInterface
   interface Receiver {
-    void take(WatchResponse response) throws CtlException, InterruptedException;
+    void take(Listing<WatchResponse, Event> response) throws CtlException, InterruptedException;
   }
 
   Changes(Session session, WatchCreateRequest wanted) {
@@ -43,13 +52,14 @@ final class Changes {
   void deliverTo(Receiver receiver) throws CtlException, InterruptedException {
     while (true) {
       var create = wanted.toBuilder().setStartRevision(next);
-      try (var stream = new Stream<>(session.client().raw(), WatchGrpc.getWatchMethod())) {
+      var method = session.incremental(WatchGrpc.getWatchMethod());
+      try (var stream = new Stream<>(session.client().raw(), method)) {
         stream.send(WatchRequest.newBuilder().setCreateRequest(create).build());
         open = stream;
         while (true) {
-          WatchResponse response = stream.next();
+          var response = ResponseReader.watch(stream.next());
           reconnects.succeeded();
-          if (response.getCanceled()) {
+          if (response.fields().getCanceled()) {
             receiver.take(response);
             return;
           }
@@ -57,14 +67,17 @@ final class Changes {
         }
       } catch (Stream.Ended e) {
         reconnects.after(e.status());
+      } catch (StatusRuntimeException e) {
+        reconnects.after(e.getStatus());
       }
     }
   }
 
-  private void take(WatchResponse response, Receiver receiver)
+  private void take(Listing<WatchResponse, Event> response, Receiver receiver)
       throws CtlException, InterruptedException {
-    long now = response.getHeader().getRevision();
-    if (response.getCreated()) {
+    WatchResponse fields = response.fields();
+    long now = fields.getHeader().getRevision();
+    if (fields.getCreated()) {
       if (now < seen) {
         requireHistory();
       }
@@ -72,10 +85,69 @@ final class Changes {
       seen = Math.max(seen, Math.min(now, next - 1));
       return;
     }
-    receiver.take(response);
-    int events = response.getEventsCount();
-    next = events == 0 ? now + 1 : response.getEvents(events - 1).getKv().getModRevision() + 1;
+    if (response.hasNext()) {
+      var events = new NewEvents(response);
+      if (events.hasNext()) {
+        receiver.take(Listing.of(fields, events));
+      }
+      if (events.failure != null) {
+        throw events.failure;
+      }
+      next++;
+    } else {
+      receiver.take(response);
+      next = now + 1;
+    }
+    delivered = 0;
     seen = next - 1;
+  }
+
+  /**
+   * The events of a response that were not delivered before. They end early if the response breaks
+   * off, so that the receiver completes its output and the watch can resume within the revision.
+   */
+  private final class NewEvents implements Iterator<Event> {
+    private final Iterator<Event> all;
+    private long repeated = delivered;
+    private @Nullable Event ahead;
+    private @Nullable StatusRuntimeException failure;
+
+    NewEvents(Iterator<Event> all) {
+      this.all = all;
+    }
+
+    @Override
+    public boolean hasNext() {
+      try {
+        while (ahead == null && failure == null && all.hasNext()) {
+          Event event = all.next();
+          if (event.getKv().getModRevision() != next) {
+            next = event.getKv().getModRevision();
+            delivered = 0;
+            repeated = 0;
+          }
+          if (repeated > 0) {
+            repeated--;
+          } else {
+            delivered++;
+            ahead = event;
+          }
+        }
+      } catch (StatusRuntimeException e) {
+        failure = e;
+      }
+      return ahead != null;
+    }
+
+    @Override
+    public Event next() {
+      Event event = hasNext() ? ahead : null;
+      if (event == null) {
+        throw new NoSuchElementException();
+      }
+      ahead = null;
+      return event;
+    }
   }
 
   /**

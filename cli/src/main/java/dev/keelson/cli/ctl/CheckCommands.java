@@ -1,6 +1,5 @@
 package dev.keelson.cli.ctl;
 
-import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
@@ -9,6 +8,7 @@ import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.cli.ctl.PutLoad.Result;
 import dev.keelson.cli.ctl.PutLoad.Size;
+import dev.keelson.cli.ctl.print.RawText;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -88,7 +88,7 @@ final class CheckCommands {
   }
 
   private static void requireNone(String prefix, Session session) throws CtlException {
-    KeySpan keys = KeySpan.prefix(ByteString.copyFromUtf8(prefix));
+    KeySpan keys = KeySpan.prefix(RawText.bytes(prefix));
     var first = RangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).setLimit(1);
     var found = session.await(session.client().raw().read(KVGrpc.getRangeMethod(), first.build()));
     if (found.getKvsCount() > 0) {
@@ -180,7 +180,7 @@ final class CheckCommands {
     private boolean done;
 
     Cleanup(String prefix, Arguments arguments, Session session) {
-      this.keys = KeySpan.prefix(ByteString.copyFromUtf8(prefix));
+      this.keys = KeySpan.prefix(RawText.bytes(prefix));
       this.arguments = arguments;
       this.session = session;
       Runtime.getRuntime().addShutdownHook(new Thread(this::closeAtEnd, "cleanup"));

@@ -1,7 +1,11 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.cli.ctl.print.GoText;
+import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.client.KeelsonException;
+import io.grpc.StatusRuntimeException;
+import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,11 +20,17 @@ public final class Ctl {
 
   /** Whether this first word belongs to a client command of {@code keelson}. */
   public static boolean isMeant(String first, ExtraCommands extra) {
-    return first.startsWith("--") || first.equals(Commands.HELP) || commands(extra).contains(first);
+    return first.startsWith("--")
+        || first.startsWith("-w")
+        || first.equals(Commands.HELP)
+        || commands(extra).contains(first);
   }
 
   /** Runs the command and returns its exit code. */
   public static int run(Invocation call, Terminal terminal) {
+    if (terminal.isOfProcess()) {
+      Crashes.endProcess();
+    }
     try (terminal) {
       return dispatch(call, terminal);
     } catch (CtlException e) {
@@ -33,6 +43,29 @@ public final class Ctl {
       // etcdctl logs in before the call, as a part of connecting.
       boolean login = EtcdError.AUTH_FAILED.message().equals(e.getMessage());
       return call.isEtcdctl() && login ? CtlException.BAD_CONNECTION : CtlException.FAILED;
+    } catch (StatusRuntimeException e) {
+      String reason = Failures.line(call.program(), e.getStatus());
+      terminal.say("Error: the response is incomplete: " + reason);
+      return CtlException.FAILED;
+    } catch (Output.WriteException e) {
+      terminal.say("Error: " + e.getMessage());
+      return CtlException.FAILED;
+    } catch (InvalidPathException e) {
+      terminal.say(
+          "Error: cannot use " + GoText.quote(e.getInput()) + " as a path: " + e.getReason());
+      return CtlException.FAILED;
+    }
+  }
+
+  private static void askForPassword(Arguments arguments, Invocation call, Terminal terminal)
+      throws CtlException {
+    String user = arguments.text("user");
+    if (!user.isEmpty()
+        && !user.contains(":")
+        && !arguments.isGiven("password")
+        && arguments.text("auth-jwt-token").isEmpty()) {
+      String password = terminal.password("Password: ", call.program());
+      arguments.otherwise(Flag.text("password", "", ""), "the password", password);
     }
   }
 
@@ -44,14 +77,15 @@ public final class Ctl {
     }
     CtlCommand command = selected.command().get();
     var flags = new ArrayList<>(command.flags());
-    flags.addAll(GlobalFlags.ALL);
-    var arguments = Arguments.parse(selected.rest(), flags);
+    flags.addAll(GlobalFlags.of(call.program()));
+    var arguments = Arguments.parse(selected.rest(), flags, call.program());
     if (arguments.isOn("help")) {
       terminal.out().text(new Help(call.program()).of(command));
       return 0;
     }
     if (!command.isLocal()) {
       Variables.fill(arguments, command, call, terminal);
+      askForPassword(arguments, call, terminal);
     }
     var settings = Settings.read(arguments);
     if (!command.formats().contains(settings.format())) {

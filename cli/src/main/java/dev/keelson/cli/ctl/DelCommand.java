@@ -39,9 +39,9 @@ final class DelCommand implements CtlCommand {
     if (arguments.words().size() > 1 && !arguments.isOn("range")) {
       warn(arguments.words(), session);
     }
-    var answer =
-        session.await(session.client().raw().change(KVGrpc.getDeleteRangeMethod(), request));
-    session.printer().delete(answer);
+    var method = session.incremental(KVGrpc.getDeleteRangeMethod());
+    var response = session.await(session.client().raw().change(method, request));
+    session.printer().delete(ResponseReader.delete(response));
     return 0;
   }
 

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.RawText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
     if (directory.isEmpty()) {
       throw new CtlException(CtlException.FAILED, "required flag(s) \"data-dir\" not set");
     }
-    Path member = Path.of(directory, "member");
+    Path member = RawText.path(directory).resolve("member");
     if (Files.exists(member.resolve("snap").resolve("db"))) {
       throw new CtlException(
           CtlException.FAILED,
@@ -62,6 +63,10 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
       throw new CtlException(CtlException.FAILED, directory + " is not a member's data directory");
     }
     session.terminal().say(directory + ": nothing to do, " + instead);
+    if (name.equals("defrag")) {
+      EtcdLog.info(
+          session, "finished defragmenting directory", json -> json.text("path", directory));
+    }
     return 0;
   }
 }

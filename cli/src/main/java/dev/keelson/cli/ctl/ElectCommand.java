@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.OwnershipLostException;
@@ -58,43 +59,51 @@ final class ElectCommand implements CtlCommand {
     } catch (OwnershipLostException e) {
       throw expired();
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw new CtlException(CtlException.FAILED, Release.CANCELED);
     }
   }
 
   private static int lead(String name, String proposal, Session session)
       throws CtlException, InterruptedException {
     KeptLease lease = session.client().leases().keep(TIME_TO_LIVE);
-    try (var _ = Release.of(lease)) {
-      var election = new Election(session.client(), name);
-      print(election.campaign(lease, Bytes.of(proposal)).ownership().key(), session);
-      if (lease.ended().toCompletableFuture().join() == KeptLease.End.CLOSED) {
-        return 0; // a signal has ended it
+    try (var release = Release.of(lease, session)) {
+      var election = new Election(session.client(), bytes(name));
+      print(election.campaign(lease, bytes(proposal)).ownership().key(), session);
+      if (release.awaitSignal()) {
+        return 0;
       }
       throw expired();
     }
   }
 
-  private static int listen(String name, Session session)
-      throws CtlException, InterruptedException {
+  private static int listen(String name, Session session) throws CtlException {
     var leaders = new LinkedBlockingQueue<Optional<Leader>>();
-    var election = new Election(session.client(), name);
+    var election = new Election(session.client(), bytes(name));
     // Asked first, because this one says so if no member can be reached.
-    print(Bytes.of(name + "/"), session);
+    print(bytes(name + "/"), session);
+    session.onSignal(Thread.currentThread()::interrupt);
     var _ = election.observe(leaders::add);
-    while (true) {
-      Optional<Leader> leader = leaders.take();
-      if (leader.isPresent()) {
-        print(leader.get().key(), session);
+    try {
+      while (true) {
+        Optional<Leader> leader = leaders.take();
+        if (leader.isPresent()) {
+          print(leader.get().key(), session);
+        }
       }
+    } catch (InterruptedException e) {
+      return 0;
     }
+  }
+
+  private static Bytes bytes(String text) {
+    return Bytes.of(RawText.bytes(text));
   }
 
   private static void print(Bytes key, Session session) throws CtlException {
     var request = RangeRequest.newBuilder().setKey(key.toByteString()).build();
     var found = session.await(session.client().raw().read(KVGrpc.getRangeMethod(), request));
     if (found.getKvsCount() > 0) {
-      session.printer().range(found, false);
+      session.printer().range(found);
       session.out().flush();
     }
   }

@@ -4,8 +4,9 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest.SortOrder;
 import dev.keelson.api.etcdserverpb.RangeRequest.SortTarget;
-import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.client.InvalidRequestException;
 import java.util.List;
 import java.util.Locale;
 
@@ -43,7 +44,7 @@ final class GetCommand implements CtlCommand {
         Flag.number("max-create-rev", 0, "only keys created at this revision or earlier"),
         Flag.number("min-mod-rev", 0, "only keys modified at this revision or later"),
         Flag.number("max-mod-rev", 0, "only keys modified at this revision or earlier"),
-        Flag.on("stream", "stream the response, for ranges that do not fit in memory"));
+        Flag.on("stream", "use the RangeStream call, which has no limit of 2 GiB"));
   }
 
   @Override
@@ -63,14 +64,22 @@ final class GetCommand implements CtlCommand {
           CtlException.BAD_ARGS, "--count-only is only for `--write-out=fields`");
     }
     if (arguments.isOn("stream")) {
-      stream(request, valuesOnly, session);
+      StreamedRange.print(request, valuesOnly, session);
       return 0;
     }
     var raw = session.client().raw();
-    var method = KVGrpc.getRangeMethod();
+    var method = session.incremental(KVGrpc.getRangeMethod());
     var answer =
         request.getSerializable() ? raw.readLocally(method, request) : raw.read(method, request);
-    session.printer().range(session.await(answer), valuesOnly);
+    try {
+      session.printer().range(ResponseReader.range(session.await(answer)), valuesOnly);
+    } catch (InvalidRequestException e) {
+      // A member of an earlier release refuses a large range, but can stream it in key order.
+      if (!EtcdError.ANSWER_TOO_LARGE.message().equals(e.getMessage()) || !isPlain(request)) {
+        throw e;
+      }
+      StreamedRange.print(request, valuesOnly, session);
+    }
     return 0;
   }
 
@@ -93,37 +102,15 @@ final class GetCommand implements CtlCommand {
     }
   }
 
-  /** Prints each part as it comes; formats with a head and an end need all of them. */
-  private static void stream(RangeRequest request, boolean valuesOnly, Session session)
-      throws CtlException {
-    boolean simple = session.settings().format() == Format.SIMPLE;
-    var all = RangeResponse.newBuilder();
-    try (var stream = new Stream<>(session.client().raw(), KVGrpc.getRangeStreamMethod())) {
-      stream.sendLast(request);
-      while (true) {
-        RangeResponse part =
-            stream
-                .next(session.settings().commandTimeout())
-                .orElseThrow(() -> new CtlException(CtlException.FAILED, Failures.TOO_LATE))
-                .getRangeResponse();
-        if (simple) {
-          session.printer().range(part, valuesOnly);
-        } else {
-          all.mergeFrom(part);
-        }
-      }
-    } catch (Stream.Ended e) {
-      if (!e.status().isOk()) {
-        session.requireReachable();
-        throw new CtlException(
-            CtlException.FAILED, Failures.line(session.call().program(), e.status()));
-      }
-    } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
-    }
-    if (!simple) {
-      session.printer().range(all.build(), valuesOnly);
-    }
+  /** Whether the request has no filter and asks for the order of the keys. */
+  private static boolean isPlain(RangeRequest request) {
+    return request.getSortTarget() == SortTarget.KEY
+        && request.getSortOrder() != SortOrder.DESCEND
+        && (request.getMinCreateRevision()
+                | request.getMaxCreateRevision()
+                | request.getMinModRevision()
+                | request.getMaxModRevision())
+            == 0;
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -52,4 +53,13 @@ final class GlobalFlags {
   static final List<Flag> ALL = Stream.concat(COMMON.stream(), OTHERS.stream()).toList();
 
   private GlobalFlags() {}
+
+  static List<Flag> of(Program program) {
+    if (program != Program.ETCDUTL) {
+      return ALL;
+    }
+    var flags = new ArrayList<>(ALL);
+    flags.add(Flag.duration("timeout", "10s", "ignored; accepted for compatibility"));
+    return flags;
+  }
 }

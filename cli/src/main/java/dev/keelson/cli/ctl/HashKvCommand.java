@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.HistoryHashAnswer;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.etcd.store.EtcdStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ final class HashKvCommand implements LocalCommand {
       throw new CtlException(CtlException.BAD_ARGS, "hashkv command needs 1 argument");
     }
     String name = arguments.words().getFirst();
-    Path file = Path.of(name);
+    Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
       throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
     }

@@ -1,6 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.cli.ctl.print.RawText;
 import java.util.List;
 
 /**
@@ -37,10 +38,9 @@ record KeySpan(ByteString key, ByteString end) {
           CtlException.BAD_ARGS,
           "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
     }
-    ByteString key = ByteString.copyFromUtf8(words.getFirst());
+    ByteString key = RawText.bytes(words.getFirst());
     if (!prefix && !fromKey) {
-      return new KeySpan(
-          key, words.size() > 1 ? ByteString.copyFromUtf8(words.get(1)) : ByteString.EMPTY);
+      return new KeySpan(key, words.size() > 1 ? RawText.bytes(words.get(1)) : ByteString.EMPTY);
     }
     if (key.isEmpty()) {
       return new KeySpan(ZERO, ZERO);

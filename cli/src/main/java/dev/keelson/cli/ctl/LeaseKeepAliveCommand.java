@@ -37,6 +37,7 @@ final class LeaseKeepAliveCommand implements LeaseCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     long id = LeaseCommand.id(name(), arguments);
     boolean once = arguments.isOn("once");
+    session.terminateOnSignal();
     var reconnects = new Reconnects(session);
     try {
       while (true) {

@@ -34,8 +34,9 @@ final class LeaseTimeToLiveCommand implements LeaseCommand {
             .setID(LeaseCommand.id(name(), arguments))
             .setKeys(keys)
             .build();
-    var answer = session.client().raw().read(LeaseGrpc.getLeaseTimeToLiveMethod(), request);
-    session.printer().leaseTimeToLive(LeaseCommand.await(session, answer), keys);
+    var method = session.incremental(LeaseGrpc.getLeaseTimeToLiveMethod());
+    var response = LeaseCommand.await(session, session.client().raw().read(method, request));
+    session.printer().leaseTimeToLive(ResponseReader.timeToLive(response), keys);
     return 0;
   }
 }

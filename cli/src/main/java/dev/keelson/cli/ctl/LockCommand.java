@@ -1,8 +1,9 @@
 package dev.keelson.cli.ctl;
 
-import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.cli.ctl.print.RawText;
+import dev.keelson.client.Bytes;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.recipe.FencedMutex;
@@ -14,6 +15,9 @@ import java.util.Map;
 /** {@code lock}: holds a lock until it is interrupted, or while a program runs. */
 final class LockCommand implements CtlCommand {
   private static final String EXPIRED = "session expired";
+
+  /** The TTL that etcd's client uses if it is given none. */
+  private static final long ETCD_SESSION_TTL = 60;
 
   @Override
   public String name() {
@@ -48,27 +52,31 @@ final class LockCommand implements CtlCommand {
           "lock takes a lock name argument and an optional command to execute");
     }
     long ttl = arguments.number("ttl");
+    if (ttl < 1 && session.call().isEtcdctl()) {
+      ttl = ETCD_SESSION_TTL;
+    }
     if (ttl < 1) {
       throw new CtlException(CtlException.BAD_ARGS, "--ttl=" + ttl + ": must be at least 1");
     }
     String name = words.getFirst();
     printHolder(name, session);
     KeptLease lease = session.client().leases().keep(Duration.ofSeconds(ttl));
-    try (var _ = Release.of(lease)) {
-      Ownership owner = new FencedMutex(session.client(), lease, name).lock();
+    try (var release = Release.of(lease, session)) {
+      var mutex = new FencedMutex(session.client(), lease, Bytes.of(RawText.bytes(name)));
+      Ownership owner = mutex.lock();
       return words.size() == 1
-          ? hold(owner, lease, session)
-          : run(words.subList(1, words.size()), owner, lease);
+          ? hold(owner, release, session)
+          : run(words.subList(1, words.size()), owner, lease, session);
     } catch (OwnershipLostException e) {
       throw new CtlException(CtlException.FAILED, EXPIRED);
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw new CtlException(CtlException.FAILED, Release.CANCELED);
     }
   }
 
-  /** Prints the present owner if the command has to wait. */
+  /** Prints the present owner if the command has to wait. etcdctl only checks the connection. */
   private static void printHolder(String name, Session session) throws CtlException {
-    KeySpan line = KeySpan.prefix(ByteString.copyFromUtf8(name + "/"));
+    KeySpan line = KeySpan.prefix(RawText.bytes(name + "/"));
     var first =
         RangeRequest.newBuilder()
             .setKey(line.key())
@@ -79,6 +87,9 @@ final class LockCommand implements CtlCommand {
             .setLimit(1)
             .build();
     var found = session.await(session.client().raw().read(KVGrpc.getRangeMethod(), first));
+    if (session.call().isEtcdctl()) {
+      return;
+    }
     found
         .getKvsList()
         .forEach(
@@ -93,33 +104,40 @@ final class LockCommand implements CtlCommand {
                             + "; waiting for it"));
   }
 
-  private static int hold(Ownership owner, KeptLease lease, Session session)
-      throws CtlException, InterruptedException {
-    var own = RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8(owner.key().utf8()));
+  private static int hold(Ownership owner, Release release, Session session) throws CtlException {
+    var own = RangeRequest.newBuilder().setKey(owner.key().toByteString());
     var found = session.client().raw().read(KVGrpc.getRangeMethod(), own.setKeysOnly(true).build());
-    session.printer().range(session.await(found), false);
+    session.printer().range(session.await(found));
     session.out().flush();
-    if (lease.ended().toCompletableFuture().join() == KeptLease.End.CLOSED) {
-      return 0; // a signal has ended it
+    if (release.awaitSignal()) {
+      return 0;
     }
     throw new CtlException(CtlException.FAILED, EXPIRED);
   }
 
   /** Runs the program. It is stopped if the lock is lost: it must not continue without it. */
-  private static int run(List<String> program, Ownership owner, KeptLease lease)
-      throws CtlException, InterruptedException {
+  private static int run(List<String> program, Ownership owner, KeptLease lease, Session session)
+      throws CtlException {
     var variables =
-        Map.of("ETCD_LOCK_KEY", owner.key().utf8(), "ETCD_LOCK_REV", Long.toString(owner.token()));
-    Process running = Programs.start(program, variables);
+        Map.of(
+            "ETCD_LOCK_KEY",
+            RawText.of(owner.key().toByteString()),
+            "ETCD_LOCK_REV",
+            Long.toString(owner.token()));
+    Process running = Programs.start(program, variables, session.call());
     lease.endedOr(running.onExit()).join();
     if (running.isAlive()) {
       running.destroy();
-      int _ = running.waitFor();
+      var _ = running.onExit().join();
       if (lease.ended().toCompletableFuture().join() != KeptLease.End.CLOSED) {
         throw new CtlException(
             CtlException.FAILED, EXPIRED + ": " + program.getFirst() + " was terminated");
       }
     }
-    return running.exitValue();
+    int exitCode = running.exitValue();
+    if (exitCode != 0 && session.call().isEtcdctl()) {
+      throw new CtlException(exitCode, "exit status " + exitCode);
+    }
+    return exitCode;
   }
 }

@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.KeelsonException;
 import java.time.Duration;
 import java.util.List;
@@ -53,16 +54,20 @@ final class MakeMirrorCommand implements CtlCommand {
       throw new CtlException(CtlException.BAD_ARGS, "make-mirror takes one destination argument");
     }
     long operations = arguments.number("max-txn-ops");
+    if (operations == 0 && session.call().isEtcdctl()) {
+      operations = Long.MAX_VALUE; // no limit
+    }
     if (operations < 1) {
       throw new CtlException(
           CtlException.BAD_ARGS, "--max-txn-ops=" + operations + ": must be at least 1");
     }
-    ByteString prefix = ByteString.copyFromUtf8(arguments.text("prefix"));
+    ByteString prefix = RawText.bytes(arguments.text("prefix"));
     var there =
         Destination.settings(
             List.of(arguments.words().getFirst()), arguments, session.settings(), Optional.empty());
     try (var destination = session.with(there)) {
       var target = new MirrorTarget(destination, prefix, newPrefix(arguments, prefix), operations);
+      session.terminateOnSignal();
       countAloud(target, session);
       new Mirror(session, prefix, target).run(arguments.number("rev"));
       throw new CtlException(CtlException.FAILED, "the watch was canceled");
@@ -83,7 +88,7 @@ final class MakeMirrorCommand implements CtlCommand {
       }
       return ByteString.EMPTY;
     }
-    return other.isEmpty() ? prefix : ByteString.copyFromUtf8(other);
+    return other.isEmpty() ? prefix : RawText.bytes(other);
   }
 
   /** Prints from time to time how many keys were copied. */

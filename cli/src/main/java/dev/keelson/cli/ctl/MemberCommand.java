@@ -21,11 +21,11 @@ interface MemberCommand extends CtlCommand {
   }
 
   static List<String> peerUrls(Arguments arguments) throws CtlException {
-    String text = arguments.text(PEER_URLS.name());
-    if (text.isEmpty()) {
+    List<String> urls = arguments.items(PEER_URLS.name());
+    if (urls.isEmpty()) {
       throw new CtlException(
           CtlException.BAD_ARGS, "member peer urls not provided (--peer-urls=http://host:2380)");
     }
-    return List.of(text.split(",", -1));
+    return urls;
   }
 }

@@ -64,7 +64,10 @@ public record MemberPages(Settings settings) {
 
   private Page request(String endpoint, String path, String headers)
       throws IOException, CtlException {
-    String authority = Security.bare(endpoint).replaceFirst("/$", "");
+    String authority = Security.bare(endpoint);
+    if (Address.of(endpoint).socket().isPresent()) {
+      throw new ConnectException("HTTP pages are not read through Unix sockets");
+    }
     try (var plain = connect(authority);
         var socket = secured(plain, authority, settings.security().of(endpoint))) {
       String request = "GET %s HTTP/1.0\r\nHost: %s\r\n%s\r\n".formatted(path, authority, headers);

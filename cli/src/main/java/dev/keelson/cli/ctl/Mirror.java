@@ -3,11 +3,12 @@ package dev.keelson.cli.ctl;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
-import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.cli.ctl.print.Listing;
+import io.grpc.StatusRuntimeException;
 
 /** Copies the keys with a prefix at one revision, and all changes after it. */
 final class Mirror {
@@ -42,6 +43,7 @@ final class Mirror {
 
   /** Copies the keys of one revision, which it returns. */
   private long copyAll() throws CtlException, InterruptedException {
+    var reconnects = new Reconnects(source);
     ByteString from = keys.key();
     long revision = 0;
     while (true) {
@@ -52,26 +54,35 @@ final class Mirror {
               .setLimit(KEYS_OF_A_PAGE)
               .setRevision(revision)
               .build();
-      RangeResponse found = source.await(source.client().raw().read(KVGrpc.getRangeMethod(), page));
-      revision = revision == 0 ? found.getHeader().getRevision() : revision;
-      for (KeyValue kv : found.getKvsList()) {
-        target.put(kv);
+      var method = source.incremental(KVGrpc.getRangeMethod());
+      var found = ResponseReader.range(source.await(source.client().raw().read(method, page)));
+      try {
+        revision = revision == 0 ? found.fields().getHeader().getRevision() : revision;
+        while (found.hasNext()) {
+          KeyValue kv = found.next();
+          target.put(kv);
+          from = kv.getKey().concat(ZERO);
+          reconnects.succeeded();
+        }
+        target.commit();
+        if (!found.fields().getMore()) {
+          return revision;
+        }
+      } catch (StatusRuntimeException e) {
+        reconnects.after(e.getStatus()); // the next page starts after the last key that arrived
       }
-      target.commit();
-      if (!found.getMore()) {
-        return revision;
-      }
-      from = found.getKvs(found.getKvsCount() - 1).getKey().concat(ZERO);
     }
   }
 
   /** What changed at one revision changes together there, too, as far as a transaction holds. */
-  private void take(WatchResponse response) throws CtlException, InterruptedException {
-    if (response.getCanceled()) {
-      throw new CtlException(CtlException.FAILED, Changes.reason(response));
+  private void take(Listing<WatchResponse, Event> response)
+      throws CtlException, InterruptedException {
+    if (response.fields().getCanceled()) {
+      throw new CtlException(CtlException.FAILED, Changes.reason(response.fields()));
     }
     long revision = 0;
-    for (Event event : response.getEventsList()) {
+    while (response.hasNext()) {
+      Event event = response.next();
       KeyValue kv = event.getKv();
       if (kv.getModRevision() != revision) {
         target.commit();

@@ -3,6 +3,7 @@ package dev.keelson.cli.ctl;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.cli.ctl.print.RawText;
 import java.util.List;
 
 /** {@code put}: sets a key. */
@@ -65,13 +66,13 @@ final class PutCommand implements CtlCommand {
     }
     var request =
         PutRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(words.getFirst()))
+            .setKey(RawText.bytes(words.getFirst()))
             .setLease(Ids.lease(arguments.text("lease")))
             .setPrevKv(arguments.isOn("prev-kv"))
             .setIgnoreValue(keepValue)
             .setIgnoreLease(arguments.isOn("ignore-lease"));
     if (!keepValue) {
-      request.setValue(words.size() > 1 ? ByteString.copyFromUtf8(words.get(1)) : elsewhere.read());
+      request.setValue(words.size() > 1 ? RawText.bytes(words.get(1)) : elsewhere.read());
     }
     return request.build();
   }

@@ -3,6 +3,7 @@ package dev.keelson.cli.ctl;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.RawCalls;
 import java.nio.ByteBuffer;
@@ -48,7 +49,7 @@ final class PutLoad {
    */
   PutLoad(RawCalls calls, String prefix, Size size, int clients) {
     this.calls = calls;
-    this.prefix = ByteString.copyFromUtf8(prefix);
+    this.prefix = RawText.bytes(prefix);
     this.size = size;
     this.clients = clients;
     this.free = new Semaphore(clients);

@@ -1,7 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import com.google.protobuf.ByteString;
-import java.nio.charset.StandardCharsets;
+import dev.keelson.cli.ctl.print.RawText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -25,11 +25,7 @@ final class Quoted {
     var words = new ArrayList<String>();
     reader.skipSpaces();
     while (reader.at < line.length()) {
-      ByteString word = reader.word();
-      if (!word.isValidUtf8()) {
-        throw malformed(line, "invalid UTF-8");
-      }
-      words.add(word.toStringUtf8());
+      words.add(RawText.of(reader.word()));
       reader.skipSpaces();
     }
     return words;
@@ -58,7 +54,7 @@ final class Quoted {
       while (at < text.length() && !Character.isWhitespace(text.charAt(at))) {
         at++;
       }
-      return ByteString.copyFromUtf8(text.substring(from, at));
+      return RawText.bytes(text.substring(from, at));
     }
     at++;
     var bytes = ByteString.newOutput();
@@ -105,7 +101,7 @@ final class Quoted {
   }
 
   private static void unicode(ByteString.Output bytes, int letter) {
-    byte[] coded = Character.toString(letter).getBytes(StandardCharsets.UTF_8);
+    byte[] coded = RawText.array(Character.toString(letter));
     bytes.write(coded, 0, coded.length);
   }
 

@@ -1,17 +1,53 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.client.KeptLease;
+import java.util.concurrent.ExecutionException;
 
-/** Ends a lease once, also when a signal ends the command. A second caller waits for that. */
-record Release(KeptLease lease) implements AutoCloseable {
-  static Release of(KeptLease lease) {
+/**
+ * Revokes a lease once, also when a signal ends the command. A second caller waits for that. Under
+ * the name etcdctl, SIGINT and SIGTERM interrupt the command's thread instead of ending the
+ * process.
+ */
+final class Release implements AutoCloseable {
+  /** What etcdctl reports if a signal arrives while it waits for its turn. */
+  static final String CANCELED = "context canceled";
+
+  private final KeptLease lease;
+  private final Thread command = Thread.currentThread();
+  private boolean closed;
+
+  private Release(KeptLease lease) {
+    this.lease = lease;
+  }
+
+  static Release of(KeptLease lease, Session session) {
     var release = new Release(lease);
     Runtime.getRuntime().addShutdownHook(new Thread(release::close, "release"));
+    session.onSignal(release::interrupt);
     return release;
+  }
+
+  private synchronized void interrupt() {
+    if (!closed) {
+      command.interrupt();
+    }
+  }
+
+  /** Waits for a signal. Returns false if the lease is lost first. */
+  boolean awaitSignal() {
+    try {
+      return lease.ended().toCompletableFuture().get() == KeptLease.End.CLOSED;
+    } catch (InterruptedException e) {
+      return true;
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   @Override
   public synchronized void close() {
+    closed = true;
+    boolean _ = Thread.interrupted(); // a pending interrupt would cancel the revocation
     lease.close();
   }
 }

@@ -14,6 +14,7 @@ import dev.keelson.api.etcdserverpb.AuthRoleListRequest;
 import dev.keelson.api.etcdserverpb.AuthRoleRevokePermissionRequest;
 import dev.keelson.cli.ctl.print.HeaderAnswer;
 import dev.keelson.cli.ctl.print.NamesAnswer;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.ctl.print.RoleAnswer;
 import java.util.List;
 import java.util.Locale;
@@ -96,7 +97,7 @@ final class RoleCommands {
           "role grant command requires role name, permission type, and key [endkey] as its"
               + " argument");
     }
-    String role = words.get(0);
+    String role = Arguments.utf8("the role name", words.get(0));
     KeySpan keys = range(words.subList(2, words.size()), arguments);
     var permission =
         Permission.newBuilder()
@@ -127,7 +128,7 @@ final class RoleCommands {
           CtlException.BAD_ARGS,
           "role revoke-permission command requires role name and key [endkey] as its argument");
     }
-    String role = words.get(0);
+    String role = Arguments.utf8("the role name", words.get(0));
     KeySpan keys = range(words.subList(1, words.size()), arguments);
     var request =
         AuthRoleRevokePermissionRequest.newBuilder()
@@ -146,7 +147,7 @@ final class RoleCommands {
       return "Permission of key " + key;
     }
     String range = "Permission of range [" + key + ", ";
-    return end.equals(OPEN) ? range + "<open ended>" : range + end.toStringUtf8() + ")";
+    return end.equals(OPEN) ? range + "<open ended>" : range + RawText.of(end) + ")";
   }
 
   /** The keys that a permission is for. */

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.TlsException;
 import dev.keelson.tls.TlsSockets;
@@ -14,9 +15,6 @@ import java.util.Optional;
  * @param wanted whether an endpoint without a scheme uses it
  */
 public record Security(Optional<TlsSockets> sockets, boolean wanted) {
-  private static final String SECURE = "https://";
-  private static final String PLAIN = "http://";
-
   /** How a connection ends whose last message was lost. */
   private static final List<String> CUT = List.of("Broken pipe", "Connection reset", "closed");
 
@@ -45,7 +43,7 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
             || certificate.isPresent()
             || !verifies
             || !arguments.isOn(names.insecure());
-    if (!wanted && endpoints.stream().noneMatch(one -> one.startsWith(SECURE))) {
+    if (!wanted && endpoints.stream().noneMatch(one -> Address.of(one).requiresTls())) {
       return new Security(Optional.empty(), false);
     }
     var own = certificate.map(file -> new CertificateFiles(file, key.orElseThrow()));
@@ -81,12 +79,13 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
       throw new CtlException(
           CtlException.BAD_ARGS, "empty string is passed to --" + flag + " option");
     }
-    return Optional.of(Path.of(name));
+    return Optional.of(RawText.path(name));
   }
 
   /** For connections to this endpoint; empty if they are plain. */
   public Optional<TlsSockets> of(String endpoint) throws CtlException {
-    if (!endpoint.startsWith(SECURE) && (!wanted || endpoint.startsWith(PLAIN))) {
+    Address address = Address.of(endpoint);
+    if (!address.requiresTls() && (!wanted || address.forbidsTls())) {
       return Optional.empty();
     }
     // Members may advertise https although they were reached without it.
@@ -94,9 +93,8 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
         sockets.isPresent() ? sockets.get() : open(Optional.empty(), Optional.empty(), true));
   }
 
-  /** The endpoint without its scheme. */
+  /** The endpoint as {@code host:port}. */
   public static String bare(String endpoint) {
-    String rest = endpoint.startsWith(SECURE) ? endpoint.substring(SECURE.length()) : endpoint;
-    return rest.startsWith(PLAIN) ? rest.substring(PLAIN.length()) : rest;
+    return Address.of(endpoint).authority();
   }
 }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * The command that a line names.
@@ -17,10 +18,15 @@ record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<Stri
   static Selection of(Invocation call) throws CtlException {
     var rest = new ArrayList<>(call.words());
     List<String> words = call.commands().words();
-    Optional<String> typed = takeWord(rest, GlobalFlags.ALL);
+    List<Flag> flags = GlobalFlags.of(call.program());
+    Predicate<String> isCommand =
+        word ->
+            word.equals(Commands.HELP)
+                || !call.commands().of(known(word, words, call).orElse(word)).isEmpty();
+    Optional<String> typed = takeWord(rest, flags, isCommand);
     if (typed.filter(Commands.HELP::equals).isPresent()) {
       rest.add("--help");
-      typed = takeWord(rest, GlobalFlags.ALL);
+      typed = takeWord(rest, flags, isCommand);
     }
     if (typed.isEmpty()) {
       return new Selection(Optional.empty(), call.commands().all(), rest);
@@ -38,13 +44,14 @@ record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<Stri
 
   private static Selection ofGroup(
       String word, List<CtlCommand> group, List<String> rest, Invocation call) throws CtlException {
-    var flags = new ArrayList<>(GlobalFlags.ALL);
+    var flags = new ArrayList<>(GlobalFlags.of(call.program()));
     group.forEach(command -> flags.addAll(command.flags()));
-    Optional<String> typed = takeWord(rest, flags);
+    List<String> names = group.stream().map(CtlCommand::name).toList();
+    Optional<String> typed =
+        takeWord(rest, flags, next -> known(word + " " + next, names, call).isPresent());
     if (typed.isEmpty()) {
       return new Selection(Optional.empty(), group, rest);
     }
-    List<String> names = group.stream().map(CtlCommand::name).toList();
     String full = word + " " + typed.get();
     String name =
         known(full, names, call).orElseThrow(() -> unknown(typed.get(), full, names, call));
@@ -52,10 +59,39 @@ record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<Stri
   }
 
   /** Removes and returns the first word that is neither a flag nor the value of one. */
-  private static Optional<String> takeWord(List<String> rest, List<Flag> flags)
-      throws CtlException {
-    int at = Arguments.firstWord(rest, flags);
+  private static Optional<String> takeWord(
+      List<String> rest, List<Flag> flags, Predicate<String> isCommand) throws CtlException {
+    int at = likeCobra(rest);
+    if (at >= rest.size() || !isCommand.test(rest.get(at))) {
+      at = Arguments.firstWord(rest, flags);
+    }
     return at == rest.size() ? Optional.empty() : Optional.of(rest.remove(at));
+  }
+
+  /**
+   * Finds the next command word as etcd's programs do. The command's own flags are not known yet,
+   * so every flag without {@code =} takes a value unless it is a global switch.
+   */
+  private static int likeCobra(List<String> rest) {
+    int at = 0;
+    while (at < rest.size() && (rest.get(at).isEmpty() || rest.get(at).startsWith("-"))) {
+      String word = rest.get(at);
+      if (word.equals("--")) {
+        return rest.size();
+      }
+      boolean isOneFlag = (word.startsWith("--") || word.length() == 2) && !word.contains("=");
+      at += isOneFlag && !isGlobalSwitch(word) ? 2 : 1;
+    }
+    return at;
+  }
+
+  private static boolean isGlobalSwitch(String word) {
+    for (Flag flag : GlobalFlags.ALL) {
+      if (word.equals("--" + flag.name()) || word.equals("-" + flag.shorthand())) {
+        return flag.isSwitch();
+      }
+    }
+    return false;
   }
 
   /** The word itself, or for etcd's programs also the only one that begins with it. */

@@ -4,8 +4,14 @@ import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.cli.ctl.print.Printer;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.client.socket.IncrementalResponses;
+import dev.keelson.client.socket.SecureSockets;
 import dev.keelson.client.socket.SocketTransport;
 import dev.keelson.tls.TlsSockets;
+import io.grpc.MethodDescriptor;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -44,10 +50,13 @@ public final class Session implements AutoCloseable {
   private Connected connect() throws CtlException {
     // As in etcd's clients, the first endpoint decides for all.
     Optional<TlsSockets> tls = settings.security().of(settings.endpoints().getFirst());
-    var transport =
-        tls.isPresent()
-            ? new SocketTransport(settings.dialTimeout(), tls.get()::over)
-            : new SocketTransport(settings.dialTimeout());
+    var files = new HashMap<String, Path>();
+    for (String endpoint : settings.endpoints()) {
+      Address address = Address.of(endpoint);
+      address.socket().ifPresent(file -> files.put(address.authority(), file));
+    }
+    SecureSockets security = tls.isPresent() ? tls.get()::over : (plain, _, _) -> plain;
+    var transport = new SocketTransport(settings.dialTimeout(), security, files);
     var builder =
         KeelsonClient.builder()
             .endpoints(settings.endpoints().stream().map(Security::bare).toList())
@@ -101,6 +110,25 @@ public final class Session implements AutoCloseable {
 
   public Printer printer() {
     return printer;
+  }
+
+  /** The method with responses for a {@link ResponseReader}. */
+  <Q> MethodDescriptor<Q, InputStream> incremental(MethodDescriptor<Q, ?> method) {
+    return IncrementalResponses.of(method, settings.commandTimeout());
+  }
+
+  /** As etcdctl, runs the action on SIGINT and SIGTERM instead of exiting. */
+  void onSignal(Runnable action) {
+    if (call.isEtcdctl() && terminal.isOfProcess()) {
+      Signals.onStop(action);
+    }
+  }
+
+  /** As etcdctl, lets SIGINT and SIGTERM kill a command that has nothing to clean up. */
+  void terminateOnSignal() {
+    if (call.isEtcdctl() && terminal.isOfProcess()) {
+      Signals.terminate();
+    }
   }
 
   /** Describes a failed call in one line. */

@@ -26,8 +26,6 @@ public record Settings(
   /** The user and password, or a token in place of both. */
   record Login(String user, String password, String token) {}
 
-  private static final int LAST_PORT = 65_535;
-
   /** Members refuse more frequent probes, so that gRPC's own clients send none either. */
   private static final Duration LEAST_SILENCE = Duration.ofSeconds(10);
 
@@ -38,8 +36,8 @@ public record Settings(
         endpoints,
         format(arguments.text("write-out")),
         arguments.isOn("hex"),
-        arguments.duration("dial-timeout"),
-        arguments.duration("command-timeout"),
+        arguments.timeout("dial-timeout"),
+        arguments.timeout("command-timeout"),
         keepAlive(arguments),
         Security.read(arguments, Security.Names.OWN, verifies, endpoints),
         login(arguments));
@@ -69,34 +67,24 @@ public record Settings(
     Duration silence = arguments.duration("keepalive-time");
     return new KeepAlive(
         silence.compareTo(LEAST_SILENCE) < 0 ? LEAST_SILENCE : silence,
-        arguments.duration("keepalive-timeout"));
+        arguments.timeout("keepalive-timeout"));
   }
 
   private static List<String> endpoints(Arguments arguments) throws CtlException {
     String domain = arguments.text("discovery-srv");
     return checked(
-        domain.isEmpty() ? arguments.list("endpoints") : Discovery.endpoints(domain, arguments));
+        domain.isEmpty() ? arguments.items("endpoints") : Discovery.endpoints(domain, arguments));
   }
 
   /** Refuses what is no endpoint. */
   static List<String> checked(List<String> all) throws CtlException {
-    for (String one : all) {
-      if (!endsWithPort(one.endsWith("/") ? one.substring(0, one.length() - 1) : one)) {
+    for (String one : all.isEmpty() ? List.of("") : all) {
+      if (!Address.of(one).isValid()) {
         throw new CtlException(
             CtlException.BAD_ARGS, "--endpoints: '" + one + "' is not host:port");
       }
     }
     return all;
-  }
-
-  private static boolean endsWithPort(String endpoint) {
-    int colon = endpoint.lastIndexOf(':');
-    try {
-      int port = Integer.parseUnsignedInt(endpoint.substring(colon + 1));
-      return colon > 0 && port >= 1 && port <= LAST_PORT;
-    } catch (NumberFormatException e) {
-      return false;
-    }
   }
 
   private static Optional<Login> login(Arguments arguments) throws CtlException {
@@ -117,10 +105,11 @@ public record Settings(
    */
   static Login login(String user, Arguments arguments, String flag, String prompt)
       throws CtlException {
-    if (arguments.isGiven(flag)) {
-      return new Login(user, arguments.text(flag), "");
+    int colon = Arguments.utf8("the user", user).indexOf(':');
+    String password = Arguments.utf8("the password", arguments.text(flag));
+    if (!password.isEmpty() || (arguments.isGiven(flag) && colon < 0)) {
+      return new Login(user, password, "");
     }
-    int colon = user.indexOf(':');
     return colon < 0
         ? new Login(user, Terminal.password(prompt), "")
         : new Login(user.substring(0, colon), user.substring(colon + 1), "");

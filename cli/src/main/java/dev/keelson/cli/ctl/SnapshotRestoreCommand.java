@@ -1,11 +1,14 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.RawText;
+import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.server.Machine;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
 import dev.keelson.server.bootstrap.recovery.DirectoryRestore;
 import dev.keelson.server.bootstrap.restore.SnapshotRestore;
 import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
@@ -112,6 +115,9 @@ final class SnapshotRestoreCommand implements LocalCommand {
                       config.identity().dataDir(),
                       restored.identity().memberId(),
                       restored.identity().clusterId()));
+      if (session.call().isEtcds()) {
+        logLikeEtcdutl(arguments.words().getFirst(), config, session);
+      }
       return 0;
     } catch (ConfigException e) {
       throw new CtlException(CtlException.FAILED, e.line());
@@ -119,8 +125,32 @@ final class SnapshotRestoreCommand implements LocalCommand {
       throw new CtlException(
           CtlException.FAILED, "open " + e.getFile() + ": no such file or directory");
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
+      // Scripts look for etcdutl's "Error: expected sha256".
+      String line =
+          session.call().isEtcds()
+                  && e instanceof BoltException bolt
+                  && bolt.place().equals("digest")
+              ? bolt.reason()
+              : String.valueOf(e.getMessage());
+      throw new CtlException(CtlException.FAILED, line);
     }
+  }
+
+  private static void logLikeEtcdutl(String from, ServerConfig config, Session session) {
+    var initial = config.initialCluster();
+    var table = ClusterBirth.tableOf(initial.peerUrls(), initial.token());
+    for (var member : table.members()) {
+      EtcdLog.info(
+          session,
+          "added member",
+          json ->
+              json.text("cluster-id", Long.toHexString(table.clusterId()))
+                  .text("added-peer-id", Long.toHexString(member.id()))
+                  .texts("added-peer-peer-urls", member.peerUrls()));
+    }
+    String dataDir = config.identity().dataDir().toString();
+    EtcdLog.info(
+        session, "restored snapshot", json -> json.text("path", from).text("data-dir", dataDir));
   }
 
   private static SnapshotRestore.Restored restore(
@@ -132,10 +162,10 @@ final class SnapshotRestoreCommand implements LocalCommand {
     boolean isPointInTime =
         !(request.wanted() instanceof Wanted.Newest) || request.history().isPresent();
     // A data directory that is also the member's --backup-dir has the newer data itself.
-    if (!isPointInTime && DirectoryRestore.isDataDirectory(tools.disk(), Path.of(from))) {
+    if (!isPointInTime && DirectoryRestore.isDataDirectory(tools.disk(), RawText.path(from))) {
       var source =
           new DirectoryRestore.Source(
-              Path.of(from),
+              RawText.path(from),
               text(arguments, SOURCE_WAL_DIR).map(Path::of),
               arguments.isOn(INCLUDE_UNCOMMITTED.name()));
       return DirectoryRestore.run(tools, source, bump, config);
@@ -162,7 +192,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
               + " snapshot file");
     }
     boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
-    var source = new SnapshotRestore.Source(Path.of(from), skipHashCheck, bump);
+    var source = new SnapshotRestore.Source(RawText.path(from), skipHashCheck, bump);
     return SnapshotRestore.run(tools, source, config);
   }
 

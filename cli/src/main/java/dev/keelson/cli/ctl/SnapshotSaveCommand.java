@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.api.etcdserverpb.SnapshotResponse;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.server.config.BackupLocation.Bucket;
 import io.grpc.Status;
 import java.io.IOException;
@@ -82,7 +83,7 @@ public final class SnapshotSaveCommand implements CtlCommand {
       throw new CtlException(
           CtlException.INTERRUPTED, failure + ": a file name must not end with a slash");
     }
-    return Path.of(name);
+    return RawText.path(name);
   }
 
   /** Returns the member's version, if it tells one. */

@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.cli.ctl.print.CoverageAnswer;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.ctl.print.SnapshotAnswer;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.store.DamagedSnapshotException;
@@ -52,7 +53,7 @@ final class SnapshotStatusCommand implements LocalCommand {
     if (!name.isEmpty() && printCoverage(name, session)) {
       return 0;
     }
-    Path file = Path.of(name);
+    Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
       throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
     }

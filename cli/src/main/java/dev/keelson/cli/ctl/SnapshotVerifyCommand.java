@@ -1,6 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.ctl.print.VerifyAnswer;
 import dev.keelson.server.backup.Coverage;
 import dev.keelson.server.backup.Problem;
@@ -66,7 +67,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
         return new VerifyAnswer(name, coverage.histories(), problems);
       }
     }
-    Path file = Path.of(name);
+    Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
       throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
     }

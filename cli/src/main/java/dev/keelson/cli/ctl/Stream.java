@@ -49,7 +49,7 @@ public final class Stream<Q, R> implements AutoCloseable {
 
   /** Opens the stream at this member, even if it has no leader. */
   public Stream(RawCalls calls, MethodDescriptor<Q, R> method, String endpoint) {
-    this(listener -> calls.openLocallyAt(endpoint, method, listener), 1);
+    this(listener -> calls.openLocallyAt(Security.bare(endpoint), method, listener), 1);
   }
 
   private Stream(Function<ClientCall.Listener<R>, ClientCall<Q, R>> opening, int ahead) {

@@ -1,23 +1,37 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.cli.ctl.print.Output;
+import dev.keelson.cli.ctl.print.RawText;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The input and output of a command. */
 public final class Terminal implements AutoCloseable {
   private final InputStream in;
   private final Output out;
   private final PrintStream err;
+  private final boolean ofProcess;
 
   Terminal(InputStream in, OutputStream out, PrintStream err) {
+    this(in, out, err, false);
+  }
+
+  private Terminal(InputStream in, OutputStream out, PrintStream err, boolean ofProcess) {
+    this.ofProcess = ofProcess;
     this.in = in;
     this.out = new Output(out);
     this.err = err;
@@ -25,15 +39,44 @@ public final class Terminal implements AutoCloseable {
 
   /** The standard streams of this process. */
   public static Terminal ofProcess() {
-    return new Terminal(System.in, new FileOutputStream(FileDescriptor.out), System.err);
+    return new Terminal(System.in, new FileOutputStream(FileDescriptor.out), System.err, true);
   }
 
   public Output out() {
     return out;
   }
 
-  InputStream in() {
-    return in;
+  /** Whether the command has the process to itself, with its signals and threads. */
+  boolean isOfProcess() {
+    return ofProcess;
+  }
+
+  /** Standard input as lines of {@link RawText}. */
+  BufferedReader lines() {
+    return new BufferedReader(new InputStreamReader(in, StandardCharsets.ISO_8859_1)) {
+      @Override
+      public @Nullable String readLine() throws IOException {
+        String line = super.readLine();
+        return line == null ? null : RawText.of(line.getBytes(StandardCharsets.ISO_8859_1));
+      }
+    };
+  }
+
+  /** Reads one line of standard input and no more; empty at the end of the input. */
+  Optional<String> line() throws CtlException {
+    var line = new ByteArrayOutputStream();
+    try {
+      int next = in.read();
+      if (next < 0) {
+        return Optional.empty();
+      }
+      for (; next >= 0 && next != '\n'; next = in.read()) {
+        line.write(next);
+      }
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
+    return Optional.of(RawText.of(line.toByteArray()).replaceFirst("\r$", ""));
   }
 
   /** Prints a line to standard error, after everything printed so far. */
@@ -65,8 +108,32 @@ public final class Terminal implements AutoCloseable {
     try {
       return in.readAllBytes();
     } catch (IOException e) {
-      throw new CtlException(
-          CtlException.BAD_INPUT, "failed to read standard input: " + e.getMessage());
+      throw unreadable(e);
+    }
+  }
+
+  private static CtlException unreadable(IOException cause) {
+    return new CtlException(
+        CtlException.BAD_INPUT, "failed to read standard input: " + cause.getMessage());
+  }
+
+  /** Asks for a password. Like the original, etcdctl also reads it from a pipe or a file. */
+  String password(String prompt, Program program) throws CtlException {
+    Optional<String> piped =
+        program == Program.ETCDCTL && !isTyped() ? line() : Optional.<String>empty();
+    if (piped.isEmpty()) {
+      return password(prompt);
+    }
+    out.line(prompt);
+    return piped.get();
+  }
+
+  /** Whether standard input may be a terminal, which would echo a password. */
+  private boolean isTyped() {
+    try {
+      return ofProcess && Files.readSymbolicLink(Path.of("/proc/self/fd/0")).startsWith("/dev");
+    } catch (IOException e) {
+      return true;
     }
   }
 

@@ -1,9 +1,6 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.api.etcdserverpb.KVGrpc;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** {@code txn}: runs several operations atomically, if its comparisons are true. */
@@ -34,8 +31,7 @@ final class TxnCommand implements CtlCommand {
       throw new CtlException(CtlException.BAD_ARGS, "txn command does not accept argument");
     }
     boolean asks = arguments.isOn("interactive");
-    var in =
-        new BufferedReader(new InputStreamReader(session.terminal().in(), StandardCharsets.UTF_8));
+    var in = session.terminal().lines();
     var reader =
         new TxnReader(
             in,
@@ -48,8 +44,9 @@ final class TxnCommand implements CtlCommand {
               }
             });
     var request = reader.read();
-    var answer = session.await(session.client().raw().change(KVGrpc.getTxnMethod(), request));
-    session.printer().txn(answer);
+    var method = session.incremental(KVGrpc.getTxnMethod());
+    var response = session.await(session.client().raw().change(method, request));
+    session.printer().txn(ResponseReader.txn(response));
     return 0;
   }
 }

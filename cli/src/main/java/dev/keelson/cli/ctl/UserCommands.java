@@ -18,8 +18,8 @@ import dev.keelson.cli.ctl.print.HeaderAnswer;
 import dev.keelson.cli.ctl.print.NamesAnswer;
 import dev.keelson.cli.ctl.print.RoleAnswer;
 import dev.keelson.cli.ctl.print.UserAnswer;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 
 /** The group {@code user}. */
 final class UserCommands {
@@ -88,7 +88,7 @@ final class UserCommands {
     String text =
         words(1, arguments, "user add command requires user name as its argument").getFirst();
     var request = AuthUserAddRequest.newBuilder().setName(text);
-    String flag = arguments.text("new-user-password");
+    String flag = Arguments.utf8("the password", arguments.text("new-user-password"));
     int colon = text.indexOf(':');
     if (arguments.isOn("no-password")) {
       request.setOptions(UserAddOptions.newBuilder().setNoPassword(true));
@@ -111,18 +111,25 @@ final class UserCommands {
   private static String password(String user, Arguments arguments, Session session)
       throws CtlException {
     if (!arguments.isOn(INTERACTIVE.name())) {
-      String input = new String(session.terminal().input(), StandardCharsets.UTF_8).strip();
-      return input.split("\\s", 2)[0];
+      Optional<String> line = session.terminal().line();
+      while (!session.call().isEtcdctl() && line.filter(String::isBlank).isPresent()) {
+        line = session.terminal().line();
+      }
+      return Arguments.utf8("the password", line.orElse("").strip().split("\\s", 2)[0]);
     }
-    String first = Terminal.password("Password of " + user + ": ");
+    Program program = session.call().program();
+    String first = session.terminal().password("Password of " + user + ": ", program);
     if (first.isEmpty()) {
       throw new CtlException(CtlException.BAD_ARGS, "empty password");
     }
-    String second = Terminal.password("Type password of " + user + " again for confirmation: ");
+    String second =
+        session
+            .terminal()
+            .password("Type password of " + user + " again for confirmation: ", program);
     if (!first.equals(second)) {
       throw new CtlException(CtlException.BAD_ARGS, "given passwords are different");
     }
-    return first;
+    return Arguments.utf8("the password", first);
   }
 
   private static int delete(Arguments arguments, Session session) throws CtlException {

@@ -39,7 +39,7 @@ final class Variables {
 
   private static void fill(Arguments arguments, Flag flag, String name, Invocation call)
       throws CtlException {
-    String value = call.environment().getOrDefault(name, "");
+    String value = RawArguments.variable(name, call.environment());
     if (!value.isEmpty()) {
       arguments.otherwise(flag, name, value);
     }

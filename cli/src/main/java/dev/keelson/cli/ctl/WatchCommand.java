@@ -41,6 +41,7 @@ final class WatchCommand implements CtlCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
+    session.terminateOnSignal();
     try {
       if (arguments.isOn(INTERACTIVE.name())) {
         throw new WatchConsole(session).run();
@@ -68,8 +69,8 @@ final class WatchCommand implements CtlCommand {
   }
 
   private static List<String> keys(List<String> words, Invocation call) throws CtlException {
-    String key = call.environment().getOrDefault(Variables.WATCH_KEY, "");
-    String end = call.environment().getOrDefault(Variables.WATCH_RANGE_END, "");
+    String key = RawArguments.variable(Variables.WATCH_KEY, call.environment());
+    String end = RawArguments.variable(Variables.WATCH_RANGE_END, call.environment());
     if (key.isEmpty() && !end.isEmpty()) {
       throw new CtlException(
           CtlException.BAD_ARGS,

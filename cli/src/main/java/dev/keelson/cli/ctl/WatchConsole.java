@@ -1,10 +1,7 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.client.KeelsonException;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,8 +20,7 @@ final class WatchConsole {
   CtlException run() throws CtlException {
     // Here rather than in the threads of the watches, which share it.
     var _ = session.client();
-    var in =
-        new BufferedReader(new InputStreamReader(session.terminal().in(), StandardCharsets.UTF_8));
+    var in = session.terminal().lines();
     try {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         take(line);

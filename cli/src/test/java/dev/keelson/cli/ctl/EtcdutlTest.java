@@ -144,6 +144,29 @@ class EtcdutlTest {
   }
 
   @Test
+  void flagsMayPrecedeTheCommandAndTheLogIsEtcdutls() {
+    String data = folder.resolve("restored").toString();
+
+    Run restore = run("--data-dir", data, "--timeout=1s", "snapshot", "restore", file.toString());
+
+    assertThat(restore.exitCode()).as(restore.said()).isZero();
+    assertThat(restore.said())
+        .contains("\tadded member\t", "8e9e05c52164694d", "restored snapshot");
+    assertThat(run("--data-dir", data, "defrag").said())
+        .contains("finished defragmenting directory");
+  }
+
+  @Test
+  void aWrongDigestIsReportedAsEtcdutlDoes() throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[bytes.length - 1] ^= 1;
+    Files.write(file, bytes);
+
+    assertThat(run("snapshot", "restore", file.toString(), "--data-dir=" + folder + "/d").said())
+        .startsWith("Error: expected sha256 ");
+  }
+
+  @Test
   void aDamagedFileIsRefused() throws IOException {
     byte[] bytes = Files.readAllBytes(file);
     byte[] damaged = bytes.clone();

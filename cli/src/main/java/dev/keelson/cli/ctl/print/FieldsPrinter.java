@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl.print;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
@@ -11,7 +12,6 @@ import dev.keelson.api.etcdserverpb.MemberListResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
-import dev.keelson.api.etcdserverpb.ResponseOp;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
@@ -41,39 +41,31 @@ final class FieldsPrinter extends LimitedPrinter {
   }
 
   @Override
-  public void range(RangeResponse range, boolean valuesOnly) {
-    out.header(range.getHeader());
-    range.getKvsList().forEach(kv -> keyValue("", kv));
-    out.flag("More", range.getMore());
-    out.number("Count", range.getCount());
+  public void range(Listing<RangeResponse, KeyValue> range, boolean valuesOnly) {
+    out.header(range.fields().getHeader());
+    range.forEachRemaining(kv -> keyValue("", kv));
+    out.flag("More", range.fields().getMore());
+    out.number("Count", range.fields().getCount());
   }
 
   @Override
-  public void delete(DeleteRangeResponse delete) {
-    out.header(delete.getHeader());
-    out.number("Deleted", delete.getDeleted());
-    delete.getPrevKvsList().forEach(kv -> keyValue("Prev", kv));
+  public void delete(Listing<DeleteRangeResponse, KeyValue> delete) {
+    out.header(delete.fields().getHeader());
+    out.number("Deleted", delete.fields().getDeleted());
+    delete.forEachRemaining(kv -> keyValue("Prev", kv));
   }
 
   @Override
-  public void txn(TxnResponse txn) {
-    out.header(txn.getHeader());
-    out.flag("Succeeded", txn.getSucceeded());
-    for (ResponseOp done : txn.getResponsesList()) {
-      switch (done.getResponseCase()) {
-        case RESPONSE_RANGE -> range(done.getResponseRange(), false);
-        case RESPONSE_PUT -> put(done.getResponsePut());
-        case RESPONSE_DELETE_RANGE -> delete(done.getResponseDeleteRange());
-        case RESPONSE_TXN -> txn(done.getResponseTxn());
-        case RESPONSE_NOT_SET -> out.add("Unknown", "\"\"");
-      }
-    }
+  public void txn(Listing<TxnResponse, Operation> txn) {
+    out.header(txn.fields().getHeader());
+    out.flag("Succeeded", txn.fields().getSucceeded());
+    txn.forEachRemaining(operation -> operation.print(this));
   }
 
   @Override
-  public void watch(WatchResponse watch) {
-    out.header(watch.getHeader());
-    watch.getEventsList().forEach(this::event);
+  public void watch(Listing<WatchResponse, Event> watch) {
+    out.header(watch.fields().getHeader());
+    watch.forEachRemaining(this::event);
   }
 
   @Override
@@ -87,10 +79,11 @@ final class FieldsPrinter extends LimitedPrinter {
   }
 
   @Override
-  public void leaseTimeToLive(LeaseTimeToLiveResponse lease, boolean withKeys) {
+  public void leaseTimeToLive(Listing<LeaseTimeToLiveResponse, ByteString> keys, boolean withKeys) {
+    LeaseTimeToLiveResponse lease = keys.fields();
     lease(lease.getHeader(), lease.getID(), lease.getTTL());
     out.number("GrantedTTL", lease.getGrantedTTL());
-    lease.getKeysList().forEach(key -> out.add("Key", GoText.quote(key)));
+    keys.forEachRemaining(key -> out.add("Key", GoText.quote(key)));
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.keelson.cli.ctl.print;
 
 import com.google.protobuf.ByteString;
-import java.nio.charset.StandardCharsets;
 
 /** Prints bytes as a Go string literal, as etcdctl does in fields. */
 public final class GoText {
@@ -29,7 +28,7 @@ public final class GoText {
   }
 
   public static String quote(String text) {
-    return quote(ByteString.copyFrom(text, StandardCharsets.UTF_8));
+    return quote(RawText.bytes(text));
   }
 
   /** The length of the UTF-8 character at this position; 0 if there is none. */

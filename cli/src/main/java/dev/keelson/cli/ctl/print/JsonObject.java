@@ -3,6 +3,7 @@ package dev.keelson.cli.ctl.print;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import java.util.Base64;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -60,7 +61,7 @@ public final class JsonObject {
     return value.isEmpty() ? this : raw(name, quoted(value));
   }
 
-  JsonObject texts(String name, List<String> values) {
+  public JsonObject texts(String name, List<String> values) {
     return values.isEmpty()
         ? this
         : raw(name, "[" + String.join(",", values.stream().map(JsonObject::quoted).toList()) + "]");
@@ -84,6 +85,28 @@ public final class JsonObject {
     name(name);
     array(out, values, fields);
     return this;
+  }
+
+  /** Adds a list of any length, unless it is empty, and moves the text so far to the output. */
+  <T> void objects(String name, Iterator<T> values, BiConsumer<JsonObject, T> fields, Output to) {
+    list(name, values, value -> write(out, object -> fields.accept(object, value)), to);
+  }
+
+  /** The same for a list of bytes. */
+  void bytes(String name, Iterator<ByteString> values, Output to) {
+    list(name, values, value -> out.append(base64(value)), to);
+  }
+
+  private <T> void list(String name, Iterator<T> values, Consumer<T> element, Output to) {
+    if (values.hasNext()) {
+      name(name).append('[');
+    }
+    while (values.hasNext()) {
+      element.accept(values.next());
+      to.text(out.toString());
+      out.setLength(0);
+      out.append(values.hasNext() ? ',' : ']');
+    }
   }
 
   static <T> void array(StringBuilder out, List<T> values, BiConsumer<JsonObject, T> fields) {

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl.print;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
@@ -15,7 +16,6 @@ import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
-import dev.keelson.api.etcdserverpb.ResponseOp;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
@@ -47,22 +47,22 @@ final class JsonPrinter implements Printer {
   }
 
   @Override
-  public void range(RangeResponse range, boolean valuesOnly) {
+  public void range(Listing<RangeResponse, KeyValue> range, boolean valuesOnly) {
     line(json -> range(json, range));
   }
 
   @Override
-  public void delete(DeleteRangeResponse delete) {
+  public void delete(Listing<DeleteRangeResponse, KeyValue> delete) {
     line(json -> delete(json, delete));
   }
 
   @Override
-  public void txn(TxnResponse txn) {
+  public void txn(Listing<TxnResponse, Operation> txn) {
     line(json -> txn(json, txn));
   }
 
   @Override
-  public void watch(WatchResponse watch) {
+  public void watch(Listing<WatchResponse, Event> watch) {
     line(json -> watch(json, watch));
   }
 
@@ -81,8 +81,8 @@ final class JsonPrinter implements Printer {
   }
 
   @Override
-  public void leaseTimeToLive(LeaseTimeToLiveResponse lease, boolean withKeys) {
-    line(json -> timeToLive(json, lease));
+  public void leaseTimeToLive(Listing<LeaseTimeToLiveResponse, ByteString> keys, boolean withKeys) {
+    line(json -> timeToLive(json, keys));
   }
 
   @Override
@@ -173,53 +173,65 @@ final class JsonPrinter implements Printer {
     }
   }
 
-  private static void range(JsonObject json, RangeResponse range) {
-    if (range.hasHeader()) {
-      json.object("header", header -> header(header, range.getHeader()));
+  private void range(JsonObject json, Listing<RangeResponse, KeyValue> range) {
+    if (range.fields().hasHeader()) {
+      json.header(range.fields().getHeader());
     }
-    json.objects("kvs", range.getKvsList(), JsonPrinter::keyValue);
-    json.flag("more", range.getMore()).number("count", range.getCount());
+    json.objects("kvs", range, JsonPrinter::keyValue, out);
+    json.flag("more", range.fields().getMore()).number("count", range.fields().getCount());
   }
 
-  private static void delete(JsonObject json, DeleteRangeResponse delete) {
-    if (delete.hasHeader()) {
-      json.object("header", header -> header(header, delete.getHeader()));
+  private void delete(JsonObject json, Listing<DeleteRangeResponse, KeyValue> delete) {
+    if (delete.fields().hasHeader()) {
+      json.header(delete.fields().getHeader());
     }
-    json.number("deleted", delete.getDeleted());
-    json.objects("prev_kvs", delete.getPrevKvsList(), JsonPrinter::keyValue);
+    json.number("deleted", delete.fields().getDeleted());
+    json.objects("prev_kvs", delete, JsonPrinter::keyValue, out);
   }
 
-  private static void txn(JsonObject json, TxnResponse txn) {
-    if (txn.hasHeader()) {
-      json.object("header", header -> header(header, txn.getHeader()));
+  private void txn(JsonObject json, Listing<TxnResponse, Operation> txn) {
+    if (txn.fields().hasHeader()) {
+      json.header(txn.fields().getHeader());
     }
-    json.flag("succeeded", txn.getSucceeded());
+    json.flag("succeeded", txn.fields().getSucceeded());
     json.objects(
         "responses",
-        txn.getResponsesList(),
-        (each, done) -> each.object("Response", response -> response(response, done)));
+        txn,
+        (each, done) -> each.object("Response", response -> done.print(new Nested(response))),
+        out);
   }
 
-  private static void response(JsonObject json, ResponseOp done) {
-    switch (done.getResponseCase()) {
-      case RESPONSE_RANGE ->
-          json.object("response_range", each -> range(each, done.getResponseRange()));
-      case RESPONSE_PUT -> json.object("response_put", each -> put(each, done.getResponsePut()));
-      case RESPONSE_DELETE_RANGE ->
-          json.object("response_delete_range", each -> delete(each, done.getResponseDeleteRange()));
-      case RESPONSE_TXN -> json.object("response_txn", each -> txn(each, done.getResponseTxn()));
-      case RESPONSE_NOT_SET -> {
-        // An operation of an API that is newer than this client.
-      }
+  /** Prints a response as a field of an object. */
+  private final class Nested implements KvPrinter {
+    private final JsonObject json;
+
+    Nested(JsonObject json) {
+      this.json = json;
+    }
+
+    @Override
+    public void put(PutResponse put) {
+      json.object("response_put", each -> JsonPrinter.put(each, put));
+    }
+
+    @Override
+    public void range(Listing<RangeResponse, KeyValue> range, boolean valuesOnly) {
+      json.object("response_range", each -> JsonPrinter.this.range(each, range));
+    }
+
+    @Override
+    public void delete(Listing<DeleteRangeResponse, KeyValue> delete) {
+      json.object("response_delete_range", each -> JsonPrinter.this.delete(each, delete));
     }
   }
 
-  private static void watch(JsonObject json, WatchResponse watch) {
+  private void watch(JsonObject json, Listing<WatchResponse, Event> events) {
+    WatchResponse watch = events.fields();
     json.object("Header", header -> header(header, watch.getHeader()));
-    if (watch.getEventsCount() == 0) {
+    if (!events.hasNext()) {
       json.raw("Events", "null");
     }
-    json.objects("Events", watch.getEventsList(), JsonPrinter::event);
+    json.objects("Events", events, JsonPrinter::event, out);
     json.raw("CompactRevision", Long.toString(watch.getCompactRevision()));
     json.raw("Canceled", Boolean.toString(watch.getCanceled()));
     json.raw("Created", Boolean.toString(watch.getCreated()));
@@ -236,12 +248,15 @@ final class JsonPrinter implements Printer {
     }
   }
 
-  private static void timeToLive(JsonObject json, LeaseTimeToLiveResponse lease) {
+  private void timeToLive(JsonObject json, Listing<LeaseTimeToLiveResponse, ByteString> keys) {
+    LeaseTimeToLiveResponse lease = keys.fields();
     header(json, lease.getHeader());
     json.raw("id", Long.toString(lease.getID())).raw("ttl", Long.toString(lease.getTTL()));
     json.raw("granted-ttl", Long.toString(lease.getGrantedTTL()));
-    List<String> keys = lease.getKeysList().stream().map(JsonObject::base64).toList();
-    json.raw("keys", keys.isEmpty() ? "null" : "[" + String.join(",", keys) + "]");
+    if (!keys.hasNext()) {
+      json.raw("keys", "null");
+    }
+    json.bytes("keys", keys, out);
   }
 
   private void members(JsonObject json, ResponseHeader header, List<Member> members) {

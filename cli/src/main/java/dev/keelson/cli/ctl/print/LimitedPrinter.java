@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl.print;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
@@ -15,6 +16,8 @@ import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.api.mvccpb.Event;
+import dev.keelson.api.mvccpb.KeyValue;
 import java.util.List;
 
 /**
@@ -33,22 +36,22 @@ abstract class LimitedPrinter implements Printer {
   }
 
   @Override
-  public void range(RangeResponse range, boolean valuesOnly) {
+  public void range(Listing<RangeResponse, KeyValue> range, boolean valuesOnly) {
     throw missing();
   }
 
   @Override
-  public void delete(DeleteRangeResponse delete) {
+  public void delete(Listing<DeleteRangeResponse, KeyValue> delete) {
     throw missing();
   }
 
   @Override
-  public void txn(TxnResponse txn) {
+  public void txn(Listing<TxnResponse, Operation> txn) {
     throw missing();
   }
 
   @Override
-  public void watch(WatchResponse watch) {
+  public void watch(Listing<WatchResponse, Event> watch) {
     throw missing();
   }
 
@@ -63,7 +66,7 @@ abstract class LimitedPrinter implements Printer {
   }
 
   @Override
-  public void leaseTimeToLive(LeaseTimeToLiveResponse lease, boolean withKeys) {
+  public void leaseTimeToLive(Listing<LeaseTimeToLiveResponse, ByteString> keys, boolean withKeys) {
     throw missing();
   }
 

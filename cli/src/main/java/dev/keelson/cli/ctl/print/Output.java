@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 
 /**
  * Standard output as bytes, as keys and values need not be text. If its reader has gone, as with
@@ -17,13 +16,23 @@ public final class Output {
   private static final int BROKEN_PIPE = 128 + 13;
 
   private final OutputStream out;
+  private volatile boolean failed;
+
+  /** Standard output cannot be written, for example because the disk is full. */
+  public static final class WriteException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private WriteException(IOException cause) {
+      super("failed to write to standard output: " + cause.getMessage(), cause);
+    }
+  }
 
   public Output(OutputStream out) {
     this.out = new BufferedOutputStream(out, BUFFER_BYTES);
   }
 
   public void text(String text) {
-    write(text.getBytes(StandardCharsets.UTF_8));
+    write(RawText.array(text));
   }
 
   public void line(String text) {
@@ -35,7 +44,7 @@ public final class Output {
     try {
       bytes.writeTo(out);
     } catch (IOException e) {
-      leave();
+      fail(e);
     }
   }
 
@@ -43,19 +52,27 @@ public final class Output {
     try {
       out.write(bytes);
     } catch (IOException e) {
-      leave();
+      fail(e);
     }
   }
 
+  /** Does nothing after a failure, so that the failure can be reported. */
   public void flush() {
+    if (failed) {
+      return;
+    }
     try {
       out.flush();
     } catch (IOException e) {
-      leave();
+      fail(e);
     }
   }
 
-  private static void leave() {
-    Runtime.getRuntime().halt(BROKEN_PIPE);
+  private void fail(IOException cause) {
+    if ("Broken pipe".equals(cause.getMessage())) {
+      Runtime.getRuntime().halt(BROKEN_PIPE);
+    }
+    failed = true;
+    throw new WriteException(cause);
   }
 }

@@ -1,6 +1,6 @@
 package dev.keelson.cli.ctl.print;
 
-import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.keelson.api.etcdserverpb.LeaseLeasesResponse;
@@ -11,18 +11,18 @@ import dev.keelson.api.etcdserverpb.MemberListResponse;
 import dev.keelson.api.etcdserverpb.MemberPromoteResponse;
 import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
 import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
-import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.api.mvccpb.Event;
 import java.util.List;
 
 /**
  * Prints answers in one format. It has one method for each answer rather than a switch over their
  * types: the JVM links such a switch anew in each process, which takes longer than the call.
  */
-public interface Printer {
+public interface Printer extends KvPrinter {
   /** The printer of a format. */
   static Printer of(Format format, Output out, boolean hex) {
     return switch (format) {
@@ -37,20 +37,15 @@ public interface Printer {
   /** Prints an answer that knows its own formats. */
   void answer(Answer answer);
 
-  void put(PutResponse put);
+  /** Prints a range that is in memory. */
+  default void range(RangeResponse range) {
+    var fields = range.toBuilder().clearKvs().build();
+    range(Listing.of(fields, range.getKvsList().iterator()), false);
+  }
 
-  /**
-   * Prints the keys of a range.
-   *
-   * @param valuesOnly for the simple format
-   */
-  void range(RangeResponse range, boolean valuesOnly);
+  void txn(Listing<TxnResponse, Operation> txn);
 
-  void delete(DeleteRangeResponse delete);
-
-  void txn(TxnResponse txn);
-
-  void watch(WatchResponse watch);
+  void watch(Listing<WatchResponse, Event> watch);
 
   void leaseGrant(LeaseGrantResponse lease);
 
@@ -61,7 +56,7 @@ public interface Printer {
    *
    * @param withKeys whether its keys were requested
    */
-  void leaseTimeToLive(LeaseTimeToLiveResponse lease, boolean withKeys);
+  void leaseTimeToLive(Listing<LeaseTimeToLiveResponse, ByteString> keys, boolean withKeys);
 
   void leases(LeaseLeasesResponse leases);
 

@@ -11,6 +11,8 @@ import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.api.mvccpb.Event;
+import dev.keelson.api.mvccpb.KeyValue;
 
 /** Prints the server's answer as protobuf. */
 final class ProtobufPrinter extends LimitedPrinter {
@@ -31,23 +33,31 @@ final class ProtobufPrinter extends LimitedPrinter {
   }
 
   @Override
-  public void range(RangeResponse range, boolean valuesOnly) {
-    message(range);
+  public void range(Listing<RangeResponse, KeyValue> range, boolean valuesOnly) {
+    // Protobuf messages merge when they are concatenated.
+    if (range.fields().hasHeader()) {
+      message(RangeResponse.newBuilder().setHeader(range.fields().getHeader()).build());
+    }
+    range.forEachRemaining(kv -> message(RangeResponse.newBuilder().addKvs(kv).build()));
+    message(range.fields().toBuilder().clearHeader().build());
   }
 
   @Override
-  public void delete(DeleteRangeResponse delete) {
-    message(delete);
+  public void delete(Listing<DeleteRangeResponse, KeyValue> delete) {
+    message(delete.fields());
+    delete.forEachRemaining(kv -> message(DeleteRangeResponse.newBuilder().addPrevKvs(kv).build()));
   }
 
   @Override
-  public void txn(TxnResponse txn) {
-    message(txn);
+  public void txn(Listing<TxnResponse, Operation> txn) {
+    message(txn.fields());
+    txn.forEachRemaining(operation -> operation.copyTo(out));
   }
 
   @Override
-  public void watch(WatchResponse watch) {
-    message(watch);
+  public void watch(Listing<WatchResponse, Event> watch) {
+    message(watch.fields());
+    watch.forEachRemaining(event -> message(WatchResponse.newBuilder().addEvents(event).build()));
   }
 
   @Override

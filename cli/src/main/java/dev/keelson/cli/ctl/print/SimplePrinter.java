@@ -15,7 +15,6 @@ import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
 import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
-import dev.keelson.api.etcdserverpb.ResponseOp;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
@@ -47,8 +46,9 @@ final class SimplePrinter implements Printer {
   }
 
   @Override
-  public void range(RangeResponse range, boolean valuesOnly) {
-    for (KeyValue kv : range.getKvsList()) {
+  public void range(Listing<RangeResponse, KeyValue> range, boolean valuesOnly) {
+    while (range.hasNext()) {
+      KeyValue kv = range.next();
       if (valuesOnly) {
         bytes(kv.getValue());
       } else {
@@ -58,29 +58,24 @@ final class SimplePrinter implements Printer {
   }
 
   @Override
-  public void delete(DeleteRangeResponse delete) {
-    out.line(Long.toString(delete.getDeleted()));
-    delete.getPrevKvsList().forEach(this::pair);
+  public void delete(Listing<DeleteRangeResponse, KeyValue> delete) {
+    out.line(Long.toString(delete.fields().getDeleted()));
+    delete.forEachRemaining(this::pair);
   }
 
   @Override
-  public void txn(TxnResponse txn) {
-    out.line(txn.getSucceeded() ? "SUCCESS" : "FAILURE");
-    for (ResponseOp done : txn.getResponsesList()) {
+  public void txn(Listing<TxnResponse, Operation> txn) {
+    out.line(txn.fields().getSucceeded() ? "SUCCESS" : "FAILURE");
+    while (txn.hasNext()) {
       out.text("\n");
-      switch (done.getResponseCase()) {
-        case RESPONSE_RANGE -> range(done.getResponseRange(), false);
-        case RESPONSE_PUT -> put(done.getResponsePut());
-        case RESPONSE_DELETE_RANGE -> delete(done.getResponseDeleteRange());
-        case RESPONSE_TXN -> txn(done.getResponseTxn());
-        case RESPONSE_NOT_SET -> out.line("?");
-      }
+      txn.next().print(this);
     }
   }
 
   @Override
-  public void watch(WatchResponse watch) {
-    for (Event event : watch.getEventsList()) {
+  public void watch(Listing<WatchResponse, Event> watch) {
+    while (watch.hasNext()) {
+      Event event = watch.next();
       out.line(event.getType().name());
       if (event.hasPrevKv()) {
         pair(event.getPrevKv());
@@ -100,7 +95,8 @@ final class SimplePrinter implements Printer {
   }
 
   @Override
-  public void leaseTimeToLive(LeaseTimeToLiveResponse lease, boolean withKeys) {
+  public void leaseTimeToLive(Listing<LeaseTimeToLiveResponse, ByteString> keys, boolean withKeys) {
+    LeaseTimeToLiveResponse lease = keys.fields();
     String name = "lease " + Hex.padded(lease.getID());
     if (lease.getGrantedTTL() == 0 && lease.getTTL() < 0) {
       out.line(name + " already expired");
@@ -110,9 +106,9 @@ final class SimplePrinter implements Printer {
     out.text(lease.getTTL() + "s)");
     if (withKeys) {
       out.text(", attached keys([");
-      for (int i = 0; i < lease.getKeysCount(); i++) {
-        out.text(i == 0 ? "" : " ");
-        out.bytes(lease.getKeys(i));
+      while (keys.hasNext()) {
+        out.bytes(keys.next());
+        out.text(keys.hasNext() ? " " : "");
       }
       out.text("])");
     }
