@@ -38,6 +38,9 @@ public final class ClientServices {
     services(member, limits, admission)
         .flatMap(List::stream)
         .forEach(method -> byName.put(method.name(), method));
+    new ReflectionService(byName.values())
+        .methods()
+        .forEach(method -> byName.put(method.name(), method));
     this.methods = Collections.unmodifiableMap(byName);
   }
 

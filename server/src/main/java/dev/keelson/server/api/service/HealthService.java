@@ -4,12 +4,14 @@ import static dev.keelson.server.api.call.ApiMethod.stream;
 import static dev.keelson.server.api.call.ApiMethod.unary;
 import static dev.keelson.server.api.call.Right.NONE;
 
+import com.google.protobuf.Message;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
+import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -27,6 +29,8 @@ final class HealthService {
   List<ApiMethod<?, ?>> methods() {
     return List.of(
         unary(HealthGrpc.getCheckMethod(), this::check).needs(NONE),
+        unary(UntypedMethod.named("grpc.health.v1.Health/List", MethodType.UNARY), this::list)
+            .needs(NONE),
         stream(HealthGrpc.getWatchMethod(), StandingAnswer::new).needs(NONE));
   }
 
@@ -36,6 +40,10 @@ final class HealthService {
     } else {
       answer.fail(StatusCode.NOT_FOUND, "unknown service");
     }
+  }
+
+  private void list(Message request, CallContext call, Answer<Message> answer) {
+    answer.success(HealthSchema.listOf("", SERVING));
   }
 
   /** Says one thing and then keeps quiet until its client goes: what it says never changes. */

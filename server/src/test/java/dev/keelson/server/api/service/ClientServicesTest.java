@@ -53,8 +53,15 @@ class ClientServicesTest {
     var own = Stream.of(HealthGrpc.getServiceDescriptor(), MigrationGrpc.getServiceDescriptor());
     var api = Stream.concat(ETCD.stream(), own);
 
+    var untyped =
+        Stream.of(
+            "grpc.health.v1.Health/List",
+            "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
+            "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo");
+
     assertThat(declared().stream().map(ApiMethod::name))
-        .containsExactlyInAnyOrderElementsOf(namesOf(api));
+        .containsExactlyInAnyOrderElementsOf(
+            Stream.concat(namesOf(api).stream(), untyped).toList());
   }
 
   @Test
