@@ -82,12 +82,36 @@ final class AddressBuilder {
             flag,
             "'" + url.host() + "' is a host name; a listen URL needs an IP address or localhost");
       }
-      if (places.stream().noneMatch(place -> place.covers(url))) {
-        places.removeIf(url::covers);
-        places.add(url);
-      }
+      addListenUrl(flag, url, places);
     }
     return places;
+  }
+
+  /**
+   * One client address may serve both schemes. A wildcard never gains the scheme of another URL.
+   */
+  private void addListenUrl(Flag flag, MemberUrl url, List<MemberUrl> places) {
+    var covering = places.stream().filter(place -> place.covers(url)).toList();
+    if (covering.isEmpty()) {
+      places.stream()
+          .filter(place -> url.covers(place) && place.isTls() != url.isTls())
+          .forEach(place -> warnIgnored(flag, place, url));
+      places.removeIf(url::covers);
+      places.add(url);
+    } else if (covering.stream().noneMatch(place -> place.isTls() == url.isTls())) {
+      var other = covering.getFirst();
+      if (flag != Flag.LISTEN_PEER_URLS && url.covers(other)) {
+        places.add(new MemberUrl(url.scheme(), other.host(), other.port()));
+      } else {
+        warnIgnored(flag, url, other);
+      }
+    }
+  }
+
+  private void warnIgnored(Flag flag, MemberUrl ignored, MemberUrl served) {
+    warnings.add(
+        "--%s: ignoring %s because %s uses its port with another scheme; use another port"
+            .formatted(flag.flagName(), ignored, served));
   }
 
   private List<MemberUrl> advertisedUrls(Flag flag) throws ConfigException {

@@ -92,8 +92,22 @@ final class TlsBuilder {
         new Built(CLIENTS, clientUrls, all(clientUrls, listeners.advertiseClientUrls()), dataDir)
             .settings(names, protocols);
     var peers = new Built(PEERS, peerUrls, peerUrls, dataDir).settings(allowedPeers(), protocols);
+    if (clients.isOn()) {
+      warnOfPlainUrls(all(listeners.listenClientUrls(), listeners.listenClientHttpUrls()));
+    }
     return new ServerConfig.Security(
         clients, peers, clients.isOn() && typed.isOn(Flag.CLIENT_CERT_AUTH));
+  }
+
+  /** In etcd's words. Clients of such a URL present no certificate. */
+  private void warnOfPlainUrls(List<MemberUrl> urls) throws ConfigException {
+    var warning =
+        typed.isOn(Flag.CLIENT_CERT_AUTH)
+            ? "scheme is http or unix while --client-cert-auth is enabled; ignoring client cert"
+                + " auth for this URL: "
+            : "scheme is http or unix while key and cert files are present; ignoring key and cert"
+                + " files for this URL: ";
+    urls.stream().filter(url -> !url.isTls()).forEach(url -> warnings.add(warning + url));
   }
 
   private Allowed allowedPeers() throws ConfigException {

@@ -6,9 +6,7 @@ import dev.keelson.server.api.call.ClientAccount.Use;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
-import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.util.AttributeKey;
 import io.netty.util.ReferenceCountUtil;
@@ -53,17 +51,6 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
     this.state = account.holding(Use.STATE);
     this.undecoded = account.holding(Use.INPUT);
     this.unsent = account.holding(Use.OUTPUT);
-  }
-
-  /** A handler that calls {@link #install} and then gives its place to the next one. */
-  public static ChannelHandler before(ChannelHandler next, Admission admission, boolean tls) {
-    return new ChannelInboundHandlerAdapter() {
-      @Override
-      public void handlerAdded(ChannelHandlerContext context) {
-        install(context.channel(), admission, tls);
-        context.pipeline().replace(this, null, next);
-      }
-    };
   }
 
   /** Opens the account of a new connection. */

@@ -179,7 +179,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
   private void readMessage(ByteBuf data) {
     if (reader.read(data, connection.maxMessageBytes())) {
       input.set(unread.capacity()); // the listener charges the message
-      tell(reader.isCompressed(), reader.take());
+      tell(reader.format(), reader.take());
     } else if (reader.announcedBytes() > connection.maxMessageBytes()) {
       var text =
           RequestChecks.messageTooLarge(reader.announcedBytes(), connection.maxMessageBytes());
@@ -187,7 +187,12 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
     }
   }
 
-  private void tell(boolean compressed, byte[] message) {
+  private void tell(int format, byte[] message) {
+    if (format > 1) {
+      refuse(Status.INTERNAL.withDescription("grpc: received unexpected payload format " + format));
+      return;
+    }
+    boolean compressed = format == 1;
     if (compressed && decompressor.equals(Codec.Identity.NONE)) {
       var text = "grpc: compressed flag set with identity or empty encoding";
       refuse(Status.INTERNAL.withDescription(text));

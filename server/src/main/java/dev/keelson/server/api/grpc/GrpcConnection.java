@@ -38,9 +38,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC calls of one HTTP/2 connection. The gRPC library's handler keeps the connection itself,
- * with its settings, pings and goodbyes; calls never reach it. Answers that are ready at the same
- * time go out in one write.
+ * The gRPC calls of one HTTP/2 connection. Responses that are ready at the same time go out in one
+ * write.
  */
 public final class GrpcConnection extends Http2FrameListenerDecorator {
   /** What a frame may have unless its receiver allows more. */
@@ -58,6 +57,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   private final CallEnvironment environment;
   private final Http2Connection.PropertyKey key;
   private final Deadlines deadlines;
+  private final Runnable responded;
 
   /** Calls that have something to write, in that order. */
   private final Queue<GrpcCall<?>> ready = new ConcurrentLinkedQueue<>();
@@ -74,29 +74,33 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
    */
   private boolean settingsChanged = true;
 
-  /** Since the client's last ping. */
-  private boolean hasAnswered;
-
   private GrpcConnection(
       Http2ConnectionHandler handler,
       GrpcMethods methods,
       CallEnvironment environment,
-      Clock clock) {
+      Clock clock,
+      Runnable responded) {
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.methods = methods;
     this.environment = environment;
     this.key = handler.connection().newKey();
     this.deadlines = new Deadlines(clock, this::expire);
+    this.responded = responded;
   }
 
-  /** Takes the calls of a connection that has not begun yet, before the library's own listener. */
+  /**
+   * Takes the calls of a connection that has not begun yet.
+   *
+   * @param responded is run for each response that bypasses the handler's encoder
+   */
   public static GrpcConnection install(
       Http2ConnectionHandler handler,
       GrpcMethods methods,
       CallEnvironment environment,
-      Clock clock) {
-    var calls = new GrpcConnection(handler, methods, environment, clock);
+      Clock clock,
+      Runnable responded) {
+    var calls = new GrpcConnection(handler, methods, environment, clock, responded);
     handler.decoder().frameListener(calls);
     handler
         .connection()
@@ -124,7 +128,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   private void evicted(Channel channel, Status status) {
     var context = channel.pipeline().context(handler);
     if (context == null) {
-      return; // the connection does not speak HTTP/2
+      return; // the connection is closed
     }
     forEachCall(
         call -> {
@@ -225,12 +229,16 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
             : new AnswerStreamCall<>(this, context, stream, type, known);
     stream.setProperty(key, call);
     var metadata = GrpcHeaders.metadata(headers);
-    GrpcHeaders.timeout(headers)
-        .ifPresent(nanos -> call.expiresAt(deadlines.after(context, nanos)));
+    var timeout = GrpcHeaders.timeout(headers);
+    timeout.ifPresent(nanos -> call.expiresAt(deadlines.after(context, nanos)));
+    var refusal = GrpcRefusals.of(headers);
     if (!call.admit(GrpcHeaders.keptBytes(headers, metadata))) {
       call.end(call.outOfMemory());
-    } else if (!GrpcHeaders.isPost(headers)) {
-      call.end(Status.INTERNAL.withDescription("gRPC requests must use the POST method"));
+    } else if (refusal.isPresent()) {
+      call.writeEnd(refusal.get());
+      flush(context);
+    } else if (timeout.isPresent() && timeout.getAsLong() == 0) {
+      call.expire();
     } else if (decompressor.isEmpty()) {
       call.end(GrpcHeaders.unknownEncoding(headers));
     } else {
@@ -276,15 +284,6 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
     settingsChanged = true;
     context.channel().config().setWriteBufferWaterMark(WRITE_MARKS);
     super.onSettingsRead(context, settings);
-  }
-
-  /** The library counts pings against a client; not those that follow an answer, as etcd does. */
-  @Override
-  public void onPingRead(ChannelHandlerContext context, long data) throws Http2Exception {
-    if (!hasAnswered) {
-      super.onPingRead(context, data);
-    }
-    hasAnswered = false;
   }
 
   /** Ends the calls whose deadline has passed; the earliest of those that are left. */
@@ -346,7 +345,6 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   }
 
   void flush(ChannelHandlerContext context) {
-    hasAnswered = true;
     handler.flush(context);
   }
 
@@ -380,6 +378,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
     } catch (Http2Exception e) {
       throw new IllegalStateException("failed to reduce the HTTP/2 flow-control window", e);
     }
+    responded.run();
     var sent = context.write(answer);
     sent.addListener(end);
     handler.closeStream(stream, sent);

@@ -19,11 +19,10 @@ import org.jspecify.annotations.Nullable;
 /** The headers of gRPC calls: what requests say, and how answers begin and end. */
 final class GrpcHeaders {
   private static final AsciiString ENCODING = AsciiString.cached("grpc-encoding");
-  private static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
+  static final AsciiString TIMEOUT = AsciiString.cached("grpc-timeout");
   private static final AsciiString CONTENT_TYPE = AsciiString.cached("content-type");
-  private static final AsciiString GRPC = AsciiString.cached("application/grpc");
+  static final AsciiString GRPC = AsciiString.cached("application/grpc");
   private static final AsciiString STATUS = AsciiString.cached("grpc-status");
-  private static final AsciiString POST = AsciiString.cached("POST");
   private static final Optional<Decompressor> NO_COMPRESSION = Optional.of(Codec.Identity.NONE);
   private static final AsciiString HTTP_OK = AsciiString.cached("200");
 
@@ -50,10 +49,6 @@ final class GrpcHeaders {
   };
 
   private GrpcHeaders() {}
-
-  static boolean isPost(Http2Headers headers) {
-    return POST.contentEquals(text(headers.method()));
-  }
 
   static CharSequence text(@Nullable CharSequence value) {
     return value == null ? "" : value;

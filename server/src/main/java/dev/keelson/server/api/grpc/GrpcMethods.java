@@ -45,6 +45,11 @@ public final class GrpcMethods {
     return new GrpcMethods(Map.of(), new UnknownMethods(Set.of()));
   }
 
+  /** Whether a method is served at this path. */
+  public boolean has(CharSequence path) {
+    return byPath.containsKey(AsciiString.of(path));
+  }
+
   /** What answers a call with this path; it may do so with a refusal. */
   ServerMethodDefinition<InputStream, ?> at(CharSequence path) {
     var found = byPath.get(AsciiString.of(path));

@@ -70,8 +70,9 @@ final class MessageReader {
     return body.length;
   }
 
-  boolean isCompressed() {
-    return flag != 0;
+  /** The first byte of the message: 0 if it is not compressed, 1 if it is. */
+  int format() {
+    return flag;
   }
 
   /** The message that is whole; the next one begins. */

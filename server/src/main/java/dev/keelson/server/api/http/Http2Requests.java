@@ -16,6 +16,7 @@ import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Stream;
 import io.netty.util.AsciiString;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,18 +28,26 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
 
   private final Http2ConnectionHandler handler;
   private final HttpRoutes routes;
+  private final Predicate<CharSequence> isGrpcPath;
   private final Http2Connection.PropertyKey key;
 
-  private Http2Requests(Http2ConnectionHandler handler, HttpRoutes routes) {
+  private Http2Requests(
+      Http2ConnectionHandler handler, HttpRoutes routes, Predicate<CharSequence> isGrpcPath) {
     super(handler.decoder().frameListener());
     this.handler = handler;
     this.routes = routes;
+    this.isGrpcPath = isGrpcPath;
     this.key = handler.connection().newKey();
   }
 
-  /** Takes these requests from a connection that has not begun yet, before its own listener. */
-  public static void install(Http2ConnectionHandler handler, HttpRoutes routes) {
-    var requests = new Http2Requests(handler, routes);
+  /**
+   * Takes these requests from a connection that has not begun yet, before its own listener.
+   *
+   * @param isGrpcPath requests for these paths are left to gRPC, whatever their content type
+   */
+  public static void install(
+      Http2ConnectionHandler handler, HttpRoutes routes, Predicate<CharSequence> isGrpcPath) {
+    var requests = new Http2Requests(handler, routes, isGrpcPath);
     handler.decoder().frameListener(requests);
     handler
         .connection()
@@ -91,7 +100,8 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
     @Nullable Http2Exchange exchange = stream.getProperty(key);
     if (exchange == null) {
       boolean begins = headers.method() != null; // trailers have none
-      if (!begins || (isGrpc(headers) && routes.isOpen())) {
+      boolean isCall = isGrpc(headers) || isGrpcPath.test(text(headers.path()));
+      if (!begins || (isCall && routes.isOpen())) {
         return false;
       }
       exchange = begin(context, stream, headers);

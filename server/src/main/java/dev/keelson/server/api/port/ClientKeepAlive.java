@@ -12,15 +12,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Pings a silent HTTP/2 client, and closes the socket if the client stays silent. The gRPC
- * library's own keepalive cannot be used: it resets only the calls that it serves itself, so it
- * would drop watches without informing the client. It also ignores intervals below ten seconds.
- */
+/** Pings a silent HTTP/2 client, and closes the socket if the client stays silent. */
 final class ClientKeepAlive extends Http2FrameListenerDecorator {
-  /** How long a connection may stay open after its final GOAWAY. */
-  private static final long CLOSE_TIMEOUT_MILLIS = 1_000;
-
   private static final long PING_PAYLOAD = 0x4b45454cL;
 
   private final Http2ConnectionHandler http2;
@@ -35,9 +28,6 @@ final class ClientKeepAlive extends Http2FrameListenerDecorator {
 
   /** Supervises a connection that has not started yet. */
   static void install(Http2ConnectionHandler http2, ServerConfig.Connections settings) {
-    // By default the library leaves the socket open when it has dropped the streams, for example
-    // because the member has failed.
-    http2.gracefulShutdownTimeoutMillis(CLOSE_TIMEOUT_MILLIS);
     if (settings.pingNanos() > 0) {
       http2.decoder().frameListener(new ClientKeepAlive(http2, settings));
     }

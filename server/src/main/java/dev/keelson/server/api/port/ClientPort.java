@@ -18,9 +18,6 @@ import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.SocketAddress;
 import java.util.List;
-import java.util.Optional;
-import java.util.logging.Level;
-import java.util.logging.Logger;
 
 /**
  * Where clients are served: gRPC and HTTP on the same addresses, told apart by a connection's first
@@ -32,12 +29,6 @@ public final class ClientPort implements AutoCloseable {
 
   /** Calls under way get this long to finish. */
   private static final long CLOSE_GRACE_MILLIS = 1_000;
-
-  /** The gRPC library's accounts of connections and streams that any client can end badly. */
-  private static final List<Logger> NOISE =
-      List.of(
-          Logger.getLogger("io.grpc.netty.NettyServerTransport.connections"),
-          Logger.getLogger("io.grpc.netty.NettyServerHandler"));
 
   private final PortServers servers;
   private final EventLoops loops;
@@ -59,7 +50,6 @@ public final class ClientPort implements AutoCloseable {
    */
   public static ClientPort start(ClientPortConfig config, ServiceDependencies dependencies)
       throws IOException {
-    NOISE.forEach(logger -> logger.setLevel(Level.OFF));
     var budget = config.budget();
     var failure = dependencies.failure();
     UncaughtExceptionHandler bugs = (thread, bug) -> failure.memberFailed(thread.getName(), bug);
@@ -120,24 +110,22 @@ public final class ClientPort implements AutoCloseable {
         config
             .security()
             .map(given -> new TlsHandshakes(given, config.patienceMillis(), dependencies.clock()));
+    var grpc = GrpcMethods.of(services, unknown);
     return new PortServers(
-        config.limits(),
         config.connections(),
         loops,
-        kind ->
+        serves ->
             new ClientProtocols(
+                config,
+                dependencies,
                 lanes,
                 environment,
-                kind.serves().hasGrpc() ? GrpcMethods.of(services, unknown) : GrpcMethods.none(),
-                routes.of(kind.serves()),
-                kind.tls() ? Optional.of(tls.orElseThrow()) : Optional.empty(),
-                config.patienceMillis(),
-                dependencies.joined(),
-                dependencies.clock()),
-        dependencies.clock());
+                serves.hasGrpc() ? grpc : GrpcMethods.none(),
+                routes.of(serves),
+                tls));
   }
 
-  /** Where it listens, with the ports that were taken; addresses of one kind stand together. */
+  /** Where it listens, with the ports that were taken. */
   public List<SocketAddress> addresses() {
     return servers.addresses();
   }

@@ -3,7 +3,6 @@ package dev.keelson.server.api.port;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import java.net.SocketAddress;
-import java.net.UnixDomainSocketAddress;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -28,13 +27,6 @@ public record ListenAddress(SocketAddress socket, boolean tls, Serves serves) {
 
   private static Stream<ListenAddress> of(List<MemberUrl> urls, Serves serves) {
     return urls.stream().map(url -> new ListenAddress(url.socketAddress(), url.isTls(), serves));
-  }
-
-  /** What distinguishes the connections of one listener from those of another. */
-  record Kind(boolean tls, Serves serves, boolean isFile) {}
-
-  Kind kind() {
-    return new Kind(tls, serves, socket instanceof UnixDomainSocketAddress);
   }
 
   /** What clients get there. */

@@ -1,10 +1,8 @@
 package dev.keelson.server.api.port;
 
-import io.grpc.netty.GrpcHttp2ConnectionHandler;
-import io.grpc.netty.InternalProtocolNegotiators;
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
@@ -14,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Finds out from the first bytes of a connection what it speaks, makes the pipeline for it and
@@ -35,12 +34,11 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     UNDECIDED
   }
 
-  private final GrpcHttp2ConnectionHandler grpc;
+  private final Supplier<ChannelHandler> http2;
   private final Consumer<ChannelPipeline> http1;
   private final long timeoutMillis;
   private final BooleanSupplier joined;
   private ByteBuf seen = Unpooled.EMPTY_BUFFER;
-  private Runnable passOnNegotiation = () -> {};
   private Runnable cancelTimeout = () -> {};
 
   /**
@@ -49,11 +47,11 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
    * @param joined whether gRPC may be answered yet
    */
   ProtocolSniffer(
-      GrpcHttp2ConnectionHandler grpc,
+      Supplier<ChannelHandler> http2,
       Consumer<ChannelPipeline> http1,
       long timeoutMillis,
       BooleanSupplier joined) {
-    this.grpc = grpc;
+    this.http2 = http2;
     this.http1 = http1;
     this.timeoutMillis = timeoutMillis;
     this.joined = joined;
@@ -71,14 +69,6 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     cancelTimeout.run();
     seen.release();
     seen = Unpooled.EMPTY_BUFFER;
-  }
-
-  /** What the negotiation before this one found out; the gRPC handlers wait for it. */
-  @Override
-  public void userEventTriggered(ChannelHandlerContext context, Object event) {
-    if (event instanceof ProtocolNegotiationEvent) {
-      passOnNegotiation = () -> context.fireUserEventTriggered(event);
-    }
   }
 
   @Override
@@ -100,9 +90,6 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
       case HTTP1 -> {
         var bytes = seen.retain();
         var pipeline = context.pipeline();
-        while (pipeline.last() != this) {
-          pipeline.removeLast(); // gRPC's: they wait for a negotiation that never comes
-        }
         http1.accept(pipeline);
         pipeline.remove(this);
         context.fireChannelRead(bytes);
@@ -112,11 +99,9 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
 
   /** In the place of the handler whose context it is. */
   private void speakHttp2(ChannelHandlerContext context, ByteBuf bytes) {
-    context
-        .pipeline()
-        .replace(context.handler(), null, InternalProtocolNegotiators.grpcNegotiationHandler(grpc));
-    passOnNegotiation.run();
+    context.pipeline().replace(context.handler(), null, http2.get());
     context.fireChannelRead(bytes);
+    context.fireChannelReadComplete();
   }
 
   @Override

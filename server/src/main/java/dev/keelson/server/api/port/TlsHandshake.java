@@ -2,7 +2,6 @@ package dev.keelson.server.api.port;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import io.grpc.netty.ProtocolNegotiationEvent;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -26,7 +25,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
 
   private final TlsHandshakes all;
   private final ChannelHandler next;
-  private Runnable passOnNegotiation = () -> {};
 
   TlsHandshake(TlsHandshakes all, ChannelHandler next) {
     this.all = all;
@@ -47,8 +45,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     switch (event) {
-      case ProtocolNegotiationEvent _ ->
-          passOnNegotiation = () -> context.fireUserEventTriggered(event);
       case SslHandshakeCompletionEvent done when done.isSuccess() -> succeeded(context);
       case SslHandshakeCompletionEvent done -> failed(context, done.cause());
       default -> context.fireUserEventTriggered(event);
@@ -59,7 +55,6 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
     var session = context.pipeline().get(SslHandler.class).engine().getSession();
     all.clientOf(session).attachTo(context.channel());
     context.pipeline().replace(this, null, next);
-    passOnNegotiation.run();
   }
 
   /** The connection is closed after this. */

@@ -27,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -61,13 +62,10 @@ public final class WaitingPort implements AutoCloseable {
       UncaughtExceptionHandler bugs)
       throws IOException {
     var port = new WaitingPort(EventLoops.start(1, bugs));
-    for (var address : addresses) {
+    for (var listener : Listener.of(addresses)) {
       // A Unix socket has no probe that looks there.
-      if (address.socket() instanceof InetSocketAddress socket) {
-        var bound =
-            port.bootstrap(address.tls() ? tls : Optional.empty(), reason)
-                .bind(socket)
-                .awaitUninterruptibly();
+      if (listener.socket() instanceof InetSocketAddress socket) {
+        var bound = port.bootstrap(listener, tls, reason).bind(socket).awaitUninterruptibly();
         if (!bound.isSuccess()) {
           port.close();
           throw new IOException(
@@ -79,7 +77,8 @@ public final class WaitingPort implements AutoCloseable {
     return port;
   }
 
-  private ServerBootstrap bootstrap(Optional<PortSecurity> tls, Supplier<String> reason) {
+  private ServerBootstrap bootstrap(
+      Listener listener, Optional<PortSecurity> tls, Supplier<String> reason) {
     return new ServerBootstrap()
         .group(loops.group())
         .channel(loops.channelType())
@@ -87,20 +86,22 @@ public final class WaitingPort implements AutoCloseable {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel channel) {
-                ConnectionMeter.install(channel, admission, tls.isPresent());
-                tls.ifPresent(
-                    security ->
-                        channel
-                            .pipeline()
-                            .addLast(security.contexts().get().newHandler(channel.alloc())));
-                channel
-                    .pipeline()
-                    .addLast(
-                        new ReadTimeoutHandler(PATIENCE_SECONDS),
-                        HttpHeads.codec(),
-                        new Answer(reason));
+                ConnectionMeter.install(channel, admission, listener.tls());
+                TlsDetector.whenKnown(
+                    channel,
+                    listener,
+                    TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS),
+                    encrypted -> serve(channel, encrypted ? tls : Optional.empty(), reason));
               }
             });
+  }
+
+  private static void serve(Channel channel, Optional<PortSecurity> tls, Supplier<String> reason) {
+    var pipeline = channel.pipeline();
+    tls.ifPresent(
+        security -> pipeline.addLast(security.contexts().get().newHandler(channel.alloc())));
+    pipeline.addLast(
+        new ReadTimeoutHandler(PATIENCE_SECONDS), HttpHeads.codec(), new Answer(reason));
   }
 
   @Override

@@ -139,7 +139,7 @@ public final class StreamPort implements AutoCloseable {
       implements InternalProtocolNegotiator.ProtocolNegotiator {
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
-      var calls = GrpcConnection.install(grpc, methods, environment, new SystemClock());
+      var calls = GrpcConnection.install(grpc, methods, environment, new SystemClock(), () -> {});
       return new ChannelInboundHandlerAdapter() {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {

@@ -24,6 +24,7 @@ import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.HttpPolicy;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
@@ -109,7 +110,7 @@ public final class TestPort implements AutoCloseable {
       long patienceMillis,
       AuthDependencies auth,
       CallDecorator decorator) {
-    config =
+    this(
         new ClientPortConfig(
             addresses,
             security,
@@ -122,7 +123,12 @@ public final class TestPort implements AutoCloseable {
             StreamTiming.DEFAULT,
             http,
             patienceMillis,
-            decorator);
+            decorator),
+        auth);
+  }
+
+  private TestPort(ClientPortConfig config, AuthDependencies auth) {
+    this.config = config;
     dependencies = dependencies(auth);
     try {
       port = ClientPort.start(config, dependencies);
@@ -193,6 +199,12 @@ public final class TestPort implements AutoCloseable {
   public static ListenAddress listener(boolean tls, ListenAddress.Serves serves) {
     return new ListenAddress(
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), tls, serves);
+  }
+
+  static TestPort startWithMaxStreams(int streams) throws ConfigException {
+    var settings = ServerConfig.of("--max-concurrent-streams=" + streams);
+    return new TestPort(
+        ClientPortConfig.of(PLAIN, Optional.empty(), settings), TestAccess.dependencies());
   }
 
   static TestPort startWithSniffTimeout(long millis) {
