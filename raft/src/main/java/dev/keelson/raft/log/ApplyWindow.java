@@ -13,6 +13,9 @@ import java.util.List;
 public final class ApplyWindow {
   private record Batch(long lastIndex, long bytes) {}
 
+  /** Applying an entry takes several times its size, so nothing waits behind one this large. */
+  private static final long LARGE_BATCH_BYTES = 16L << 20;
+
   private final long maxBytes;
   private final ArrayDeque<Batch> outstanding = new ArrayDeque<>();
   private long outstandingBytes;
@@ -44,7 +47,7 @@ public final class ApplyWindow {
   /** The entries to apply now; may be none. One batch a step, so that no step reads for long. */
   public List<Entry> take(RaftLog log) {
     long end = Math.min(log.commit(), log.durableIndex());
-    if (handedIndex >= end || (outstandingBytes >= maxBytes && !outstanding.isEmpty())) {
+    if (handedIndex >= end || isFull()) {
       return List.of();
     }
     long limit = Math.min(maxBytes - outstandingBytes, Math.max(1, maxBytes / 16));
@@ -62,6 +65,11 @@ public final class ApplyWindow {
     outstanding.addLast(new Batch(handedIndex, bytes));
     outstandingBytes += bytes;
     return entries;
+  }
+
+  private boolean isFull() {
+    return !outstanding.isEmpty()
+        && (outstandingBytes >= maxBytes || outstanding.getLast().bytes() > LARGE_BATCH_BYTES);
   }
 
   /** The state machine was replaced by that of a snapshot. */

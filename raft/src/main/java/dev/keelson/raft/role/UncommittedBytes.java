@@ -16,11 +16,12 @@ final class UncommittedBytes {
 
   /**
    * Whether a proposal fits beside the uncommitted bytes and the proposals accepted just before it.
-   * One that is larger than the whole bound is accepted when nothing else is uncommitted.
+   * One that is larger than the whole bound is accepted when almost nothing else is uncommitted: a
+   * busy leader always has a little.
    */
   boolean hasRoomFor(long acceptedBytes, long proposalBytes) {
     long before = bytes + acceptedBytes;
-    return before == 0 || before + proposalBytes <= maxBytes;
+    return proposalBytes > maxBytes ? before <= maxBytes / 64 : before + proposalBytes <= maxBytes;
   }
 
   void appended(long lastIndex, long more) {

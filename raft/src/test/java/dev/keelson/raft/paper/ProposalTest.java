@@ -184,6 +184,34 @@ class ProposalTest {
 
   @Test
   @Tag("MEM-bound")
+  void proposalLargerThanTheBoundIsNotStarvedBySmallOnes() {
+    var leader = ScriptedMember.of(TINY, ScriptedMember.votersTo(3)).inOffice();
+
+    leader.step(new Input.Propose(List.of(new Proposal(7, true, Bytes.wrap(new byte[1])))));
+    leader.step(new Input.Propose(List.of(new Proposal(8, true, Bytes.wrap(new byte[500])))));
+
+    assertThat(leader.takeAnswers()).isEmpty();
+  }
+
+  @Test
+  @Tag("MEM-bound")
+  void forwardedProposalsAreSplitLikeAppends() {
+    var follower = ScriptedMember.of(TINY, ScriptedMember.votersTo(3));
+    follower.hearFrom(2, 1);
+    follower.persist();
+    var small = new Proposal(7, true, Bytes.EMPTY);
+    var alsoSmall = new Proposal(8, true, Bytes.EMPTY);
+    var large = new Proposal(9, true, Bytes.wrap(new byte[500]));
+
+    follower.step(new Input.Propose(List.of(small, alsoSmall, large)));
+
+    assertThat(follower.takeSent(Message.ForwardProposals.class))
+        .extracting(Message.ForwardProposals::proposals)
+        .containsExactly(List.of(small, alsoSmall), List.of(large));
+  }
+
+  @Test
+  @Tag("MEM-bound")
   void appendsOnTheirWayToAFollowerAreBoundedAndGoOnAsItAnswers() {
     var leader = ScriptedMember.of(TINY, ScriptedMember.votersTo(3)).inOffice();
     for (long id = 7; id < 12; id++) {

@@ -23,7 +23,6 @@ final class ConfigBuilder {
   private static final int MAX_ELECTION_MILLIS = 50_000;
   private static final int HEARTBEATS_PER_ELECTION = 5;
   // Messages between members, and all requests in progress on one, are bounded to 64 MiB.
-  private static final long MAX_REQUEST_BYTES = 32 * MEBIBYTE;
   // The most hours that 64 bits of nanoseconds hold.
   private static final long MAX_HOURS = 2_562_047;
   private static final Pattern NAME = Pattern.compile("[^\\s,=/\\\\]{1,255}");
@@ -32,6 +31,7 @@ final class ConfigBuilder {
   private final TypedSettings typed;
   private final AddressBuilder addresses;
   private final TlsBuilder tls;
+  private List<String> limitWarnings = List.of();
 
   ConfigBuilder(Settings settings) {
     this.settings = settings;
@@ -42,7 +42,9 @@ final class ConfigBuilder {
 
   /** Warnings about the configuration that was built, one line each. */
   List<String> warnings() {
-    return Stream.concat(addresses.warnings().stream(), tls.warnings().stream()).toList();
+    return Stream.of(addresses.warnings(), tls.warnings(), limitWarnings)
+        .flatMap(List::stream)
+        .toList();
   }
 
   ServerConfig build() throws ConfigException {
@@ -148,10 +150,12 @@ final class ConfigBuilder {
   }
 
   private ServerConfig.Limits limits() throws ConfigException {
+    var requestSize = RequestSize.of(settings, typed);
+    limitWarnings = requestSize.warnings();
     long quota = typed.bytes(Flag.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
     return new ServerConfig.Limits(
         quota,
-        (int) typed.bytes(Flag.MAX_REQUEST_BYTES, 1, MAX_REQUEST_BYTES),
+        requestSize.bytes(),
         (int) typed.number(Flag.MAX_TXN_OPS, 1, Integer.MAX_VALUE),
         // etcd's own default, 2^32 - 1, means no limit.
         (int)

@@ -186,7 +186,7 @@ public enum Flag {
       Section.LIMITS,
       "max-request-bytes",
       "1572864",
-      "maximum size of a client request in bytes; at most 32MiB"),
+      "maximum size of a client request in bytes; the heap also limits it, to 1/10 of its size"),
   MAX_TXN_OPS(Section.LIMITS, "max-txn-ops", "128", "maximum operations in one transaction branch"),
   // Not etcd's four thousand million: every stream costs memory (MEM-bound).
   MAX_CONCURRENT_STREAMS(

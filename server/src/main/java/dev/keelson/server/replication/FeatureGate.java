@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 public final class FeatureGate implements Replica {
   private static final FeatureLevel LARGE = FeatureLevel.LARGE_REQUESTS;
 
+  /** Every heap that a member runs with has room for this, so ordinary commands skip the check. */
+  private static final int ALWAYS_FITS_BYTES = 2 << 20;
+
   private final Replica replica;
   private final Supplier<Capabilities> usable;
 
@@ -40,13 +43,12 @@ public final class FeatureGate implements Replica {
 
   @Override
   public void propose(Command command, Completion<ApplyResult> completion) {
-    boolean needsLevel =
-        command.getSerializedSize() > Features.BASE_COMMAND_BYTES
-            || (largeLease != 0 && leaseOf(command) == largeLease);
-    if (needsLevel && isUsable(command)) {
-      replica.propose(LARGE.mark(command), completion);
-    } else if (command.getSerializedSize() > Features.BASE_COMMAND_BYTES) {
+    int bytes = command.getSerializedSize();
+    if (bytes > ALWAYS_FITS_BYTES && bytes > Features.maxCommandBytes(usable.get())) {
       completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_EXCEEDS_HEAP));
+    } else if (bytes > Features.BASE_COMMAND_BYTES
+        || (largeLease != 0 && leaseOf(command) == largeLease && hasLevel())) {
+      replica.propose(LARGE.mark(command), completion);
     } else {
       replica.propose(command, new FirstAttempt(command, completion));
     }
@@ -66,7 +68,7 @@ public final class FeatureGate implements Replica {
     public void complete(Outcome<ApplyResult> outcome) {
       if (outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.Refused(var error))
           && error == EtcdError.TOO_MANY_CHANGES
-          && isUsable(command)) {
+          && hasLevel()) {
         largeLease = leaseOf(command);
         replica.propose(LARGE.mark(command), caller);
       } else {
@@ -80,10 +82,8 @@ public final class FeatureGate implements Replica {
     }
   }
 
-  private boolean isUsable(Command command) {
-    var common = usable.get();
-    return common.getFeatureLevel() >= LARGE.number()
-        && command.getSerializedSize() <= Features.maxCommandBytes(common);
+  private boolean hasLevel() {
+    return usable.get().getFeatureLevel() >= LARGE.number();
   }
 
   /** The first lease that the command attaches a key to; 0 if there is none. */

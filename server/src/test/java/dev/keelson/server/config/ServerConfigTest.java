@@ -113,13 +113,9 @@ class ServerConfigTest {
       --snapshot-catchup-entries=-1
         => must be 0 or more
       --max-request-bytes=0
-        => --max-request-bytes=0: must be from 1 to 33554432
-      --max-request-bytes=33554433
-        => --max-request-bytes=33554433: must be from 1 to 33554432
-      --max-request-bytes=64MiB
-        => --max-request-bytes=64MiB: must be from 1 to 33554432
+        => --max-request-bytes=0: must be 1 or more
       --max-request-bytes=-5
-        => --max-request-bytes=-5: must be from 1 to
+        => --max-request-bytes=-5: must be 1 or more
       --max-txn-ops=0
         => --max-txn-ops=0: must be from 1
       --watch-progress-notify-interval=99ms

@@ -75,8 +75,8 @@ class SpellingsTest {
         "snapshot-count | 10k | must be an integer, 1 or more",
         "quota-backend-bytes | 8G | must be a number of bytes, such as 1048576, 64MiB or 8GiB",
         "quota-backend-bytes | 1.5 | must be a number of bytes, such as 1048576, 64MiB or 8GiB",
-        "max-request-bytes | 2M | must be a number of bytes, such as 1048576, 64MiB or 8GiB, from 1"
-            + " to 33554432",
+        "max-request-bytes | 2M | must be a number of bytes, such as 1048576, 64MiB or 8GiB, 1 or"
+            + " more",
         "log-level | loud | must be 'debug', 'info', 'warn' or 'error'"
       })
   void whatIsNoSuchValueIsRefusedWithAllThatIsAllowed(String name, String value, String reason) {

@@ -23,8 +23,8 @@ public enum EtcdError {
   /** The request is within --max-request-bytes, but a member could not handle it. */
   REQUEST_EXCEEDS_HEAP(
       StatusCode.INVALID_ARGUMENT,
-      "etcdserver: request is too large for this cluster, the limit is 1/8 of the smallest member's"
-          + " heap (at most 255 MiB), or 32 MiB until all members are upgraded"),
+      "etcdserver: request is too large for this cluster, the limit is 1/10 of the smallest"
+          + " member's heap (at most 128 MiB), or 32 MiB until all members are upgraded"),
   ANSWER_TOO_LARGE(
       StatusCode.RESOURCE_EXHAUSTED,
       "etcdserver: answer is too large for this member, ask for fewer keys at once"),

@@ -78,10 +78,12 @@ public record CallBudget(
   public static CallBudget fitting(long heapBytes, long requestBytes) {
     // The default share from a heap of 480 MiB on, and proportionally less below.
     long least = Math.clamp(heapBytes * 2 / 15, 4L << 20, DEFAULT.maxInboundBytes);
+    // The largest request must fit, with the objects that it is parsed into.
+    long most = Math.max(DEFAULT.maxInboundBytes, requestBytes + requestBytes / 16);
     return new CallBudget(
         Math.clamp(heapBytes - RESERVED_HEAP_BYTES, heapBytes / 2, heapBytes / 3 * 2),
         DEFAULT.maxCalls,
-        Math.clamp(2 * requestBytes, least, DEFAULT.maxInboundBytes),
+        Math.clamp(2 * requestBytes, least, most),
         heapBytes / 3,
         DEFAULT.maxQueuedRangeReads,
         DEFAULT.roomPatienceMillis);

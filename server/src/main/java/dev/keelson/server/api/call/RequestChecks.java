@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.cluster.version.Features;
 import java.util.Optional;
 
 /** What can be said against a request by looking at it alone, first fault first (P7). */
@@ -12,7 +13,11 @@ public final class RequestChecks {
 
   /** P1, in the words of etcd's gRPC library. */
   public static String messageTooLarge(long bytes, int maxBytes) {
-    return "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")";
+    String text = "grpc: received message larger than max (" + bytes + " vs. " + maxBytes + ")";
+    int heapLimit = Features.OWN.getMaxCommandBytes();
+    return maxBytes < heapLimit
+        ? text
+        : "%s: the limit is %d bytes, %s".formatted(text, heapLimit, Features.HEAP_LIMIT);
   }
 
   /** R5: a key is needed; R15: so is an order that exists. */

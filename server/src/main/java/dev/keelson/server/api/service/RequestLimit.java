@@ -3,6 +3,7 @@ package dev.keelson.server.api.service;
 import com.google.protobuf.CodedOutputStream;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.cluster.version.Features;
 import java.util.Optional;
 
 /** How large a client's command may be, as it stands in the log (Z10). */
@@ -12,8 +13,11 @@ record RequestLimit(int maxBytes) {
       CodedOutputStream.computeFixed64Size(Command.REQUEST_ID_FIELD_NUMBER, 1);
 
   Optional<EtcdError> refusal(Command command) {
-    return command.getSerializedSize() + REQUEST_ID_BYTES > maxBytes
-        ? Optional.of(EtcdError.REQUEST_TOO_LARGE)
-        : Optional.empty();
+    if (command.getSerializedSize() + REQUEST_ID_BYTES <= maxBytes) {
+      return Optional.empty();
+    }
+    boolean limitedByHeap = maxBytes >= Features.OWN.getMaxCommandBytes();
+    return Optional.of(
+        limitedByHeap ? EtcdError.REQUEST_EXCEEDS_HEAP : EtcdError.REQUEST_TOO_LARGE);
   }
 }

@@ -20,11 +20,17 @@ public record Features(Capabilities agreed, int usedLevel) {
   /** The largest command at the base level: the releases' highest --max-request-bytes. */
   public static final int BASE_COMMAND_BYTES = 32 << 20;
 
-  /** The largest command with any heap: a WAL record holds 256 MiB. */
-  public static final int MAX_COMMAND_BYTES = 255 << 20;
+  /**
+   * The largest command with any heap: a leader holds a frame of it for each peer, outside the
+   * heap.
+   */
+  public static final int MAX_COMMAND_BYTES = 128 << 20;
 
   /** A command is in the heap several times on its way through the WAL into the store. */
-  public static final int HEAP_PER_COMMAND_BYTE = 8;
+  private static final int HEAP_PER_COMMAND_BYTE = 10;
+
+  /** Describes the limit that {@link #forHeap} calculates, for messages. */
+  public static final String HEAP_LIMIT = "which is 1/10 of the member's heap (at most 128 MiB)";
 
   /** The capabilities of this process. */
   public static final Capabilities OWN = forHeap(Runtime.getRuntime().maxMemory());

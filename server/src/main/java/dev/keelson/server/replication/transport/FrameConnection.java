@@ -27,6 +27,12 @@ final class FrameConnection extends ByteToMessageDecoder {
   /** Enough for a handshake: an unknown caller cannot make this member hold more. */
   static final int HANDSHAKE_FRAME_BYTES = 4096;
 
+  /** Netty reports progress for each buffer, so a large frame is written in slices. */
+  private static final int SLICE_BYTES = 2 << 20;
+
+  /** The last read of a frame may bring this much of the following ones. */
+  private static final int READ_BYTES = 128 << 10;
+
   private final Channel channel;
   private final FrameHandler handler;
   private int maxFrameBytes = HANDSHAKE_FRAME_BYTES;
@@ -71,6 +77,9 @@ final class FrameConnection extends ByteToMessageDecoder {
   /** Takes the buffer over; it leaves with the next flush. */
   void write(ByteBuf frames) {
     if (open) {
+      while (frames.readableBytes() > SLICE_BYTES) {
+        var _ = channel.write(frames.readRetainedSlice(SLICE_BYTES), channel.voidPromise());
+      }
       var _ = channel.write(frames, channel.voidPromise()); // a failure ends the connection
     } else {
       frames.release();
@@ -155,9 +164,20 @@ final class FrameConnection extends ByteToMessageDecoder {
         throw new FrameException(Frames.describeBadLength(in, length, maxFrameBytes));
       }
       if (in.readableBytes() < Frames.HEADER_BYTES + length) {
+        if (length > SLICE_BYTES) {
+          awaitRest(in, Frames.HEADER_BYTES + length - in.readableBytes());
+        }
         return;
       }
       readFrame(in, length);
+    }
+  }
+
+  /** A large frame may take longer than the silence limit, and must not be copied as it grows. */
+  private void awaitRest(ByteBuf in, int missingBytes) {
+    heard = true;
+    if (in.writableBytes() < missingBytes && in.refCnt() == 1) {
+      var _ = in.ensureWritable(missingBytes + READ_BYTES, false);
     }
   }
 

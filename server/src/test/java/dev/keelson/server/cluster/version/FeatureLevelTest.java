@@ -3,10 +3,12 @@ package dev.keelson.server.cluster.version;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
+import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.replication.FeatureGate;
@@ -299,6 +301,24 @@ class FeatureLevelTest {
     assertThat(undecided.usable(NEW, List.of())).isEqualTo(NEW);
     assertThat(undecided.usable(NEW, List.of(Optional.of(NEW)))).isEqualTo(NEW);
     assertThat(undecided.usable(NEW, List.of(Optional.empty()))).isEqualTo(Features.BASE);
+  }
+
+  @Test
+  void aLargeCommandNeedsTheLevelAndRoomInEveryHeap() {
+    var cluster = new Cluster(1, UnaryOperator.identity());
+    cluster.members.forEach(member -> member.isNew = true);
+    cluster.wasUpgraded = true;
+    var value = UnsafeByteOperations.unsafeWrap(new byte[33 << 20]);
+    var put = Command.newBuilder().setPut(PutRequest.newBuilder().setValue(value)).build();
+    var outcomes = new ArrayList<Outcome<ApplyResult>>();
+
+    for (var usable : List.of(Features.BASE, Features.forHeap(256 << 20), NEW)) {
+      new FeatureGate(cluster.members.getFirst(), () -> usable).propose(put, outcomes::add);
+    }
+
+    var refused = new Outcome.Failure<ApplyResult>(EtcdError.REQUEST_EXCEEDS_HEAP);
+    assertThat(outcomes).containsExactly(refused, refused);
+    assertThat(cluster.underWay).map(entry -> entry.stored.getFeatureLevel()).containsExactly(1);
   }
 
   @Test

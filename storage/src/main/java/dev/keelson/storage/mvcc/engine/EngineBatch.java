@@ -26,7 +26,7 @@ public final class EngineBatch {
   private static final int MAX_LENGTH_BYTES = 5;
 
   /** The records before those in the buffer. */
-  private final List<byte[]> pieces = new ArrayList<>();
+  private final List<Piece> pieces = new ArrayList<>();
 
   private int piecesBytes;
   private byte[] buffer;
@@ -46,6 +46,13 @@ public final class EngineBatch {
   /** Visits the writes in order. */
   public interface Visitor {
     void put(Family family, byte[] key, byte[] value);
+
+    /** Replaces {@link #put} for a value of several MiB, which is passed without a copy. */
+    default void putLarge(Family family, byte[] key, ByteBuffer value) {
+      var copy = new byte[value.remaining()];
+      value.get(copy);
+      put(family, key, copy);
+    }
 
     void delete(Family family, byte[] key);
   }
@@ -108,7 +115,7 @@ public final class EngineBatch {
 
   /** Whether {@link #serialized} would be a copy that a small heap may have no room for. */
   boolean isLarge() {
-    return !pieces.isEmpty();
+    return sizeBytes() > PIECE_BYTES;
   }
 
   public void clear() {
@@ -125,7 +132,7 @@ public final class EngineBatch {
   byte[] serialized() {
     var copy = ByteBuffer.allocate(sizeBytes()).order(ByteOrder.LITTLE_ENDIAN);
     copy.putLong(0).putInt(count);
-    pieces.forEach(copy::put);
+    pieces.forEach(piece -> copy.put(piece.array, HEADER_BYTES, piece.end - HEADER_BYTES));
     return copy.put(buffer, HEADER_BYTES, size - HEADER_BYTES).array();
   }
 
@@ -141,7 +148,7 @@ public final class EngineBatch {
 
   /** Shows every write, in order. */
   public void forEach(Visitor visitor) {
-    pieces.forEach(piece -> visit(new Cursor(piece, 0), piece.length, visitor));
+    pieces.forEach(piece -> visit(new Cursor(piece.array, HEADER_BYTES), piece.end, visitor));
     visit(new Cursor(buffer, HEADER_BYTES), size, visitor);
   }
 
@@ -150,11 +157,16 @@ public final class EngineBatch {
       byte tag = cursor.next();
       boolean named = tag == TAG_FAMILY_PUT || tag == TAG_FAMILY_DELETE;
       Family family = named ? Family.byNumber().get(cursor.next()) : Family.META;
-      byte[] key = cursor.bytes();
-      if (tag == TAG_PUT || tag == TAG_FAMILY_PUT) {
-        visitor.put(family, key, cursor.bytes());
-      } else {
+      byte[] key = cursor.bytes(cursor.length());
+      if (tag == TAG_DELETE || tag == TAG_FAMILY_DELETE) {
         visitor.delete(family, key);
+        continue;
+      }
+      int length = cursor.length();
+      if (length > PIECE_BYTES) {
+        visitor.putLarge(family, key, cursor.view(length));
+      } else {
+        visitor.put(family, key, cursor.bytes(length));
       }
     }
   }
@@ -184,13 +196,25 @@ public final class EngineBatch {
     long total = (long) sizeBytes() + added;
     Invariant.check(total <= MAX_BYTES, "a batch of %d bytes exceeds the size limit", total);
     if (size + added > PIECE_BYTES && size > HEADER_BYTES) {
-      pieces.add(Arrays.copyOfRange(buffer, HEADER_BYTES, size));
+      pieces.add(new Piece(buffer, size));
+      buffer = new byte[Math.min(buffer.length, PIECE_BYTES)];
       piecesBytes += size - HEADER_BYTES;
       size = HEADER_BYTES;
     }
     if (size + added > buffer.length) {
       int doubled = (int) Math.min(2L * buffer.length, PIECE_BYTES);
       buffer = Arrays.copyOf(buffer, Math.max(size + added, doubled));
+    }
+  }
+
+  /** A former buffer, which is kept instead of copied. */
+  private static final class Piece {
+    final byte[] array;
+    final int end;
+
+    Piece(byte[] array, int end) {
+      this.array = array;
+      this.end = end;
     }
   }
 
@@ -207,17 +231,25 @@ public final class EngineBatch {
       return source[at++];
     }
 
-    byte[] bytes() {
+    int length() {
       int length = 0;
       for (int shift = 0; ; shift += 7) {
         byte part = next();
         length |= (part & 0x7f) << shift;
         if (part >= 0) {
-          break;
+          return length;
         }
       }
+    }
+
+    byte[] bytes(int length) {
       at += length;
       return Arrays.copyOfRange(source, at - length, at);
+    }
+
+    ByteBuffer view(int length) {
+      at += length;
+      return ByteBuffer.wrap(source, at - length, length);
     }
   }
 }

@@ -2,9 +2,14 @@ package dev.keelson.system.processes;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.DowngradeRequest;
+import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
@@ -21,6 +26,9 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class RollingUpgradeTest {
   private static final long WRITES_BETWEEN = 200;
+
+  /** With names of 1 MiB, they exceed the 8 MiB that the releases delete in one request. */
+  private static final int LONG_KEYS = 9;
 
   /**
    * On a busy machine a transfer of leadership takes time: the test only demands that no write
@@ -106,6 +114,72 @@ class RollingUpgradeTest {
           }
         },
         PATIENT);
+  }
+
+  /** Includes the steps of docs/operate/upgrade.md for a cluster that has used the level. */
+  @Test
+  @Tag("extended")
+  @Tag("UP-level")
+  void aLargeDeleteWorksOnlyWhileAllMembersAreUpgraded() {
+    var released = ReleasedProgram.LATEST.program();
+    assumeTrue(released.isPresent(), "the clone lacks the released commit");
+    Clusters.with(
+        released.get(),
+        3,
+        cluster -> {
+          var last = cluster.member(2);
+          putLongKeys(last);
+          replace(cluster.member(0), Programs.underTest());
+          replace(cluster.member(1), Programs.underTest());
+          assertAllRefuseTheDelete(cluster);
+
+          replace(last, Programs.underTest());
+          cluster.members().forEach(member -> member.awaitLine("feature level set to 1"));
+          assertThat(deleteLongKeys(last)).isEqualTo(LONG_KEYS);
+          StoreCheck.hashesAgree(cluster);
+
+          last.stop();
+          last.become(released.get());
+          last.start();
+          last.awaitLine("the cluster uses feature level 1");
+          replace(last, Programs.underTest());
+
+          goBack(cluster);
+          replace(last, released.get());
+          putLongKeys(last);
+          assertAllRefuseTheDelete(cluster);
+        },
+        Clusters.PATIENT);
+  }
+
+  private static void assertAllRefuseTheDelete(ProcessCluster cluster) {
+    for (MemberProcess member : cluster.members()) {
+      assertThatThrownBy(() -> deleteLongKeys(member)).hasMessageContaining("too many changes");
+    }
+    StoreCheck.hashesAgree(cluster);
+  }
+
+  private static void putLongKeys(MemberProcess member) {
+    try (var store = Store.connect(member.endpoint())) {
+      for (int i = 0; i < LONG_KEYS; i++) {
+        var key = ByteString.copyFromUtf8("long/" + i + "x".repeat(1 << 20));
+        var _ = Clusters.answered(() -> store.put(PutRequest.newBuilder().setKey(key)));
+      }
+    }
+  }
+
+  private static long deleteLongKeys(MemberProcess member) {
+    var delete =
+        DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("long/"))
+            .setRangeEnd(ByteString.copyFromUtf8("long0"));
+    try (var store = Store.connect(member.endpoint())) {
+      return Clusters.answered(() -> store.delete(delete)).getDeleted();
+    }
+  }
+
+  private static void replace(MemberProcess member, Program next) {
+    replace(member, next, member.spec().dataDir());
   }
 
   private static void replace(MemberProcess member, Program next, Path dataDir) {
