@@ -50,7 +50,10 @@ record PeerAddresses(MemberLookup lookup) {
         return new Likeness.Same();
       }
       var candidate = PeerUrl.parse(other);
-      if (url.isEmpty() || candidate.isEmpty() || url.get().port() != candidate.get().port()) {
+      if (url.isEmpty()
+          || candidate.isEmpty()
+          || url.get().isSocketFile()
+          || url.get().port() != candidate.get().port()) {
         continue;
       }
       Set<String> here = lookup.addresses(url.get().host());

@@ -8,18 +8,28 @@ import java.util.regex.Pattern;
  * Where a member's peer port is.
  *
  * @param isSecure whether it speaks TLS
- * @param host a name, an IPv4 address, or an IPv6 address without its brackets
+ * @param host a name, an IPv4 address, or an IPv6 address without its brackets; or the path of a
+ *     Unix socket
+ * @param port {@link #NO_PORT} for a Unix socket
  */
 public record PeerUrl(boolean isSecure, String host, int port) {
   private static final int MAX_PORT = 65535;
+  private static final int NO_PORT = -1;
+
+  /** As in etcd, {@code unix://name:1} is the file {@code name:1} in the working directory. */
+  private static final Pattern SOCKET_FILE = Pattern.compile("unix://([^\\p{Cntrl},]{1,107})");
 
   /** Not by {@link java.net.URI}: it knows no host with an underscore, and containers have them. */
   private static final Pattern FORM =
       Pattern.compile(
           "(?i)http(s)?://(?:\\[([0-9a-f:.]+(?:%\\w+)?)]|([a-z0-9_][a-z0-9_.-]*)):(\\d{1,5})");
 
-  /** Empty if the text is not {@code http://host:port}, or https. */
+  /** Empty if the text is not {@code http://host:port}, https, or {@code unix://path}. */
   public static Optional<PeerUrl> parse(String text) {
+    var file = SOCKET_FILE.matcher(text);
+    if (file.matches()) {
+      return Optional.of(new PeerUrl(false, file.group(1), NO_PORT));
+    }
     var matcher = FORM.matcher(text);
     if (!matcher.matches()) {
       return Optional.empty();
@@ -29,6 +39,11 @@ public record PeerUrl(boolean isSecure, String host, int port) {
     return port > MAX_PORT
         ? Optional.empty()
         : Optional.of(new PeerUrl(matcher.group(1) != null, host, port));
+  }
+
+  /** Whether {@link #host} is the path of a Unix socket. */
+  public boolean isSocketFile() {
+    return port == NO_PORT;
   }
 
   /** Whether the text is an https URL. */
@@ -43,6 +58,6 @@ public record PeerUrl(boolean isSecure, String host, int port) {
 
   @Override
   public String toString() {
-    return (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
+    return isSocketFile() ? host : (host.indexOf(':') < 0 ? host : "[" + host + "]") + ":" + port;
   }
 }

@@ -1,10 +1,13 @@
 package dev.keelson.server.config;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Builds the addresses of a member and of the initial cluster from settings. */
@@ -16,15 +19,16 @@ final class AddressBuilder {
           Flag.LISTEN_CLIENT_HTTP_URLS,
           Flag.LISTEN_METRICS_URLS);
 
-  /** Where a socket may be a file, as its clients are on this machine. */
-  private static final Set<Flag> OF_CLIENTS =
-      Set.of(Flag.LISTEN_CLIENT_URLS, Flag.ADVERTISE_CLIENT_URLS);
+  private static final Set<Flag> OF_PEERS =
+      Set.of(Flag.LISTEN_PEER_URLS, Flag.INITIAL_ADVERTISE_PEER_URLS);
 
+  private final Dialect dialect;
   private final TypedSettings typed;
   private final Settings settings;
   private final Set<String> warnings = new LinkedHashSet<>();
 
-  AddressBuilder(TypedSettings typed) {
+  AddressBuilder(Dialect dialect, TypedSettings typed) {
+    this.dialect = dialect;
     this.typed = typed;
     this.settings = typed.settings();
   }
@@ -124,7 +128,10 @@ final class AddressBuilder {
 
   private void requireReachable(Flag flag, MemberUrl url) throws ConfigException {
     if (url.port() == 0 && !url.isSocketFile()) {
-      throw settings.refuse(flag, url + " has port 0, which cannot be advertised");
+      if (dialect == Dialect.KEELSON) {
+        throw settings.refuse(flag, url + " has port 0, which cannot be advertised");
+      }
+      warnings.add("--%s: nobody can connect to port 0 of %s".formatted(flag.flagName(), url));
     }
     if (url.isWildcard()) {
       warnings.add(
@@ -148,28 +155,28 @@ final class AddressBuilder {
     } catch (ConfigException e) {
       throw settings.refuse(flag, "'" + text + "' " + e.line());
     }
-    if (url.isSocketFile() && !OF_CLIENTS.contains(flag)) {
-      throw settings.refuse(
-          flag, "'" + text + "' is a Unix socket, which is supported only for client URLs");
+    if (OF_PEERS.contains(flag) && url.isSocketFile() && url.isTls()) {
+      throw settings.refuse(flag, "'" + text + "' " + InitialMembers.NO_TLS_SOCKET);
     }
     return url;
   }
 
-  ServerConfig.InitialCluster initialCluster(String name, List<MemberUrl> advertised)
-      throws ConfigException {
-    var members = members(name, advertised);
-    var own = members.get(name);
-    if (own == null) {
-      throw settings.refuse(
-          Flag.INITIAL_CLUSTER,
-          "does not include this member (--name=%s); it lists %s"
-              .formatted(name, String.join(", ", members.keySet())));
-    }
-    if (!mayBeOnePlace(own, advertised) || !mayBeOnePlace(advertised, own)) {
-      throw settings.refuse(
-          Flag.INITIAL_CLUSTER,
-          "lists member %s with the peer URLs %s, but --initial-advertise-peer-urls is %s"
-              .formatted(name, own, advertised));
+  /**
+   * The initial cluster.
+   *
+   * @param hasData whether the member has data, so that the list need not match it any more
+   */
+  ServerConfig.InitialCluster initialCluster(
+      String name, List<MemberUrl> advertised, boolean hasData) throws ConfigException {
+    var members = new LinkedHashMap<>(members(name, advertised));
+    var mismatch = mismatch(members, name, advertised);
+    if (mismatch.isPresent()) {
+      if (!hasData) {
+        throw settings.refuse(Flag.INITIAL_CLUSTER, mismatch.get());
+      }
+      warnings.add("ignored because this member has data: --initial-cluster " + mismatch.get());
+      members.values().removeIf(urls -> !Collections.disjoint(urls, advertised));
+      members.put(name, advertised);
     }
     var state =
         switch (typed.word(Flag.INITIAL_CLUSTER_STATE)) {
@@ -183,6 +190,21 @@ final class AddressBuilder {
         state,
         settings.text(Flag.INITIAL_CLUSTER_TOKEN),
         new DiscoveryBuilder(typed).discovery());
+  }
+
+  private static Optional<String> mismatch(
+      Map<String, List<MemberUrl>> members, String name, List<MemberUrl> advertised) {
+    var own = members.get(name);
+    if (own == null) {
+      return Optional.of(
+          "does not include this member (--name=%s); it lists %s"
+              .formatted(name, String.join(", ", members.keySet())));
+    }
+    return mayBeOnePlace(own, advertised) && mayBeOnePlace(advertised, own)
+        ? Optional.empty()
+        : Optional.of(
+            "lists member %s with the peer URLs %s, but --initial-advertise-peer-urls is %s"
+                .formatted(name, own, advertised));
   }
 
   /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -24,19 +25,29 @@ final class ConfigBuilder {
   private static final int HEARTBEATS_PER_ELECTION = 5;
   // Messages between members, and all requests in progress on one, are bounded to 64 MiB.
   // The most hours that 64 bits of nanoseconds hold.
-  private static final long MAX_HOURS = 2_562_047;
+  static final long MAX_HOURS = 2_562_047;
   private static final Pattern NAME = Pattern.compile("[^\\s,=/\\\\]{1,255}");
+  private static final Pattern ETCD_NAME = Pattern.compile("[^\\p{Cntrl},=]{1,255}");
 
+  private final Dialect dialect;
+  private final Predicate<Path> holdsMember;
   private final Settings settings;
   private final TypedSettings typed;
   private final AddressBuilder addresses;
   private final TlsBuilder tls;
   private List<String> limitWarnings = List.of();
 
-  ConfigBuilder(Settings settings) {
+  /**
+   * Creates a builder.
+   *
+   * @param holdsMember whether a data directory has data, which overrides --initial-cluster
+   */
+  ConfigBuilder(Dialect dialect, Settings settings, Predicate<Path> holdsMember) {
+    this.dialect = dialect;
+    this.holdsMember = holdsMember;
     this.settings = settings;
     this.typed = new TypedSettings(settings);
-    this.addresses = new AddressBuilder(typed);
+    this.addresses = new AddressBuilder(dialect, typed);
     this.tls = new TlsBuilder(typed);
   }
 
@@ -49,7 +60,7 @@ final class ConfigBuilder {
 
   ServerConfig build() throws ConfigException {
     String name = settings.text(Flag.NAME);
-    if (!NAME.matcher(name).matches()) {
+    if (!(dialect == Dialect.ETCD ? ETCD_NAME : NAME).matcher(name).matches()) {
       throw settings.refuse(
           Flag.NAME, "must be 1 to 255 characters without spaces, commas, '=' or slashes");
     }
@@ -58,7 +69,8 @@ final class ConfigBuilder {
     return new ServerConfig(
         identity,
         listeners,
-        addresses.initialCluster(name, listeners.advertisePeerUrls()),
+        addresses.initialCluster(
+            name, listeners.advertisePeerUrls(), holdsMember.test(identity.dataDir())),
         membership(),
         timing(),
         limits(),

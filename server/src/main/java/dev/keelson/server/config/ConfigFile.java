@@ -34,6 +34,12 @@ final class ConfigFile {
           Flag.WARNING_APPLY_DURATION,
           Flag.WARNING_UNARY_REQUEST_DURATION);
 
+  /** Enough to share a section or a list, and too few to expand a small file into a huge one. */
+  private static final int MAX_ALIASES = 8;
+
+  /** An alias can make a section contain itself. */
+  private static final int MAX_DEPTH = 4;
+
   private final Dialect dialect;
   private final String fileName;
   private final IgnoredSettings ignored;
@@ -70,6 +76,9 @@ final class ConfigFile {
     String path = key.toLowerCase(Locale.ROOT);
     boolean inSection = path.contains(".") || FileKey.isSection(path);
     if (inSection && value instanceof Map<?, ?> section) {
+      if (path.chars().filter(letter -> letter == '.').count() > MAX_DEPTH) {
+        throw refuse("'" + key + "' is nested too deeply");
+      }
       for (Map.Entry<?, ?> entry : section.entrySet()) {
         read(key + "." + entry.getKey(), entry.getValue());
       }
@@ -133,14 +142,15 @@ final class ConfigFile {
       throw refuse("'" + key + "' " + refusal.get());
     }
     if (!text.isBlank()) {
-      ignored.add(key);
+      ignored.add(key, flagName, text);
     }
   }
 
   private Map<?, ?> mapping(String text) throws ConfigException {
     var options = new LoaderOptions();
-    options.setAllowDuplicateKeys(false);
-    options.setMaxAliasesForCollections(0);
+    options.setAllowDuplicateKeys(dialect == Dialect.ETCD); // etcd takes the last
+    options.setWarnOnDuplicateKeys(false);
+    options.setMaxAliasesForCollections(dialect == Dialect.ETCD ? MAX_ALIASES : 0);
     Object document;
     try {
       document = yaml(options).load(YamlText.withSpaces(text));
@@ -197,6 +207,7 @@ final class ConfigFile {
     protected void addImplicitResolvers() {
       addImplicitResolver(Tag.NULL, NULL, "~nN");
       addImplicitResolver(Tag.NULL, EMPTY, null);
+      addImplicitResolver(Tag.MERGE, MERGE, "<");
     }
   }
 }

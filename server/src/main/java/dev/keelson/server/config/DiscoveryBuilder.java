@@ -9,6 +9,10 @@ import java.util.Optional;
 /** Builds the settings by which a member without data finds the others of its cluster. */
 record DiscoveryBuilder(TypedSettings typed) {
   private static final String SECURE = "https://";
+
+  /** Without a server certificate to generate, this only turns off verification. */
+  private static final TlsSettings.SelfSigned UNVERIFIED = new TlsSettings.SelfSigned(List.of(), 1);
+
   private static final List<Flag> WAYS =
       List.of(Flag.INITIAL_CLUSTER, Flag.DISCOVERY_SRV, Flag.DISCOVERY_ENDPOINTS);
 
@@ -72,10 +76,12 @@ record DiscoveryBuilder(TypedSettings typed) {
     var authorities = typed.file(Flag.DISCOVERY_CACERT);
     var certificate = typed.file(Flag.DISCOVERY_CERT);
     var key = typed.file(Flag.DISCOVERY_KEY);
+    boolean skipsVerification = typed.isOn(Flag.DISCOVERY_INSECURE_SKIP_TLS_VERIFY);
     boolean isOn =
         firstEndpoint.startsWith(SECURE)
             || authorities.isPresent()
             || certificate.isPresent()
+            || skipsVerification
             || !typed.isOn(Flag.DISCOVERY_INSECURE_TRANSPORT);
     return isOn
         ? Optional.of(
@@ -86,7 +92,8 @@ record DiscoveryBuilder(TypedSettings typed) {
                 false,
                 Optional.empty(),
                 TlsSettings.Allowed.ALL,
-                TlsSettings.Protocols.DEFAULT))
+                TlsSettings.Protocols.DEFAULT,
+                Optional.of(UNVERIFIED).filter(_ -> skipsVerification)))
         : Optional.empty();
   }
 

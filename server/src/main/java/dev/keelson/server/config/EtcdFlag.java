@@ -29,7 +29,6 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
   /** A switch that is off by default. */
   static final EtcdFlag OFF = new EtcdFlag(true, Other.MISSED, List.of("false"));
 
-  private static final EtcdFlag NEVER_ON = new EtcdFlag(true, Other.REFUSED, List.of("false"));
   private static final EtcdFlag ON = new EtcdFlag(true, Other.MISSED, List.of("true"));
   private static final EtcdFlag NONE = new EtcdFlag(false, Other.MISSED, List.of());
   private static final EtcdFlag NEVER_SET = new EtcdFlag(false, Other.REFUSED, List.of());
@@ -65,17 +64,18 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
           Map.entry("compaction-batch-limit", value("0", "1000")),
           Map.entry("compaction-sleep-interval", value("0s", "10ms")),
           Map.entry("corrupt-check-time", value("0s")),
+          Map.entry("debug", OFF),
           Map.entry("discovery", NEVER_SET),
           Map.entry("discovery-dial-timeout", DETAIL),
           Map.entry("discovery-fallback", DETAIL),
-          Map.entry("discovery-insecure-skip-tls-verify", DETAIL_SWITCH),
           Map.entry("discovery-keepalive-time", DETAIL),
           Map.entry("discovery-keepalive-timeout", DETAIL),
-          Map.entry("discovery-proxy", NEVER_SET),
+          Map.entry("discovery-proxy", NONE),
           Map.entry("discovery-request-timeout", DETAIL),
           Map.entry("downgrade-check-time", value("5s")),
           Map.entry("enable-pprof", OFF),
-          Map.entry("enable-v2", NEVER_ON),
+          Map.entry("enable-v2", OFF),
+          Map.entry("experimental-enable-v2v3", NONE),
           // Feature gates, as etcd 3.5 names them.
           Map.entry("experimental-compact-hash-check-enabled", OFF),
           Map.entry("experimental-enable-lease-checkpoint", OFF),
@@ -85,10 +85,12 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
           Map.entry("experimental-txn-mode-write-with-shared-buffer", ON),
           Map.entry("feature-gates", NONE),
           Map.entry("initial-election-tick-advance", ON),
-          Map.entry("logger", only("zap")),
+          Map.entry("log-package-levels", NONE),
+          Map.entry("logger", value("zap")),
           Map.entry("max-snapshots", value("5")),
           Map.entry("max-wals", value("5")),
           Map.entry("memory-mlock", OFF),
+          Map.entry("next-cluster-version-compatible", OFF),
           Map.entry("pre-vote", ON),
           Map.entry("proxy", only("off")),
           Map.entry("proxy-dial-timeout", DETAIL),
@@ -98,7 +100,7 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
           Map.entry("proxy-write-timeout", DETAIL),
           Map.entry("raft-read-timeout", value("5s")),
           Map.entry("raft-write-timeout", value("5s")),
-          Map.entry("unsafe-no-fsync", NEVER_ON),
+          Map.entry("unsafe-no-fsync", OFF),
           Map.entry("v2-deprecation", DETAIL));
 
   EtcdFlag {
@@ -124,6 +126,19 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
     return isHistoric ? Optional.of(DETAIL_SWITCH) : named(name);
   }
 
+  /** The consequence of ignoring a switch, if an operator who turns it on must know it. */
+  static Optional<String> noticeOf(String name, String value) {
+    if (!Switch.parse(value).orElse(false)) {
+      return Optional.empty();
+    }
+    return switch (name) {
+      case "unsafe-no-fsync" ->
+          Optional.of("--unsafe-no-fsync has no effect: Keelson always syncs writes to disk");
+      case "enable-v2" -> Optional.of("--enable-v2 has no effect: Keelson serves only the v3 API");
+      default -> Optional.empty();
+    };
+  }
+
   /** Whether a member is sound that does not follow the setting. */
   boolean mayBeMissing() {
     return other != Other.REFUSED;
@@ -138,7 +153,10 @@ record EtcdFlag(boolean isSwitch, Other other, List<String> atRest) {
     }
     boolean isNumber =
         !atRest.isEmpty() && atRest.stream().allMatch(rest -> nanos(rest).isPresent());
-    return isNumber && nanos(value).isEmpty()
+    return isNumber
+            && nanos(value).isEmpty()
+            && !EtcdValues.isNegative(value)
+            && !EtcdValues.INTEGER.matcher(value).matches()
         ? Optional.of("must be a value such as " + atRest.getLast())
         : Optional.empty();
   }

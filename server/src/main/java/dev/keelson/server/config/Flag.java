@@ -107,6 +107,11 @@ public enum Flag {
       "true",
       "connect to the discovery cluster without TLS, unless an https:// endpoint or a"
           + " certificate file is specified"),
+  DISCOVERY_INSECURE_SKIP_TLS_VERIFY(
+      Section.CLUSTER,
+      "discovery-insecure-skip-tls-verify",
+      "false",
+      "do not verify the certificate of the discovery cluster; for testing only"),
   DISCOVERY_CACERT(
       Section.CLUSTER,
       "discovery-cacert",

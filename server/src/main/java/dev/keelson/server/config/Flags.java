@@ -22,7 +22,11 @@ final class Flags {
     var given = new EnumMap<Flag, Settings.Given>(Flag.class);
     Iterator<String> words = args.iterator();
     while (words.hasNext()) {
-      String word = nameIn(words.next());
+      String argument = words.next();
+      if (dialect == Dialect.ETCD && argument.equals("--") && !words.hasNext()) {
+        break;
+      }
+      String word = nameIn(dialect, argument);
       int equals = word.indexOf('=');
       String name = equals < 0 ? word : word.substring(0, equals);
       var etcds = EtcdFlag.named(dialect, name);
@@ -33,7 +37,7 @@ final class Flags {
         if (refusal.isPresent()) {
           throw ConfigException.badUsage("flag --" + name + " " + refusal.get());
         }
-        ignored.add("--" + name);
+        ignored.add("--" + name, name, value);
         continue;
       }
       Flag flag = find(dialect, name);
@@ -44,10 +48,12 @@ final class Flags {
     return new Settings(given);
   }
 
-  private static String nameIn(String word) throws ConfigException {
+  private static String nameIn(Dialect dialect, String word) throws ConfigException {
     if (!word.startsWith("-") || word.equals("-") || word.equals("--")) {
-      throw ConfigException.badUsage(
-          "'" + word + "' is not a flag; specify each setting as --flag=value");
+      String line = "'" + word + "' is not a flag; specify each setting as --flag=value";
+      throw dialect == Dialect.ETCD
+          ? ConfigException.invalid(line)
+          : ConfigException.badUsage(line);
     }
     return word.startsWith("--") ? word.substring(2) : word.substring(1);
   }
@@ -103,7 +109,7 @@ final class Flags {
     if (dialect == Dialect.ETCD) {
       lines.add(
           "Other etcd flags are accepted and ignored. A flag is rejected if ignoring it would");
-      lines.add("change the requested durability or cluster membership.");
+      lines.add("change the cluster membership.");
     }
     for (Flag.Section section : Flag.Section.values()) {
       if (section == Flag.Section.HIDDEN) {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Names that settings had in etcd 3.5 and 3.6. Installers such as kubeadm, kubespray and RKE2 still
+ * Names that settings had in etcd 3.4 to 3.6. Installers such as kubeadm, kubespray and RKE2 still
  * write them.
  */
 final class FormerName {
@@ -13,6 +13,7 @@ final class FormerName {
   /** Settings that have only lost the prefix. Those that became gates are {@link EtcdFlag}s. */
   private static final Set<String> RENAMED =
       Set.of(
+          "backend-bbolt-freelist-type",
           "bootstrap-defrag-threshold-megabytes",
           "compact-hash-check-time",
           "compaction-batch-limit",
@@ -24,6 +25,7 @@ final class FormerName {
           "distributed-tracing-service-name",
           "downgrade-check-time",
           "enable-distributed-tracing",
+          "max-learners",
           "memory-mlock",
           "peer-skip-client-san-verification",
           "snapshot-catchup-entries",
@@ -35,6 +37,9 @@ final class FormerName {
 
   /** Today's name of a setting; empty if the given one is no former name. */
   static Optional<String> today(String name) {
+    if (name.equals("log-output")) {
+      return Optional.of("log-outputs");
+    }
     return name.startsWith(PREFIX)
         ? Optional.of(name.substring(PREFIX.length())).filter(RENAMED::contains)
         : Optional.empty();

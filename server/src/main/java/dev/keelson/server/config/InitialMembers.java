@@ -11,6 +11,10 @@ import java.util.Map;
  * several times.
  */
 public final class InitialMembers {
+  static final String NO_TLS_SOCKET =
+      "uses TLS over a Unix socket, which is supported only for client URLs; use unix:// or"
+          + " https://";
+
   private InitialMembers() {}
 
   /**
@@ -22,6 +26,9 @@ public final class InitialMembers {
     var owners = new LinkedHashMap<MemberUrl, String>();
     var given = new HashSet<MemberUrl>();
     for (String part : text.split(",", -1)) {
+      if (part.isBlank()) {
+        continue;
+      }
       int equals = part.indexOf('=');
       if (equals < 1) {
         throw ConfigException.invalid("'" + part + "' must have the form name=http://host:port");
@@ -48,12 +55,8 @@ public final class InitialMembers {
     } catch (ConfigException e) {
       throw ConfigException.invalid("'" + text + "' " + e.line());
     }
-    if (url.isSocketFile()) {
-      throw ConfigException.invalid(
-          "'" + text + "' is a Unix socket, which is supported only for client URLs");
-    }
-    if (url.port() == 0) {
-      throw ConfigException.invalid(url + " has port 0, which cannot be advertised");
+    if (url.isSocketFile() && url.isTls()) {
+      throw ConfigException.invalid("'" + text + "' " + NO_TLS_SOCKET);
     }
     return url;
   }

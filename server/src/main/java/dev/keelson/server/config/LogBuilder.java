@@ -14,14 +14,14 @@ import java.util.Set;
 record LogBuilder(TypedSettings typed) {
   private static final long MEBIBYTE = 1L << 20;
   private static final int DEFAULT_MEBIBYTES = 100;
-  private static final Set<String> ROTATION_KEYS =
+  static final Set<String> ROTATION_KEYS =
       Set.of("maxsize", "maxage", "maxbackups", "localtime", "compress");
 
   LogSetting log() throws ConfigException {
     var outputs = outputs();
     Optional<LogSetting.Rotation> rotation = Optional.empty();
     if (typed.isOn(Flag.ENABLE_LOG_ROTATION)) {
-      if (outputs.size() != 1 || !(outputs.getFirst() instanceof Output.ToFile)) {
+      if (outputs.stream().filter(Output.ToFile.class::isInstance).count() != 1) {
         throw typed
             .settings()
             .refuse(Flag.LOG_OUTPUTS, "must be a single file with --enable-log-rotation");

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The log of a member.
  *
  * @param outputs at least one
- * @param rotation of the only output, a file
+ * @param rotation of the only output that is a file
  */
 public record LogSetting(
     ServerConfig.LogLevel level, Format format, List<Output> outputs, Optional<Rotation> rotation) {

@@ -55,8 +55,8 @@ public record ServerConfig(
 
   /** The configuration from flags alone. */
   public static ServerConfig of(String... args) throws ConfigException {
-    return new ConfigBuilder(Flags.parse(Dialect.KEELSON, List.of(args), new IgnoredSettings()))
-        .build();
+    var settings = Flags.parse(Dialect.KEELSON, List.of(args), new IgnoredSettings());
+    return new ConfigBuilder(Dialect.KEELSON, settings, _ -> false).build();
   }
 
   /**

@@ -2,12 +2,14 @@ package dev.keelson.server.config;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Reads a member's settings from flags, environment and file.
@@ -39,7 +41,7 @@ final class SettingsReader {
       }
       var settings = dialect == Dialect.ETCD ? asEtcd(flags) : layered(flags);
       Variables.warnOfOther(dialect, environment, warnings);
-      var builder = new ConfigBuilder(settings);
+      var builder = new ConfigBuilder(dialect, settings, SettingsReader::holdsMember);
       var config = builder.build();
       warnings.addAll(ignored.warnings());
       warnings.addAll(builder.warnings());
@@ -64,12 +66,21 @@ final class SettingsReader {
             : flags;
     if (naming.text(Flag.CONFIG_FILE).isEmpty()) {
       Settings given = Variables.join(flags, variables.read(ignored, warnings));
-      return withDefaults(given.over(variables.byFormerNames()));
+      return withDefaults(EtcdValues.translate(given.over(variables.byFormerNames()), warnings));
     }
     warnings.add(
         "all settings are read from %s; other flags and environment variables are ignored"
             .formatted(naming.text(Flag.CONFIG_FILE)));
-    return withDefaults(file(naming));
+    // Unlike its command line, etcd's file may set the listen URLs without the advertised ones.
+    var advertised = Flag.ADVERTISE_CLIENT_URLS;
+    return withDefaults(EtcdValues.translate(file(naming), warnings))
+        .over(Settings.of(advertised, advertised.defaultText(), "--" + advertised.flagName()));
+  }
+
+  /** Whether a data directory holds a member of Keelson or of etcd. */
+  private static boolean holdsMember(Path dataDir) {
+    return Stream.of("member/MEMBER", "MEMBER", "member/snap/db")
+        .anyMatch(file -> Files.exists(dataDir.resolve(file)));
   }
 
   /** Defaults that differ from those of {@code keelson server}. */

@@ -14,7 +14,9 @@ import java.util.Optional;
  * here, not read.
  */
 final class TlsBuilder {
-  private static final int MAX_YEARS = 1_000;
+  static final int MAX_YEARS = 1_000;
+  static final List<Flag> CLIENT_LISTENERS =
+      List.of(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, Flag.LISTEN_METRICS_URLS);
 
   private final TypedSettings typed;
   private final Settings settings;
@@ -47,7 +49,7 @@ final class TlsBuilder {
 
   private static final Plane CLIENTS =
       new Plane(
-          List.of(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, Flag.LISTEN_METRICS_URLS),
+          CLIENT_LISTENERS,
           false,
           Flag.CERT_FILE,
           Flag.KEY_FILE,

@@ -111,7 +111,7 @@ final class Variables {
     if (refusal.isPresent()) {
       throw ConfigException.invalid("%s=%s %s".formatted(variable, value, refusal.get()));
     }
-    ignored.add(variable);
+    ignored.add(variable, name, value);
   }
 
   private void warnOfUnknown(String variable, String value, List<String> warnings) {

@@ -25,7 +25,7 @@ class PeerUrlTest {
         "",
         "10.0.0.1:2380",
         "httpss://10.0.0.1:2380",
-        "unix://sock:1",
+        "unixs://sock:1",
         "http://10.0.0.1",
         "http://:2380",
         "http://10.0.0.1:65536",

@@ -81,16 +81,15 @@ class EtcdCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--unsafe-no-fsync | is an etcd setting that this version of Keelson does not" + " support",
         "--discovery=https://a.example/token | is an etcd setting that this version"
             + " of Keelson does not support",
-        "--logger=capnslog | is an etcd setting that this version of Keelson does not" + " support",
+        "--proxy=on | is an etcd setting that this version of Keelson does not" + " support",
         "--pre-vote=maybe | flag --pre-vote must be true or false",
         "--max-wals=many | flag --max-wals must be a value such as 5",
         "--feature-gates=InitialCorruptChek=true | did you mean 'InitialCorruptCheck'?",
         "--feature-gates=LeaseCheckpoint | must have the form LeaseCheckpoint=true or",
         "--feature-gates=LeaseCheckpointPersist=true | which requires LeaseCheckpoint=true",
-        "--experimental-enable-v2v3=/v2 | unknown flag"
+        "--experimental-nothing=1 | unknown flag"
       })
   void whatWouldMakeAnotherMemberIsRefused(String flag, String reason) {
     var refused = refused(List.of(flag), Map.of());
@@ -101,10 +100,9 @@ class EtcdCommandTest {
 
   @Test
   void aVariableThatWouldMakeAnotherMemberIsRefused() {
-    assertThat(refused(List.of(), Map.of("ETCD_UNSAFE_NO_FSYNC", "true")).line())
+    assertThat(refused(List.of(), Map.of("ETCD_PROXY", "on")).line())
         .isEqualTo(
-            "ETCD_UNSAFE_NO_FSYNC=true is an etcd setting that this version of Keelson"
-                + " does not support");
+            "ETCD_PROXY=on is an etcd setting that this version of Keelson" + " does not support");
   }
 
   /** As Bitnami's scripts, and Kubernetes for a service named "etcd", fill the environment. */

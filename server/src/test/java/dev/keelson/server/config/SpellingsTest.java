@@ -71,7 +71,7 @@ class SpellingsTest {
         "snapshot-count | 1.5 | must be an integer, 1 or more",
         "snapshot-count | 1e-3 | must be an integer, 1 or more",
         "snapshot-count | 1e999 | must be an integer, 1 or more",
-        "snapshot-count | 0x10 | must be an integer, 1 or more",
+        "snapshot-count | 0xg | must be an integer, 1 or more",
         "snapshot-count | 10k | must be an integer, 1 or more",
         "quota-backend-bytes | 8G | must be a number of bytes, such as 1048576, 64MiB or 8GiB",
         "quota-backend-bytes | 1.5 | must be a number of bytes, such as 1048576, 64MiB or 8GiB",

@@ -6,15 +6,21 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.server.config.Discovery;
+import dev.keelson.tls.HandshakeFailure;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterRegistry implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ClusterRegistry.class);
   private static final String ROOT = "/_etcd/registry/";
+  private static final String HANDSHAKE = "TLS handshake failed";
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
   /** Another attempt would end in the same way. */
@@ -75,7 +82,7 @@ public final class ClusterRegistry implements AutoCloseable {
         known = members.size();
         log.info("discovery: {} of {} members are registered in {}", known, size, directory);
       }
-      rest();
+      rest("not all members are registered");
     }
   }
 
@@ -117,27 +124,40 @@ public final class ClusterRegistry implements AutoCloseable {
 
   /** Asks until there is an answer: a member that finds no cluster has nothing else to do. */
   private <T> T ask(Function<KVBlockingStub, T> request) throws DiscoveryException {
-    for (boolean isFirst = true; ; isFirst = false) {
+    var logged = new HashSet<String>();
+    while (true) {
       try {
         return request.apply(connection.kv());
       } catch (StatusRuntimeException e) {
-        String reason = connection.endpoint() + ": " + e.getMessage();
+        String reason = connection.endpoint() + ": " + describe(e);
         if (FINAL.contains(e.getStatus().getCode())) {
           throw new DiscoveryException(reason, e);
         }
-        if (isFirst) {
+        // Once for each kind of failure: a cluster that was down may then fail the handshake.
+        if (logged.add(e.getStatus().getCode() + " " + reason.contains(HANDSHAKE))) {
           log.warn("discovery failed, retrying: {}", reason);
         }
         connection.next();
-        rest();
+        rest(reason);
       }
     }
   }
 
-  private void rest() throws DiscoveryException {
+  private static String describe(StatusRuntimeException failure) {
+    var causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+    if (causes.stream().anyMatch(CertificateException.class::isInstance)) {
+      return "%s: the server's certificate is not trusted (%s); check --discovery-cacert"
+          .formatted(HANDSHAKE, HandshakeFailure.reason(failure));
+    }
+    return causes.stream().anyMatch(SSLException.class::isInstance)
+        ? HANDSHAKE + ": " + HandshakeFailure.reason(failure)
+        : String.valueOf(failure.getMessage());
+  }
+
+  private void rest(String reason) throws DiscoveryException {
     rest.accept(BETWEEN_LOOKS);
     if (Thread.currentThread().isInterrupted()) {
-      throw new DiscoveryException("interrupted");
+      throw new DiscoveryException("interrupted while waiting: " + reason);
     }
   }
 

@@ -1,4 +1,4 @@
-package dev.keelson.server.api.port;
+package dev.keelson.server.support;
 
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /** The files of Unix sockets. The system neither replaces nor removes them. */
-final class SocketFiles {
+public final class SocketFiles {
   private SocketFiles() {}
 
   /**
@@ -17,7 +17,7 @@ final class SocketFiles {
    *
    * @throws IOException if the path is something else, or another process listens there
    */
-  static void clear(Path path) throws IOException {
+  public static void clear(Path path) throws IOException {
     if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
@@ -32,7 +32,7 @@ final class SocketFiles {
   }
 
   /** Removes the file of a listener that is closed. */
-  static void remove(Path path) throws IOException {
+  public static void remove(Path path) throws IOException {
     Files.deleteIfExists(path);
   }
 
