@@ -1,6 +1,7 @@
 package dev.keelson.cli;
 
 import dev.keelson.cli.logging.LogSetup;
+import dev.keelson.cli.service.EtcdProcess;
 import dev.keelson.cli.service.ServiceManager;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.MemberStop;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,13 +32,21 @@ final class MemberCommand {
   private final String name;
   private final String version;
 
-  private MemberCommand(String name, String version) {
+  private final Supplier<Runnable> process;
+
+  /**
+   * Creates the command.
+   *
+   * @param process sets up the process before a member starts, and returns its last action
+   */
+  private MemberCommand(String name, String version, Supplier<Runnable> process) {
+    this.process = process;
     this.name = name;
     this.version = version;
   }
 
   static int run(List<String> args) {
-    return new MemberCommand("keelson server", Version.text())
+    return new MemberCommand("keelson server", Version.text(), () -> () -> {})
         .run(ServerCommand.read(args, System.getenv(), ServerCommand.disk()));
   }
 
@@ -46,7 +56,7 @@ final class MemberCommand {
       System.err.println("etcd: 'etcd " + args.getFirst() + "' is not available in Keelson");
       return ExitCode.USAGE;
     }
-    return new MemberCommand("etcd", Version.ofEtcd())
+    return new MemberCommand("etcd", Version.ofEtcd(), () -> EtcdProcess.begin()::endBySignal)
         .run(ServerCommand.readAsEtcd(args, System.getenv(), ServerCommand.disk()));
   }
 
@@ -71,6 +81,7 @@ final class MemberCommand {
   }
 
   private int serve(ServerCommand.Run run) {
+    Runnable lastAction = process.get();
     OptimizingCompiler.yieldToRequests();
     var unwritable = LogSetup.begin(run.config().log());
     if (unwritable.isPresent()) {
@@ -96,6 +107,7 @@ final class MemberCommand {
                 () -> {
                   manager.stopping();
                   close(member.get());
+                  lastAction.run();
                 },
                 "keelson-shutdown"));
     if (run.stopWithStdin()) {

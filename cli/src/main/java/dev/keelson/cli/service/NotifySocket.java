@@ -75,8 +75,7 @@ final class NotifySocket {
   }
 
   @SuppressWarnings("restricted") // Members are started with --enable-native-access.
-  private static MethodHandle function(
-      String name, MemoryLayout result, MemoryLayout... parameters) {
+  static MethodHandle function(String name, MemoryLayout result, MemoryLayout... parameters) {
     var linker = Linker.nativeLinker();
     return linker.downcallHandle(
         linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(result, parameters));

@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the member's state to systemd, for units with {@code Type=notify}. Does nothing if the
- * member was not started by systemd.
+ * Reports the member's state to systemd, for units with {@code Type=notify}. Also logs the line for
+ * which other launchers wait.
  */
 public final class ServiceManager {
   private static final Logger log = LoggerFactory.getLogger(ServiceManager.class);
@@ -27,7 +27,11 @@ public final class ServiceManager {
 
   /** Reports that the member is started, once its cluster knows it; never without a quorum. */
   public void started(KeelsonServer member) throws InterruptedException {
-    if (!address.isEmpty() && member.awaitPublished()) {
+    if (!member.awaitPublished()) {
+      return;
+    }
+    log.info("ready to serve client requests"); // etcd's words
+    if (!address.isEmpty()) {
       notifyManager("READY=1");
     }
   }
