@@ -4,7 +4,9 @@ import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.restore.EtcdCompanions;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.transport.FirstCaller;
 import dev.keelson.server.replication.transport.MemberQuery;
 import java.time.Duration;
 import java.util.List;
@@ -17,12 +19,20 @@ import java.util.Set;
  */
 @FunctionalInterface
 public interface MemberLookup {
+  /** For {@link #awaitCaller}: a member of any cluster. */
+  long ANY_CLUSTER = FirstCaller.ANY_CLUSTER;
+
   /** The members as the peer at this URL knows them; empty if it does not answer in time. */
   Optional<MemberTable> ask(String peerUrl, Duration timeout);
 
   /** The same for a process that wants to be a member again: what the peer answers to that. */
   default Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
     return ask(peerUrl, timeout).map(members -> new MemberQuery.Answer(0, members, ""));
+  }
+
+  /** Whether a process with this cluster ID and member ID responds at the URL. */
+  default boolean isRunning(ServerIdentity member, String peerUrl, Duration timeout) {
+    return false;
   }
 
   /** The addresses of a host, or of an address itself; empty while none is known. */

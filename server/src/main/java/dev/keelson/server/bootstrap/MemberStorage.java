@@ -112,6 +112,7 @@ public final class MemberStorage implements AutoCloseable {
       var storage = open(config, context, closeStack, noEntry());
       var needed = Readmission.of(config, context, storage);
       if (needed.isEmpty()) {
+        new Relocation(config, context, storage).run();
         return storage;
       }
       readmission = needed.get();
@@ -156,7 +157,7 @@ public final class MemberStorage implements AutoCloseable {
     var engines = context.engines();
     var store = openStore(engines.open(state.live()), config, entering, context);
     closeStack.add(store);
-    requireOwnData(self, store.members().table(), config);
+    requireNotRemoved(self, store.members().table(), config);
     if (existing.isPresent()) {
       tellOfOldFlags(store.members().table(), config);
     }
@@ -299,8 +300,7 @@ public final class MemberStorage implements AutoCloseable {
         .withTailBytes(config.resources().walCacheBytes());
   }
 
-  /** Flags tell how a cluster is born; afterwards the data names its member. */
-  private static void requireOwnData(MemberFile self, MemberTable table, ServerConfig config)
+  private static void requireNotRemoved(MemberFile self, MemberTable table, ServerConfig config)
       throws StartException {
     long id = self.identity().memberId();
     // A member that was replaced starts, and learns from its peers who has its place now.
@@ -310,24 +310,6 @@ public final class MemberStorage implements AutoCloseable {
                       + " the member")
                   .formatted(id, config.identity().dataDir())
               + " again");
-    }
-    var member = table.find(id);
-    var advertised = BootstrapPlan.ownPeerUrls(config);
-    // A member that was added may not have applied that yet, nor a change of its address.
-    boolean known =
-        member.isEmpty()
-            || self.name().equals(config.identity().name())
-            || member.get().peerUrls().stream().anyMatch(advertised::contains);
-    if (!known) {
-      throw new StartException(
-          ("%s belongs to member '%s' with peer URLs %s, but this member is configured"
-                  + " as '%s' with %s")
-              .formatted(
-                  config.identity().dataDir(),
-                  self.name(),
-                  String.join(",", member.get().peerUrls()),
-                  config.identity().name(),
-                  String.join(",", advertised)));
     }
   }
 

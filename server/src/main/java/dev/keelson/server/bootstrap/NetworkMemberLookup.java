@@ -5,6 +5,7 @@ import dev.keelson.server.bootstrap.discovery.SrvRecords;
 import dev.keelson.server.bootstrap.restore.EtcdCompanions;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.FirstCaller;
 import dev.keelson.server.replication.transport.MemberQuery;
@@ -45,6 +46,14 @@ public record NetworkMemberLookup(Optional<TlsContexts> tls, SrvRecords records)
   @Override
   public Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
     return MemberQuery.ask(peerUrl, Optional.of(returning), timeout, tls);
+  }
+
+  @Override
+  public boolean isRunning(ServerIdentity member, String peerUrl, Duration timeout) {
+    return MemberQuery.ask(peerUrl, Optional.empty(), timeout, tls)
+        .filter(answer -> answer.members().clusterId() == member.clusterId())
+        .filter(answer -> answer.by() == member.memberId())
+        .isPresent();
   }
 
   @Override

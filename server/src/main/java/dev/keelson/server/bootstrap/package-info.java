@@ -14,6 +14,8 @@
  *       apply, not the {@code --initial-cluster} flags. If an earlier run recorded that the cluster
  *       excluded this data ({@code ExclusionHandler}), {@code Readmission} either moves the data
  *       aside so that the member rejoins, or refuses to start.
+ *   <li><b>Relocate.</b> A restart under another name or at other peer URLs. {@code Relocation}
+ *       refuses it if the member would run twice or split from its running cluster.
  *   <li><b>Restore.</b> {@code keelson snapshot restore} writes the directory before the member
  *       runs ({@code restore.SnapshotRestore}), so the first start is a restart. {@code
  *       BootstrapChecks} then verifies that the peers started from the same data.

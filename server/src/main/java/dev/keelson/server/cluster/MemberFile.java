@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /**
  * The file that names the member of a data directory. It is written before anything else, so that a
- * directory without it is not ours, and never changed.
+ * directory without it is not ours. Only the name in it ever changes.
  *
  * @param name the member's, for messages
  */

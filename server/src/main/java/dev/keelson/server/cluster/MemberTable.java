@@ -37,9 +37,12 @@ public record MemberTable(
     return members.stream().filter(member -> member.id() == id).findFirst();
   }
 
-  /** Whether this is the table of a cluster that started with this member only, unchanged since. */
+  /**
+   * Whether this is the table of a cluster that started with this member only, and never had
+   * another.
+   */
   public boolean hasOnlyFounder(long id) {
-    return version == 0 && members.size() == 1 && members.getFirst().id() == id;
+    return removed.isEmpty() && members.size() == 1 && members.getFirst().id() == id;
   }
 
   public boolean isRemoved(long id) {

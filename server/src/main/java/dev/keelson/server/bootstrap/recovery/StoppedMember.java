@@ -6,10 +6,8 @@ import dev.keelson.api.command.MemberChange;
 import dev.keelson.api.command.Recovery;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
-import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.LogReader;
 import dev.keelson.raft.membership.Configuration;
@@ -167,7 +165,8 @@ public final class StoppedMember implements AutoCloseable {
     }
   }
 
-  private static Content contentOf(MvccStore store, MemberRegister register, LogReader log)
+  /** Combines a store with the entries of its WAL that it has not applied. */
+  public static Content contentOf(MvccStore store, MemberRegister register, LogReader log)
       throws InvalidProtocolBufferException {
     long raised = 0;
     long commands = 0;
@@ -319,20 +318,10 @@ public final class StoppedMember implements AutoCloseable {
   void becomeOnlyMember(long term, long raiseRevision) throws IOException {
     var identity = new WalIdentity(clusterId(), id());
     try (var wal = Wal.open(disk, files.wal(), identity, WalConfig.DEFAULT)) {
-      long version = content.configuration.version() + 1;
-      var alone = new Configuration(version, List.of(id()), List.of(), List.of(), List.of());
       var change =
           MemberChange.newBuilder()
               .setRecovery(Recovery.newBuilder().setMemberId(id()).setRaiseRevision(raiseRevision));
-      var note = Bytes.wrap(Command.newBuilder().setMemberChange(change).build().toByteArray());
-      var entry =
-          new Entry(
-              term,
-              wal.lastIndex() + 1,
-              EntryType.CONFIGURATION,
-              ConfigurationCodec.encode(alone, note));
-      wal.append(List.of(entry), new HardState(term, id(), wal.hardState().commit()));
-      wal.sync();
+      OfflineChange.append(wal, term, content.configuration, id(), change);
     }
   }
 
