@@ -41,8 +41,7 @@ class EtcdSettingsComparedTest {
 
   /** Refused on purpose; docs/reference/flags.md has the reasons. */
   private static final Pattern DIFFERENCES =
-      Pattern.compile(
-          "(host-whitelist|log-outputs|.*-allowed-(cn|hostname))=,|max-request-bytes=\\d+");
+      Pattern.compile("(host-whitelist|log-outputs|.*-allowed-(cn|hostname))=,");
 
   @TempDir private Path directory;
 

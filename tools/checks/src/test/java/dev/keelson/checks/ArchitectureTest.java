@@ -233,7 +233,7 @@ class ArchitectureTest {
                         BASE + "raft..", BASE + "lease..", BASE + "storage..", BASE + "server..")
                     .and(not(UNPACKS_ROCKSDB))
                     // A Unix socket holds no data.
-                    .and(not(HasName.Predicates.nameEndingWith(".port.SocketFiles"))))
+                    .and(not(HasName.Predicates.nameEndingWith(".support.SocketFiles"))))
             .should()
             .accessTargetWhere(
                 calls(Files.class, "(move|copy|delete|create|write|new(Out|Byte|.*Writer)).*"))

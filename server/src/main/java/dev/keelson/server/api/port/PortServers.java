@@ -1,6 +1,7 @@
 package dev.keelson.server.api.port;
 
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.SocketFiles;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;

@@ -8,6 +8,7 @@ import io.netty.util.NetUtil;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
@@ -55,10 +56,15 @@ final class Dialler {
       failed.accept(new DisconnectReason(Cause.NOT_SECURED, obstacle.get()));
       return;
     }
+    if (url.get().isSocketFile()) {
+      connect(sockets.fileAddress(url.get()), url.get(), handler, failed);
+      return;
+    }
     int round = Math.floorDiv(attempt, urls.size());
     var literal = NetUtil.createByteArrayFromIpAddressString(url.get().host());
     if (literal != null) {
-      connect(address(literal), url.get(), handler, failed);
+      connect(
+          new InetSocketAddress(address(literal), url.get().port()), url.get(), handler, failed);
     } else {
       Thread.ofPlatform()
           .name("keelson-peer-lookup")
@@ -73,7 +79,7 @@ final class Dialler {
     try {
       var addresses = lookup.lookUp(url.host());
       var address = addresses.get(Math.floorMod(round, addresses.size()));
-      next = () -> connect(address, url, handler, failed);
+      next = () -> connect(new InetSocketAddress(address, url.port()), url, handler, failed);
     } catch (UnknownHostException e) {
       next = () -> failed.accept(unreachable("failed to resolve host " + url.host()));
     }
@@ -85,10 +91,10 @@ final class Dialler {
   }
 
   private void connect(
-      InetAddress address, PeerUrl url, FrameHandler handler, Consumer<DisconnectReason> failed) {
+      SocketAddress address, PeerUrl url, FrameHandler handler, Consumer<DisconnectReason> failed) {
     sockets
         .dialler(url, timing.connectTimeout(), handler, failed)
-        .connect(new InetSocketAddress(address, url.port()))
+        .connect(address)
         .addListener(
             (ChannelFuture future) -> {
               if (!future.isSuccess()) {

@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * Listens on the peer URLs of a process that is no member yet, until a member of a cluster calls.
  */
 public final class FirstCaller implements FrameHandler {
+  /** In place of a cluster ID: the caller may belong to any cluster. */
+  public static final long ANY_CLUSTER = 0;
+
   private static final Logger log = LoggerFactory.getLogger(FirstCaller.class);
 
   private final long clusterId;
@@ -56,7 +59,8 @@ public final class FirstCaller implements FrameHandler {
   public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body) throws IOException {
     if (kind == FrameKind.HELLO) {
       var hello = Frames.parse(body, Hello::parseFrom);
-      if (hello.getMagic() == Handshake.MAGIC && hello.getClusterId() == clusterId) {
+      if (hello.getMagic() == Handshake.MAGIC
+          && (clusterId == ANY_CLUSTER || hello.getClusterId() == clusterId)) {
         peerUrls.complete(List.copyOf(hello.getPeerUrlsList()));
       }
     }

@@ -11,6 +11,7 @@ import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -104,7 +105,8 @@ final class FrameConnection extends ByteToMessageDecoder {
    * and holds the port that its owner may be about to take.
    */
   boolean meetsItself() {
-    return channel.localAddress().equals(channel.remoteAddress());
+    return channel.localAddress() instanceof InetSocketAddress local
+        && local.equals(channel.remoteAddress());
   }
 
   String remote() {

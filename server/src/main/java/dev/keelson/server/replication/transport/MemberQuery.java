@@ -14,8 +14,14 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Asks a peer for the members, before this process is one. Blocks; for the start only. */
 public final class MemberQuery {
@@ -58,16 +64,11 @@ public final class MemberQuery {
     if (url.isEmpty() || (url.get().isSecure() && tls.isEmpty())) {
       return Optional.empty();
     }
-    try (var plain = new Socket()) {
-      int millis = Math.toIntExact(timeout.toMillis());
-      plain.connect(new InetSocketAddress(url.get().host(), url.get().port()), millis);
-      plain.setSoTimeout(millis);
-      var socket =
-          url.get().isSecure()
-              ? tls.orElseThrow().secure(plain, url.get().host(), url.get().port())
-              : plain;
-      socket.getOutputStream().write(request(returning));
-      var answer = read(new DataInputStream(socket.getInputStream()));
+    try {
+      var answer =
+          url.get().isSocketFile()
+              ? overSocketFile(url.get(), request(returning), timeout)
+              : overTcp(url.get(), request(returning), timeout, tls);
       return Optional.of(
           new Answer(
               answer.getMember(),
@@ -76,6 +77,38 @@ public final class MemberQuery {
               answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty()));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
+    }
+  }
+
+  private static MembersAnswer overTcp(
+      PeerUrl url, byte[] request, Duration timeout, Optional<TlsContexts> tls) throws IOException {
+    try (var plain = new Socket()) {
+      int millis = Math.toIntExact(timeout.toMillis());
+      plain.connect(new InetSocketAddress(url.host(), url.port()), millis);
+      plain.setSoTimeout(millis);
+      var socket = url.isSecure() ? tls.orElseThrow().secure(plain, url.host(), url.port()) : plain;
+      socket.getOutputStream().write(request);
+      return read(new DataInputStream(socket.getInputStream()));
+    }
+  }
+
+  private static MembersAnswer overSocketFile(PeerUrl url, byte[] request, Duration timeout)
+      throws IOException {
+    try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+      // A Unix socket has no read timeout, but closing it ends a blocked call.
+      CompletableFuture.delayedExecutor(timeout.toNanos(), TimeUnit.NANOSECONDS)
+          .execute(() -> abort(channel));
+      channel.connect(UnixDomainSocketAddress.of(url.host()));
+      Channels.newOutputStream(channel).write(request);
+      return read(new DataInputStream(Channels.newInputStream(channel)));
+    }
+  }
+
+  private static void abort(SocketChannel channel) {
+    try {
+      channel.close();
+    } catch (IOException e) {
+      // The query has failed in any case.
     }
   }
 

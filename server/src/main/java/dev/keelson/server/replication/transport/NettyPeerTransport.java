@@ -19,10 +19,10 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.support.log.LogLimiter;
 import dev.keelson.storage.snapshot.SnapshotSource;
-import io.netty.channel.Channel;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -143,7 +143,9 @@ public final class NettyPeerTransport implements MemberTransport {
     var bound = new ArrayList<InetSocketAddress>();
     try {
       for (String url : config.listenUrls()) {
-        bound.add(bind(url, receptions));
+        if (bind(url, receptions) instanceof InetSocketAddress address) {
+          bound.add(address);
+        }
       }
     } catch (IOException e) {
       close();
@@ -155,14 +157,14 @@ public final class NettyPeerTransport implements MemberTransport {
     var _ = sockets.loop().scheduleWithFixedDelay(tick, 0, tickMillis, TimeUnit.MILLISECONDS);
   }
 
-  private InetSocketAddress bind(String url, SnapshotReceptions receptions) throws IOException {
+  private SocketAddress bind(String url, SnapshotReceptions receptions) throws IOException {
     var channel =
         sockets.listen(
             url, config, _ -> new InboundPeer(context, acceptor, receptions, firstContacts));
-    return localAddress(channel);
+    return channel.localAddress();
   }
 
-  /** Where peers reach us, in the order of the listen URLs; empty before the start. */
+  /** Where peers reach us, in the order of the TCP listen URLs; empty before the start. */
   public List<InetSocketAddress> boundAddresses() {
     return boundAddresses;
   }
@@ -443,10 +445,6 @@ public final class NettyPeerTransport implements MemberTransport {
     return Executors.newSingleThreadExecutor(
         task ->
             Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler(bugs).unstarted(task));
-  }
-
-  private static InetSocketAddress localAddress(Channel channel) {
-    return (InetSocketAddress) channel.localAddress();
   }
 
   /** The listener of the moment: it is known only at the start. */

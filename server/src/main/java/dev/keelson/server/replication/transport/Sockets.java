@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.server.cluster.PeerUrl;
+import dev.keelson.server.support.SocketFiles;
 import dev.keelson.tls.TlsContexts;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -13,21 +14,29 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDomainSocketChannel;
 import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.socket.nio.NioDomainSocketChannel;
+import io.netty.channel.socket.nio.NioServerDomainSocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.channel.unix.UnixChannelOption;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.StandardSocketOptions;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -94,12 +103,18 @@ final class Sockets implements AutoCloseable {
       Duration connectTimeout,
       FrameHandler handler,
       Consumer<DisconnectReason> failed) {
-    return new Bootstrap()
+    var bootstrap = new Bootstrap();
+    if (url.isSocketFile()) {
+      bootstrap.channel(epoll ? EpollDomainSocketChannel.class : NioDomainSocketChannel.class);
+    } else {
+      bootstrap
+          .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
+          .option(ChannelOption.TCP_NODELAY, true)
+          .option(ChannelOption.SO_KEEPALIVE, true);
+    }
+    return bootstrap
         .group(loop)
-        .channel(epoll ? EpollSocketChannel.class : NioSocketChannel.class)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
-        .option(ChannelOption.TCP_NODELAY, true)
-        .option(ChannelOption.SO_KEEPALIVE, true)
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
         .option(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
         .handler(initializer(channel -> security.dialled(channel, url, failed), _ -> handler));
@@ -111,9 +126,18 @@ final class Sockets implements AutoCloseable {
    * @param sharesPort with other listeners that ask for it, too
    */
   private ServerBootstrap acceptor(
-      boolean isSecure, boolean sharesPort, Function<Channel, FrameHandler> handlers) {
-    Consumer<Channel> secure = isSecure ? security::accepted : _ -> {};
-    var bootstrap = new ServerBootstrap();
+      PeerUrl url, boolean sharesPort, Function<Channel, FrameHandler> handlers) {
+    Consumer<Channel> secure = url.isSecure() ? security::accepted : _ -> {};
+    var bootstrap =
+        new ServerBootstrap()
+            .group(loop)
+            .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+            .childHandler(initializer(secure, handlers));
+    if (url.isSocketFile()) {
+      return bootstrap.channel(
+          epoll ? EpollServerDomainSocketChannel.class : NioServerDomainSocketChannel.class);
+    }
     if (sharesPort) {
       bootstrap.option(
           epoll
@@ -122,14 +146,15 @@ final class Sockets implements AutoCloseable {
           true);
     }
     return bootstrap
-        .group(loop)
         .channel(epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
-        .childOption(ChannelOption.SO_KEEPALIVE, true)
-        .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
-        .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
-        .childHandler(initializer(secure, handlers));
+        .childOption(ChannelOption.SO_KEEPALIVE, true);
+  }
+
+  /** The address of a Unix socket, as this transport's channels take it. */
+  SocketAddress fileAddress(PeerUrl url) {
+    return epoll ? new DomainSocketAddress(url.host()) : UnixDomainSocketAddress.of(url.host());
   }
 
   /**
@@ -145,12 +170,15 @@ final class Sockets implements AutoCloseable {
     if (url.isSecure() && !config.tls().map(TlsContexts::canListen).orElse(false)) {
       throw new IOException("cannot listen on " + text + ": no peer certificate is configured");
     }
-    var address = new InetSocketAddress(url.host(), url.port());
-    if (address.isUnresolved()) {
+    if (url.isSocketFile()) {
+      SocketFiles.clear(Path.of(url.host()));
+    }
+    var address =
+        url.isSocketFile() ? fileAddress(url) : new InetSocketAddress(url.host(), url.port());
+    if (address instanceof InetSocketAddress host && host.isUnresolved()) {
       throw new IOException("cannot listen on " + text + ": failed to resolve host " + url.host());
     }
-    var bound =
-        acceptor(url.isSecure(), config.reusePort(), handlers).bind(address).awaitUninterruptibly();
+    var bound = acceptor(url, config.reusePort(), handlers).bind(address).awaitUninterruptibly();
     if (!bound.isSuccess()) {
       throw new IOException(
           "cannot listen on " + text + ": " + bound.cause().getMessage(), bound.cause());
