@@ -73,6 +73,8 @@ final class InboundFrames extends Http2FrameListenerDecorator {
             Http2Error.PROTOCOL_ERROR, "stream id %d is closed or out of order", streamId);
       }
       refuseClosed(context, streamId); // trailers, which may have been in transit
+    } else if (!isNew && !connection.stream(streamId).state().remoteSideOpen()) {
+      refuseClosed(context, streamId);
     } else if (headers instanceof RequestHeadersDecoder.Malformed malformed) {
       if (isNew) {
         connection.remote().createStream(streamId, endOfStream);

@@ -91,6 +91,17 @@ class Http2RulesTest {
     assertThat(client.received(stream).resets).containsExactly(Http2Error.STREAM_CLOSED);
   }
 
+  @Test
+  void headersAfterTheEndOfARequestAreAStreamError() throws IOException {
+    port.replica.hold();
+    int stream = client.open(RANGE);
+    client.data(stream, REQUEST, true);
+
+    client.headers(stream, RANGE, false);
+
+    assertThat(client.awaitEnd(stream).outcome()).isEqualTo("STREAM_CLOSED");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aRequestWithAUsedOrLowerStreamIdIsAConnectionError(boolean used) throws IOException {
