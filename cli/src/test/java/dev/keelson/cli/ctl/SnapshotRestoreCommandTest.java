@@ -57,9 +57,10 @@ class SnapshotRestoreCommandTest {
             "--initial-advertise-peer-urls=http://127.0.0.1:21480");
 
     assertThat(run.exitCode()).isZero();
-    assertThat(run.said())
+    assertThat(run.said().lines().filter(line -> line.contains("\tadded member\t"))).hasSize(2);
+    assertThat(run.said().lines().findFirst().orElseThrow())
         .startsWith("restored revision 20 into " + dataDir + ": member ")
-        .endsWith(" of the new cluster 322522422e28d92\n");
+        .endsWith(" of the new cluster 322522422e28d92");
     assertThat(Path.of(dataDir, "member", "wal")).isNotEmptyDirectory();
   }
 
