@@ -1,9 +1,7 @@
 package dev.keelson.tls;
 
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateParsingException;
+import dev.keelson.tls.CertificateRejection.Alert;
 import java.security.cert.X509CRL;
-import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 
@@ -17,56 +15,68 @@ record CertificateRules(List<X509CRL> revocations, TlsSettings.Allowed allowed, 
   }
 
   /** TL3, TL4: for both sides of a connection. */
-  void check(X509Certificate[] chain) throws CertificateException {
-    for (X509Certificate certificate : chain) {
+  void check(List<ParsedCertificate> chain) throws CertificateRejection {
+    for (var certificate : chain) {
       if (revocations.stream().anyMatch(list -> list.isRevoked(certificate))) {
-        throw new CertificateException(
+        throw new CertificateRejection(
+            Alert.REVOKED,
             "the certificate with serial number "
                 + certificate.getSerialNumber().toString(16)
                 + " is revoked");
       }
     }
-    String commonName = CommonName.of(chain[0]).orElse("");
+    String commonName = chain.get(0).subject().commonName().orElse("");
     if (!allowed.commonNames().isEmpty() && !allowed.commonNames().contains(commonName)) {
-      throw new CertificateException("the common name '" + commonName + "' is not allowed");
+      throw new CertificateRejection("the common name '" + commonName + "' is not allowed");
     }
-    var hosts = new CertifiedHosts(chain[0]);
+    var hosts = new CertifiedHosts(chain.get(0));
     if (!allowed.hostNames().isEmpty() && allowed.hostNames().stream().noneMatch(hosts::cover)) {
-      throw new CertificateException(
+      throw new CertificateRejection(
           "the certificate is valid for " + hosts + ", which is not allowed");
     }
   }
 
   /** The host that was dialled must be one of the certificate's. */
-  static void checkDialled(X509Certificate certificate, String host) throws CertificateException {
+  static void checkDialled(ParsedCertificate certificate, String host) throws CertificateRejection {
     var hosts = new CertifiedHosts(certificate);
     if (!hosts.cover(host)) {
-      throw new CertificateException("the certificate is valid for " + hosts + ", not for " + host);
+      throw CertificateRejection.wrongHost(
+          "the certificate is valid for " + hosts + ", not for " + host);
     }
   }
 
   /** TL5: a peer's certificate must fit the address that it comes from, if it names any host. */
-  void checkCaller(X509Certificate certificate, String remote) throws CertificateException {
+  void checkCaller(ParsedCertificate certificate, String remote) throws CertificateRejection {
     var hosts = new CertifiedHosts(certificate);
     if (allowed.anyAddress()
         || (hosts.names().isEmpty() && !hosts.hasAddresses())
         || hosts.cover(remote)
-        || leadsTo(hosts, remote)) {
+        || leadsTo(hosts.names(), remote)) {
       return;
     }
-    throw new CertificateException(
+    throw new CertificateRejection(
         "the certificate is valid for " + hosts + ", but the connection comes from " + remote);
   }
 
-  private boolean leadsTo(CertifiedHosts hosts, String remote) throws CertificateParsingException {
+  private boolean leadsTo(List<String> names, String remote) {
     var address = CertifiedHosts.address(remote);
-    if (address.isEmpty() || hosts.names().isEmpty()) {
+    if (address.isEmpty() || names.isEmpty()) {
       return false;
     }
-    return hosts.cover(lookup.nameOf(address.get()))
-        || hosts.names().stream()
-            .filter(name -> !name.startsWith("*"))
+    return lookup
+            .namesOf(address.get())
+            .map(CertifiedHosts::normal)
+            .anyMatch(found -> names.stream().anyMatch(name -> fits(name, found)))
+        || names.stream()
+            .filter(name -> !name.isEmpty() && !name.startsWith("*"))
             .flatMap(name -> lookup.addressesOf(name).stream())
             .anyMatch(found -> Arrays.equals(found, address.get()));
+  }
+
+  /** In this check only, etcd lets a wildcard stand for several labels. */
+  private static boolean fits(String certified, String name) {
+    return certified.startsWith("*.")
+        ? name.endsWith(certified.substring(1))
+        : name.equals(certified);
   }
 }

@@ -1,158 +1,121 @@
 package dev.keelson.tls;
 
+import dev.keelson.tls.CertificateProfile.Usage;
 import java.net.Socket;
 import java.security.cert.CertificateException;
-import java.security.cert.CertificateExpiredException;
-import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Judges the certificate of the other side during the handshake: who is refused gets a TLS alert,
- * and nothing that it sends is read. May block where names have to be looked up.
+ * Verifies the remote certificate during a handshake, for members, commands and the Java client. It
+ * may block to look up names.
  */
-final class CertificateVerifier extends X509ExtendedTrustManager {
-  private static final X509Certificate[] ANY_ISSUER = {};
-
-  /** The JDK's words for it: without an authority of the issuer's name, and with one. */
-  private static final List<String> UNTRUSTED =
-      List.of("unable to find valid certification path", "does not chain with any");
-
-  private final Optional<X509ExtendedTrustManager> authorities;
-  private final boolean namesIssuers;
+class CertificateVerifier extends X509ExtendedTrustManager {
+  private final Optional<TrustedRoots> roots;
   private final CertificateRules rules;
+  private final InstantSource clock;
 
   /**
-   * A verifier.
+   * Creates a verifier.
    *
-   * @param authorities judge the signatures; nothing is verified without them
-   * @param namesIssuers whether clients are told which authorities are trusted
+   * @param roots empty to accept every certificate
    */
-  CertificateVerifier(
-      Optional<X509ExtendedTrustManager> authorities,
-      boolean namesIssuers,
-      CertificateRules rules) {
-    this.authorities = authorities;
-    this.namesIssuers = namesIssuers;
+  CertificateVerifier(Optional<TrustedRoots> roots, CertificateRules rules, InstantSource clock) {
+    this.roots = roots;
     this.rules = rules;
+    this.clock = clock;
+  }
+
+  /**
+   * Verifies a chain.
+   *
+   * @param host the host that was dialled, or the address of a client
+   */
+  void verify(X509Certificate[] chain, Usage usage, @Nullable String host)
+      throws CertificateException {
+    if (roots.isEmpty()) {
+      return;
+    }
+    var leaf = verifyChain(chain, usage);
+    if (usage == Usage.CLIENT) {
+      rules.checkCaller(leaf, host == null ? "" : host);
+    } else {
+      CertificateRules.checkDialled(leaf, host == null ? "" : host);
+    }
+  }
+
+  /** Repeats the checks that depend on the time, for a resumed session. Does not block. */
+  final void verifyAgain(X509Certificate[] chain, Usage usage) throws CertificateException {
+    if (roots.isPresent()) {
+      verifyChain(chain, usage);
+    }
+  }
+
+  private ParsedCertificate verifyChain(X509Certificate[] chain, Usage usage)
+      throws CertificateException {
+    List<ParsedCertificate> parsed = new ArrayList<>();
+    for (var certificate : chain) {
+      try {
+        parsed.add(ParsedCertificate.of(certificate));
+      } catch (CertificateParsingException e) {
+        throw new CertificateRejection(
+            "certificate " + (parsed.size() + 1) + " of the chain is invalid: " + e.getMessage());
+      }
+    }
+    if (parsed.isEmpty()) {
+      throw new CertificateRejection("the remote side presented no certificate");
+    }
+    PathSearch.verify(parsed, roots.orElseThrow(), usage, clock.instant());
+    rules.check(parsed);
+    return parsed.get(0);
   }
 
   @Override
   public X509Certificate[] getAcceptedIssuers() {
-    return namesIssuers && authorities.isPresent()
-        ? authorities.get().getAcceptedIssuers()
-        : ANY_ISSUER;
+    return roots.map(TrustedRoots::announced).orElse(List.of()).toArray(X509Certificate[]::new);
   }
-
-  // ---- A listener's clients ---------------------------------------------------------------------
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange, SSLEngine engine)
       throws CertificateException {
-    checkClientTrusted(chain, keyExchange);
-    if (authorities.isPresent()) {
-      rules.checkCaller(chain[0], String.valueOf(engine.getPeerHost()));
-    }
+    verify(chain, Usage.CLIENT, engine.getPeerHost());
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange, Socket socket)
       throws CertificateException {
-    checkClientTrusted(chain, keyExchange);
-    if (authorities.isPresent()) {
-      rules.checkCaller(chain[0], socket.getInetAddress().getHostAddress());
-    }
+    verify(chain, Usage.CLIENT, socket.getInetAddress().getHostAddress());
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String keyExchange)
       throws CertificateException {
-    if (authorities.isPresent()) {
-      try {
-        authorities.get().checkClientTrusted(chain, keyExchange);
-      } catch (CertificateException e) {
-        throw explained(chain[0], e);
-      }
-      rules.check(chain);
-    }
+    verify(chain, Usage.CLIENT, null);
   }
-
-  // ---- A server that we have dialled ------------------------------------------------------------
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String keyExchange, SSLEngine engine)
       throws CertificateException {
-    if (authorities.isEmpty()) {
-      return;
-    }
-    String comparison = engine.getSSLParameters().getEndpointIdentificationAlgorithm();
-    if (comparison == null || comparison.isEmpty()) {
-      checkServerTrusted(chain, keyExchange);
-      CertificateRules.checkDialled(chain[0], String.valueOf(engine.getPeerHost()));
-    } else {
-      // gRPC asks for the JDK's way to compare names.
-      authorities.get().checkServerTrusted(chain, keyExchange, engine);
-      rules.check(chain);
-    }
+    verify(chain, Usage.SERVER, engine.getPeerHost());
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String keyExchange, Socket socket)
       throws CertificateException {
-    checkServerTrusted(chain, keyExchange);
-    if (authorities.isPresent()) {
-      var session = ((SSLSocket) socket).getHandshakeSession();
-      CertificateRules.checkDialled(chain[0], String.valueOf(session.getPeerHost()));
-    }
+    verify(chain, Usage.SERVER, ((SSLSocket) socket).getHandshakeSession().getPeerHost());
   }
 
   @Override
   public void checkServerTrusted(X509Certificate[] chain, String keyExchange)
       throws CertificateException {
-    if (authorities.isPresent()) {
-      try {
-        authorities.get().checkServerTrusted(chain, keyExchange);
-      } catch (CertificateException e) {
-        throw explained(chain[0], e);
-      }
-      rules.check(chain);
-    }
-  }
-
-  /** Says what is wrong in words that an operator can act on. */
-  private static CertificateException explained(X509Certificate certificate, Throwable failure) {
-    Throwable cause = failure;
-    while (cause.getCause() != null && !isAboutTime(cause)) {
-      cause = cause.getCause();
-    }
-    String subject = "the certificate of '" + certificate.getSubjectX500Principal() + "' ";
-    String fault;
-    if (cause instanceof CertificateExpiredException) {
-      fault = "has expired: " + cause.getMessage();
-    } else if (cause instanceof CertificateNotYetValidException) {
-      fault = "is not valid yet: " + cause.getMessage();
-    } else if (isUntrusted(cause)) {
-      fault =
-          "is not signed by a trusted CA; its issuer is '"
-              + certificate.getIssuerX500Principal()
-              + "'";
-    } else {
-      fault = "was rejected: " + cause.getMessage();
-    }
-    return new CertificateException(subject + fault, failure);
-  }
-
-  /** Whether the JDK says that no trusted authority has signed a certificate. */
-  static boolean isUntrusted(Throwable cause) {
-    return UNTRUSTED.stream().anyMatch(String.valueOf(cause.getMessage())::contains);
-  }
-
-  private static boolean isAboutTime(Throwable cause) {
-    return cause instanceof CertificateExpiredException
-        || cause instanceof CertificateNotYetValidException;
+    verify(chain, Usage.SERVER, null);
   }
 }

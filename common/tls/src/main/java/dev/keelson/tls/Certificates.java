@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.security.cert.CRLException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -27,15 +28,43 @@ final class Certificates {
     return List.copyOf(certificates);
   }
 
+  /** Reads a file of CA certificates, of which at least one must be usable. */
+  static List<X509Certificate> readAuthorities(SourceFile file) throws TlsException {
+    var usable = new ArrayList<X509Certificate>();
+    String problem = "";
+    for (var certificate : read(file)) {
+      try {
+        ParsedCertificate.of(certificate);
+        usable.add(certificate);
+      } catch (CertificateParsingException e) {
+        problem = e.getMessage();
+      }
+    }
+    if (usable.isEmpty()) {
+      throw file.fault("the CA certificate is invalid: " + problem);
+    }
+    return List.copyOf(usable);
+  }
+
   private static X509Certificate certificate(SourceFile file, PemPart part) throws TlsException {
     try {
       return (X509Certificate)
           factory().generateCertificate(new ByteArrayInputStream(part.content()));
     } catch (CertificateException e) {
+      return rejectedByJdk(file, part);
+    }
+  }
+
+  private static X509Certificate rejectedByJdk(SourceFile file, PemPart part) throws TlsException {
+    try {
+      var certificate = ParsedCertificate.of(part.content());
+      HandshakeParser.install(); // The remote side probably has such a certificate too.
+      return certificate;
+    } catch (CertificateParsingException e) {
       throw file.fault(
           part.isDer()
               ? "no certificate found"
-              : "the certificate at line " + part.line() + " is corrupt",
+              : "the certificate at line " + part.line() + " is corrupt: " + e.getMessage(),
           e);
     }
   }
@@ -58,7 +87,7 @@ final class Certificates {
     return List.copyOf(lists);
   }
 
-  private static CertificateFactory factory() {
+  static CertificateFactory factory() {
     try {
       return CertificateFactory.getInstance("X.509");
     } catch (CertificateException e) {

@@ -1,13 +1,13 @@
 package dev.keelson.tls;
 
 import io.netty.util.NetUtil;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The hosts that a certificate is valid for: its alternative names. As Go has it, the common name
@@ -15,46 +15,60 @@ import java.util.Optional;
  * underscore, which containers have.
  */
 final class CertifiedHosts {
-  private static final int DNS_NAME = 2;
-  private static final int IP_ADDRESS = 7;
-  private static final int IPV6_BYTES = 16;
-  private static final int MAPPED_PREFIX_BYTES = 12;
+  private static final byte[] MAPPED_PREFIX = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, -1, -1};
+  private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
+  private static final Pattern IPV4 = Pattern.compile(OCTET + "(?:\\." + OCTET + "){3}");
+  private static final Pattern IPV6 =
+      Pattern.compile("\\[?(\\p{XDigit}*:[\\p{XDigit}:.]+)(?:%[^]]+)?]?");
+  private static final Pattern LABEL = Pattern.compile("\\w[\\w-]*");
 
-  private final List<String> names = new ArrayList<>();
-  private final List<byte[]> addresses = new ArrayList<>();
+  private final List<String> names;
+  private final List<byte[]> addresses;
 
-  CertifiedHosts(X509Certificate certificate) throws CertificateParsingException {
-    var all = certificate.getSubjectAlternativeNames();
-    for (var entry : all == null ? List.<List<?>>of() : all) {
-      var kind = entry.get(0);
-      String value = String.valueOf(entry.get(1));
-      if (kind.equals(DNS_NAME)) {
-        names.add(normal(value));
-      } else if (kind.equals(IP_ADDRESS)) {
-        address(value).ifPresent(addresses::add);
-      }
-    }
+  CertifiedHosts(ParsedCertificate certificate) {
+    var all = certificate.extensions().names();
+    names = all.dnsNames().stream().map(CertifiedHosts::lower).toList();
+    addresses = all.addresses().stream().map(CertifiedHosts::unmapped).toList();
   }
 
-  private static String normal(String name) {
-    String lower = name.toLowerCase(Locale.ROOT);
-    return lower.endsWith(".") ? lower.substring(0, lower.length() - 1) : lower;
+  /** Only ASCII letters change, so that no other character can turn into one. */
+  private static String lower(String name) {
+    var lower = new StringBuilder();
+    name.chars().forEach(c -> lower.append((char) (c >= 'A' && c <= 'Z' ? c + 'a' - 'A' : c)));
+    return lower.toString();
+  }
+
+  /** Returns a host name in lower case and without a final dot. */
+  static String normal(String name) {
+    return lower(name.endsWith(".") ? name.substring(0, name.length() - 1) : name);
   }
 
   /** The bytes of an address; those of IPv4 also where it is written as IPv6. */
   static Optional<byte[]> address(String text) {
-    byte[] bytes = NetUtil.createByteArrayFromIpAddressString(text);
-    if (bytes != null && bytes.length == IPV6_BYTES && isMapped(bytes)) {
-      return Optional.of(Arrays.copyOfRange(bytes, MAPPED_PREFIX_BYTES, IPV6_BYTES));
+    var ipv6 = IPV6.matcher(text);
+    try {
+      // Neither form of literal causes a lookup.
+      if (ipv6.matches()) {
+        return Optional.of(InetAddress.getByName("[" + ipv6.group(1) + "]").getAddress());
+      }
+      return IPV4.matcher(text).matches()
+          ? Optional.of(InetAddress.getByName(text).getAddress())
+          : Optional.empty();
+    } catch (UnknownHostException e) {
+      return Optional.empty();
     }
-    return Optional.ofNullable(bytes);
   }
 
-  private static boolean isMapped(byte[] ipv6) {
-    var prefix = new byte[MAPPED_PREFIX_BYTES];
-    prefix[MAPPED_PREFIX_BYTES - 1] = (byte) 0xff;
-    prefix[MAPPED_PREFIX_BYTES - 2] = (byte) 0xff;
-    return Arrays.equals(prefix, Arrays.copyOf(ipv6, MAPPED_PREFIX_BYTES));
+  /** Returns the IPv4 address inside an IPv4-mapped address, and any other address unchanged. */
+  static byte[] unmapped(byte[] address) {
+    int prefix = MAPPED_PREFIX.length;
+    return address.length > prefix && Arrays.equals(address, 0, prefix, MAPPED_PREFIX, 0, prefix)
+        ? Arrays.copyOfRange(address, prefix, address.length)
+        : address;
+  }
+
+  static String text(byte[] address) {
+    return NetUtil.bytesToIpAddress(address);
   }
 
   List<String> names() {
@@ -72,34 +86,24 @@ final class CertifiedHosts {
       return addresses.stream().anyMatch(one -> Arrays.equals(one, address.get()));
     }
     String name = normal(host);
-    return names.stream().anyMatch(pattern -> matches(pattern, name));
+    return !name.isEmpty()
+        && (names.contains(lower(host))
+            || (isHostName(name) && names.stream().anyMatch(pattern -> matches(pattern, name))));
   }
 
-  /** Like {@link #cover} for a DNS name, but without Netty, which commands do not load. */
-  static boolean coversName(X509Certificate certificate, String host) {
-    try {
-      var all = certificate.getSubjectAlternativeNames();
-      return all != null
-          && all.stream()
-              .filter(entry -> entry.get(0).equals(DNS_NAME))
-              .anyMatch(entry -> matches(normal(String.valueOf(entry.get(1))), normal(host)));
-    } catch (CertificateParsingException e) {
-      return false;
-    }
+  private static boolean isHostName(String name) {
+    return Arrays.stream(name.split("\\.", -1)).allMatch(LABEL.asMatchPredicate());
   }
 
   private static boolean matches(String pattern, String name) {
-    if (!pattern.startsWith("*.")) {
-      return pattern.equals(name);
-    }
     int dot = name.indexOf('.');
-    return dot > 0 && name.substring(dot).equals(pattern.substring(1));
+    return pattern.equals(name) || (dot > 0 && pattern.equals("*" + name.substring(dot)));
   }
 
   @Override
   public String toString() {
     var all = new ArrayList<>(names);
-    addresses.forEach(bytes -> all.add(NetUtil.bytesToIpAddress(bytes)));
+    addresses.forEach(bytes -> all.add(text(bytes)));
     return all.isEmpty() ? "no host" : String.join(", ", all);
   }
 }

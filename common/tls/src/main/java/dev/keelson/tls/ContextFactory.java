@@ -14,56 +14,79 @@ import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.handler.ssl.util.KeyManagerFactoryWrapper;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLException;
 
-/** Makes Netty's contexts: with OpenSSL where it loads, and with the JDK's engine elsewhere. */
+/** Creates Netty's contexts, with BoringSSL where it loads and with the JDK's engine. */
 final class ContextFactory {
   private final TlsSettings.Protocols protocols;
   private final List<String> applicationProtocols;
-  private final boolean openSsl;
+  private final boolean jdkOnly;
+  private final EngineChoice choice;
 
   /**
-   * For one set of certificates.
+   * Creates a factory for one set of certificates.
    *
-   * @param edwards whether one of them has an Ed25519 key: BoringSSL signs with those, but does not
-   *     verify them
+   * @param jdkOnly whether remote certificates are likely to be ones that BoringSSL rejects
    */
   ContextFactory(
-      TlsSettings.Protocols protocols, List<String> applicationProtocols, boolean edwards) {
+      TlsSettings.Protocols protocols,
+      List<String> applicationProtocols,
+      boolean jdkOnly,
+      EngineChoice choice) {
     this.protocols = protocols;
     this.applicationProtocols = applicationProtocols;
-    this.openSsl = !edwards && OpenSsl.isAvailable();
+    this.jdkOnly = jdkOnly || !OpenSsl.isAvailable();
+    this.choice = choice;
   }
 
   SslContext listening(OwnKeyManager own, CertificateVerifier verifier, boolean demandsCertificate)
       throws TlsException {
-    return build(
-        SslContextBuilder.forServer(keys(own))
-            .trustManager(verifier)
-            .clientAuth(demandsCertificate ? ClientAuth.REQUIRE : ClientAuth.NONE));
+    return withEngines(
+        own,
+        keys ->
+            SslContextBuilder.forServer(keys)
+                .trustManager(verifier)
+                .clientAuth(demandsCertificate ? ClientAuth.REQUIRE : ClientAuth.NONE));
   }
 
   SslContext dialling(OwnKeyManager own, CertificateVerifier verifier) throws TlsException {
-    return build(
-        SslContextBuilder.forClient()
-            .keyManager(keys(own))
-            .trustManager(verifier)
-            // The verifier compares names: the JDK refuses those with an underscore.
-            .endpointIdentificationAlgorithm(null));
+    return withEngines(
+        own,
+        keys ->
+            SslContextBuilder.forClient()
+                .keyManager(keys)
+                .trustManager(verifier)
+                // The verifier compares names: the JDK refuses those with an underscore.
+                .endpointIdentificationAlgorithm(null));
   }
 
-  /** OpenSSL would be given the certificate anew for every connection. */
-  private KeyManagerFactory keys(OwnKeyManager own) {
+  private SslContext withEngines(
+      OwnKeyManager own, Function<KeyManagerFactory, SslContextBuilder> builder)
+      throws TlsException {
     var keys = new KeyManagerFactoryWrapper(own);
-    return openSsl ? new OpenSslCachingX509KeyManagerFactory(keys) : keys;
+    TwoEngineContext.LazyContext jdk =
+        () -> {
+          var context = build(builder.apply(keys), SslProvider.JDK);
+          if (context.isServer()) {
+            HandshakeParser.install();
+          }
+          return context;
+        };
+    if (jdkOnly) {
+      return jdk.create();
+    }
+    // Without the cache, BoringSSL would parse the certificate for every connection.
+    var cached = new OpenSslCachingX509KeyManagerFactory(keys);
+    return new TwoEngineContext(build(builder.apply(cached), SslProvider.OPENSSL), jdk, choice);
   }
 
-  private SslContext build(SslContextBuilder builder) throws TlsException {
+  private SslContext build(SslContextBuilder builder, SslProvider provider) throws TlsException {
     try {
       var context =
           builder
-              .sslProvider(openSsl ? SslProvider.OPENSSL : SslProvider.JDK)
+              .sslProvider(provider)
               .protocols(protocols.versions())
               .ciphers(cipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
               .applicationProtocolConfig(negotiation())

@@ -49,7 +49,7 @@ final class DerElement {
     return element;
   }
 
-  private static DerElement at(byte[] source, int start, int limit) throws IOException {
+  static DerElement at(byte[] source, int start, int limit) throws IOException {
     if (limit - start < 2) {
       throw endsEarly();
     }
@@ -77,6 +77,15 @@ final class DerElement {
 
   int tag() {
     return source[start] & 0xff;
+  }
+
+  /** The number of bytes, with tag and length. */
+  int size() {
+    return end - start;
+  }
+
+  boolean hasShortestLength() {
+    return content == start + 2 || (end - content >= LONG_FORM && source[start + 2] != 0);
   }
 
   /** With tag and length. */

@@ -57,6 +57,10 @@ public final class HandshakeFailure {
     if (NO_CERTIFICATE.matcher(String.valueOf(last.getMessage())).find()) {
       return "the remote side presented no certificate";
     }
+    if (String.valueOf(last.getMessage()).contains("KEY_USAGE_BIT_INCORRECT")) {
+      return "the remote certificate lacks the key usage digitalSignature;"
+          + " the next connection will allow that";
+    }
     var alert = ALERT.matcher(String.valueOf(last.getMessage()));
     if (alert.find()) {
       String name = alert.group(1) == null ? alert.group(2) : alert.group(1);

@@ -3,6 +3,7 @@ package dev.keelson.tls;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,8 +12,11 @@ import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
-import java.security.interfaces.RSAKey;
+import java.security.interfaces.RSAPrivateCrtKey;
+import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -34,6 +38,13 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
   /** Reads both, and makes sure that they belong together. */
   static KeyedCertificate read(SourceFile certificate, SourceFile key) throws TlsException {
     var chain = Certificates.read(certificate);
+    try {
+      if (!ParsedCertificate.of(chain.get(0)).key().isSupported()) {
+        throw certificate.fault("unsupported key type, expected " + CertificateKey.SUPPORTED);
+      }
+    } catch (CertificateParsingException e) {
+      throw certificate.fault("the certificate is invalid: " + e.getMessage(), e);
+    }
     var privateKey = PrivateKeys.read(key);
     if (!fits(privateKey, chain.get(0).getPublicKey())) {
       throw key.fault("the private key does not match the certificate in " + certificate.path());
@@ -42,8 +53,9 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
   }
 
   private static boolean fits(PrivateKey key, PublicKey certified) {
-    if (key instanceof RSAKey own && certified instanceof RSAKey other) {
-      return own.getModulus().equals(other.getModulus());
+    if (key instanceof RSAPrivateCrtKey own && certified instanceof RSAPublicKey other) {
+      // Arithmetic is much faster than a signature in a JVM that has just started.
+      return own.getAlgorithm().equals("RSA") && fits(own, other);
     }
     try {
       var signer = Signature.getInstance(signatureOf(key));
@@ -58,8 +70,30 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     }
   }
 
+  private static boolean fits(RSAPrivateCrtKey own, RSAPublicKey certified) {
+    var p = own.getPrimeP();
+    var q = own.getPrimeQ();
+    var e = certified.getPublicExponent();
+    return own.getModulus().equals(certified.getModulus())
+        && own.getPublicExponent().equals(e)
+        && p.multiply(q).equals(own.getModulus())
+        && areInverse(own.getCrtCoefficient(), q, p)
+        && areInverse(own.getPrimeExponentP(), e, p.subtract(BigInteger.ONE))
+        && areInverse(own.getPrimeExponentQ(), e, q.subtract(BigInteger.ONE))
+        && areInverse(own.getPrivateExponent(), e, p.subtract(BigInteger.ONE))
+        && areInverse(own.getPrivateExponent(), e, q.subtract(BigInteger.ONE));
+  }
+
+  private static boolean areInverse(BigInteger a, BigInteger b, BigInteger modulus) {
+    return modulus.signum() > 0 && a.multiply(b).mod(modulus).equals(BigInteger.ONE);
+  }
+
   private static String signatureOf(PrivateKey key) {
-    return key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : key.getAlgorithm();
+    return switch (key.getAlgorithm()) {
+      case "EC" -> "SHA256withECDSA";
+      case "RSA" -> "SHA256withRSA";
+      default -> key.getAlgorithm();
+    };
   }
 
   /** Returns the leaf certificate. */
@@ -67,12 +101,24 @@ public record KeyedCertificate(PrivateKey key, List<X509Certificate> chain) {
     return chain.get(0);
   }
 
-  /** When the first certificate of the chain ends. */
+  /** When the leaf certificate expires. */
   long endEpochSeconds() {
+    return end(certificate());
+  }
+
+  /**
+   * When the first certificate of the chain expires. CA certificates that have already expired do
+   * not count: chains often keep an old cross-signed one, and the remote side finds another path.
+   */
+  long nextEndEpochSeconds(Instant now) {
     return chain.stream()
-        .mapToLong(one -> one.getNotAfter().toInstant().getEpochSecond())
-        .min()
-        .orElseThrow();
+        .mapToLong(KeyedCertificate::end)
+        .filter(end -> end >= now.getEpochSecond())
+        .reduce(endEpochSeconds(), Math::min);
+  }
+
+  private static long end(X509Certificate certificate) {
+    return certificate.getNotAfter().toInstant().getEpochSecond();
   }
 
   /**

@@ -10,7 +10,6 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,8 +17,6 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * The TLS contexts for client connections or for peer connections. {@link #refresh} reloads the
@@ -30,6 +27,7 @@ public final class TlsContexts {
   private final List<String> applicationProtocols;
   private final HostLookup lookup;
   private final InstantSource clock;
+  private final EngineChoice engines;
 
   // Guarded by this, as reading blocks.
   private final Optional<FileSource<KeyedCertificate>> listener;
@@ -60,6 +58,7 @@ public final class TlsContexts {
     this.applicationProtocols = List.copyOf(applicationProtocols);
     this.lookup = lookup;
     this.clock = clock;
+    this.engines = new EngineChoice(clock);
     renewSelfSigned();
     this.listener = certificate(settings.listening());
     this.dialler = certificate(settings.dialling());
@@ -69,7 +68,7 @@ public final class TlsContexts {
             : Optional.of(
                 new FileSource<>(
                     settings.authorities().stream().toList(),
-                    (files, inUse) -> Certificates.read(files.get(0))));
+                    (files, inUse) -> Certificates.readAuthorities(files.get(0))));
     this.revocations =
         settings.revocations().isEmpty()
             ? Optional.empty()
@@ -158,6 +157,15 @@ public final class TlsContexts {
   }
 
   /**
+   * Like {@link #dialling}, but always uses BoringSSL if it can, even for callers that create their
+   * own handler, as gRPC does. This needs less CPU, but fails for servers whose certificate has a
+   * P-521 or Ed25519 key or lacks the key usage {@code digitalSignature}.
+   */
+  public SslContext diallingNatively() {
+    return made.dialling() instanceof TwoEngineContext both ? both.boringSsl() : made.dialling();
+  }
+
+  /**
    * Performs the client handshake on a connected blocking socket and returns the TLS socket.
    *
    * @throws IOException if the handshake fails
@@ -205,8 +213,9 @@ public final class TlsContexts {
       boolean namesMembers =
           ownHosts.isEmpty()
               ? settings.dialling().isEmpty() || settings.dialling().equals(settings.listening())
-              : ownHosts.stream().anyMatch(new CertifiedHosts(own.get())::cover);
-      var certified = new CertifiedHosts(caller);
+              : ownHosts.stream()
+                  .anyMatch(new CertifiedHosts(ParsedCertificate.of(own.get()))::cover);
+      var certified = new CertifiedHosts(ParsedCertificate.of(caller));
       return !namesMembers || hosts.stream().anyMatch(certified::cover)
           ? Optional.empty()
           : Optional.of(
@@ -285,10 +294,11 @@ public final class TlsContexts {
         new CertificateRules(
             revocations.map(FileSource::value).orElse(List.of()), settings.allowed(), lookup);
     // TL6: nobody can verify what members sign themselves.
-    Optional<X509ExtendedTrustManager> trusted =
+    Optional<TrustedRoots> trusted =
         settings.selfSigned().isPresent() ? Optional.empty() : Optional.of(trusted());
-    var verifier = new CertificateVerifier(trusted, authorities.isPresent(), rules);
-    var factory = new ContextFactory(settings.protocols(), applicationProtocols, hasEdwardsKey());
+    var verifier = new NettyVerifier(trusted, rules, clock);
+    var factory =
+        new ContextFactory(settings.protocols(), applicationProtocols, needsJdkEngine(), engines);
     var own = new OwnKeyManager(dialler.or(() -> listener).map(FileSource::value));
     boolean demandsCertificate = settings.clientCertificates() || authorities.isPresent();
     Optional<SslContext> listening =
@@ -304,13 +314,14 @@ public final class TlsContexts {
         listening, factory.dialling(own, verifier), own, verifier, ownAsCaller, lives());
   }
 
-  private boolean hasEdwardsKey() {
-    return Stream.concat(
-            Stream.of(listener, dialler)
-                .flatMap(Optional::stream)
-                .map(source -> source.value().certificate()),
-            authorities.stream().flatMap(source -> source.value().stream()))
-        .anyMatch(certificate -> certificate.getPublicKey().getAlgorithm().startsWith("Ed"));
+  /** The certificates of one organization usually resemble each other. */
+  private boolean needsJdkEngine() {
+    return Stream.of(listener, dialler)
+            .flatMap(Optional::stream)
+            .anyMatch(source -> EngineChoice.needsJdk(source.value().certificate()))
+        || authorities.stream()
+            .flatMap(source -> source.value().stream())
+            .anyMatch(EngineChoice::hasKeyThatNeedsJdk);
   }
 
   private List<CertificateLife> lives() {
@@ -320,13 +331,13 @@ public final class TlsContexts {
             lives.add(
                 new CertificateLife(
                     settings.listening().orElseThrow().certificate(),
-                    source.value().endEpochSeconds())));
+                    source.value().nextEndEpochSeconds(clock.instant()))));
     dialler.ifPresent(
         source ->
             lives.add(
                 new CertificateLife(
                     settings.dialling().orElseThrow().certificate(),
-                    source.value().endEpochSeconds())));
+                    source.value().nextEndEpochSeconds(clock.instant()))));
     authorities.ifPresent(
         source ->
             lives.add(
@@ -342,21 +353,10 @@ public final class TlsContexts {
         .orElseThrow();
   }
 
-  /** The JDK's rules for signatures, with these authorities or the system's. */
-  private X509ExtendedTrustManager trusted() throws TlsException {
-    try {
-      var factory = TrustManagerFactory.getInstance("PKIX");
-      factory.init(
-          authorities.isEmpty()
-              ? TrustStores.ofSystem(System.getenv())
-              : TrustStores.of(authorities.get().value()));
-      return (X509ExtendedTrustManager)
-          Arrays.stream(factory.getTrustManagers())
-              .filter(X509ExtendedTrustManager.class::isInstance)
-              .findFirst()
-              .orElseThrow();
-    } catch (GeneralSecurityException | IOException e) {
-      throw new TlsException("failed to load CA certificates: " + e.getMessage(), e);
-    }
+  /** An application that is only a client also expects its JVM's CA certificates to be trusted. */
+  private TrustedRoots trusted() {
+    return authorities
+        .map(source -> TrustedRoots.of(source.value()))
+        .orElseGet(() -> TrustedRoots.ofSystem(System.getenv(), listener.isEmpty()));
   }
 }

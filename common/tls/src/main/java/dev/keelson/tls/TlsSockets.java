@@ -4,18 +4,15 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
-import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
  * Creates TLS client sockets with the JDK's TLS implementation, for short-lived programs. The
@@ -25,11 +22,9 @@ public final class TlsSockets {
   private static final String[] PROTOCOLS = {"h2"};
 
   private final SSLSocketFactory factory;
-  private final boolean verifies;
 
-  private TlsSockets(SSLSocketFactory factory, boolean verifies) {
+  private TlsSockets(SSLSocketFactory factory) {
     this.factory = factory;
-    this.verifies = verifies;
   }
 
   /**
@@ -52,24 +47,27 @@ public final class TlsSockets {
               KeyedCertificate.read(
                   SourceFile.read(files.certificate()), SourceFile.read(files.key())));
     }
+    var rules = new CertificateRules(List.of(), TlsSettings.Allowed.ALL, HostLookup.SYSTEM);
+    var verifier =
+        new CertificateVerifier(
+            verifies ? Optional.of(trusted(authorities)) : Optional.empty(),
+            rules,
+            InstantSource.system());
+    HandshakeParser.install();
     try {
-      var trust = verifies ? trusted(authorities) : new TrustManager[] {new TrustingAll()};
       var context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {new OwnKeyManager(certificate)}, trust, null);
-      return new TlsSockets(context.getSocketFactory(), verifies);
-    } catch (GeneralSecurityException | IOException e) {
+      context.init(
+          new KeyManager[] {new OwnKeyManager(certificate)}, new TrustManager[] {verifier}, null);
+      return new TlsSockets(context.getSocketFactory());
+    } catch (GeneralSecurityException e) {
       throw new TlsException("failed to initialize TLS: " + e.getMessage(), e);
     }
   }
 
-  private static TrustManager[] trusted(Optional<Path> authorities)
-      throws TlsException, GeneralSecurityException, IOException {
-    var factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-    factory.init(
-        authorities.isEmpty()
-            ? TrustStores.ofSystem(System.getenv())
-            : TrustStores.ofFile(authorities.get()));
-    return factory.getTrustManagers();
+  private static TrustedRoots trusted(Optional<Path> authorities) throws TlsException {
+    return authorities.isEmpty()
+        ? TrustedRoots.ofSystem(System.getenv(), false)
+        : TrustedRoots.of(Certificates.readAuthorities(SourceFile.read(authorities.get())));
   }
 
   /**
@@ -81,38 +79,24 @@ public final class TlsSockets {
     var secured = (SSLSocket) factory.createSocket(connected, host, port, true);
     var parameters = secured.getSSLParameters();
     parameters.setApplicationProtocols(PROTOCOLS);
-    // The JDK rejects host names with an underscore, which are common for containers.
-    boolean underscore = host.indexOf('_') >= 0;
-    if (verifies && !underscore) {
-      parameters.setEndpointIdentificationAlgorithm("HTTPS");
-    }
     secured.setSSLParameters(parameters);
     try {
       secured.startHandshake();
-      if (verifies && underscore) {
-        checkName(secured, host);
-      }
       return secured;
     } catch (SSLException e) {
       throw new IOException(reason(e), e);
     }
   }
 
-  private static void checkName(SSLSocket secured, String host) throws IOException {
-    var certificate = (X509Certificate) secured.getSession().getPeerCertificates()[0];
-    if (!CertifiedHosts.coversName(certificate, host)) {
-      secured.close();
-      throw new IOException("the server's certificate is not valid for " + host);
-    }
-  }
-
   private static String reason(Throwable failure) {
     Throwable cause = failure;
-    while (cause.getCause() != null) {
+    while (cause.getCause() != null && !(cause instanceof CertificateRejection)) {
       cause = cause.getCause();
     }
-    if (CertificateVerifier.isUntrusted(cause)) {
-      return "the server's certificate is not signed by a trusted CA";
+    if (cause instanceof CertificateRejection rejection) {
+      return rejection.alert() == CertificateRejection.Alert.UNKNOWN_CA
+          ? "the server's certificate is not signed by a trusted CA"
+          : "the server's certificate was rejected: " + HandshakeFailure.reason(rejection);
     }
     String said = String.valueOf(cause.getMessage());
     return said.startsWith("Unsupported or unrecognized SSL message")
@@ -123,42 +107,5 @@ public final class TlsSockets {
   /** Returns the socket factory, for callers that perform the handshake themselves. */
   public SSLSocketFactory factory() {
     return factory;
-  }
-
-  /** Accepts every certificate, for tests with servers that have none of their own. */
-  private static final class TrustingAll extends X509ExtendedTrustManager {
-    private static final X509Certificate[] ANY_ISSUER = {};
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String keyExchange)
-        throws CertificateException {
-      throw new CertificateException("this trust manager does not verify client certificates");
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String keyExchange, Socket socket)
-        throws CertificateException {
-      checkClientTrusted(chain, keyExchange);
-    }
-
-    @Override
-    public void checkClientTrusted(X509Certificate[] chain, String keyExchange, SSLEngine engine)
-        throws CertificateException {
-      checkClientTrusted(chain, keyExchange);
-    }
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String keyExchange) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String keyExchange, Socket socket) {}
-
-    @Override
-    public void checkServerTrusted(X509Certificate[] chain, String keyExchange, SSLEngine engine) {}
-
-    @Override
-    public X509Certificate[] getAcceptedIssuers() {
-      return ANY_ISSUER;
-    }
   }
 }

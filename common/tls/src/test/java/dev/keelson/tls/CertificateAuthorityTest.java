@@ -116,8 +116,7 @@ class CertificateAuthorityTest {
     openssl("genrsa -traditional -out rsa.key 2048");
     openssl("ecparam -name secp384r1 -genkey -out ec.key");
     openssl("genpkey -algorithm ed25519 -outform DER -out ed.key");
-    openssl("genpkey -algorithm RSA-PSS -out pss.key");
-    for (String name : List.of("rsa.key", "ec.key", "ed.key", "pss.key")) {
+    for (String name : List.of("rsa.key", "ec.key", "ed.key")) {
       String subject = " -subj /CN=x -days 9 -out " + name + ".crt";
       openssl("req -x509 -key " + name + subject);
       var read =

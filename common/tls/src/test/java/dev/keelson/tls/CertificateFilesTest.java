@@ -76,7 +76,10 @@ class CertificateFilesTest {
     assertThatThrownBy(() -> read(one + two.replaceFirst("\nM", "\n?")))
         .hasMessage("ca.crt: line " + (lines + 2) + " is not Base64");
     assertThatThrownBy(() -> read(one + two.replaceFirst("\nM", "\nN")))
-        .hasMessage("ca.crt: the certificate at line " + (lines + 1) + " is corrupt");
+        .hasMessage(
+            "ca.crt: the certificate at line "
+                + (lines + 1)
+                + " is corrupt: missing or unexpected DER element");
   }
 
   @Test

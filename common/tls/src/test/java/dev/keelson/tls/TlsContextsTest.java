@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -177,8 +178,8 @@ class TlsContextsTest {
     var lookup =
         new HostLookup() {
           @Override
-          public String nameOf(byte[] address) {
-            return address[3] == 7 ? "seven.example" : "10.0.0." + address[3];
+          public Stream<String> namesOf(byte[] address) {
+            return address[3] == 7 ? Stream.of("seven", "seven.example.") : Stream.of();
           }
 
           @Override
@@ -309,6 +310,8 @@ class TlsContextsTest {
             own.certificate()
                 + ": the certificate has expired: it was valid until "
                 + Instant.ofEpochSecond(end));
+    assertServerRefuses(member(), server, "has expired");
+    clock.set(Instant.now());
     assertDone(server, server);
   }
 

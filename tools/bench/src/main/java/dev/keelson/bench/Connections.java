@@ -76,7 +76,7 @@ final class Connections implements AutoCloseable {
       return Optional.empty();
     }
     try {
-      return Optional.of(TlsContexts.open(plan.tls().get(), List.of("h2")).dialling());
+      return Optional.of(TlsContexts.open(plan.tls().get(), List.of("h2")).diallingNatively());
     } catch (TlsException e) {
       throw new BenchException(String.valueOf(e.getMessage()));
     }
