@@ -28,15 +28,12 @@ class DistributionTlsTest {
   private static final Path DIST =
       Path.of(System.getProperty("keelson.root")).resolve("cli/target/dist");
 
-  /** The JDK's TLS, which alone takes longer to start than a command may. */
-  private static final String OF_THE_JDK = "sun.security.ssl.SSLContextImpl";
-
-  private static final String VERIFIES = "sun.security.provider.certpath.PKIXCertPathValidator";
+  private static final String VERIFIES = "dev.keelson.tls.PathSearch";
 
   @TempDir private Path scratch;
 
   @Test
-  void aCommandDoesWithoutTheJdksTlsUnlessItFails() throws Exception {
+  void everyCommandVerifiesTheServerWithTheSharedVerifier() throws Exception {
     var directory = CertificateDirectory.open(scratch.resolve("ours"), Instant.now());
     CertificateFiles own = directory.member("m1", List.of("127.0.0.1"));
     CertificateFiles client = directory.client();
@@ -50,18 +47,18 @@ class DistributionTlsTest {
 
       var served = run("put a 1 --cacert=" + ours + shown + flags);
       assertThat(served.lines()).containsExactly("OK");
-      assertThat(served.classes()).contains(VERIFIES).doesNotContain(OF_THE_JDK);
+      assertThat(served.classes()).contains(VERIFIES);
 
       var again = run("get a --print-value-only --cacert=" + ours + shown + flags);
       assertThat(again.lines()).containsExactly("1");
-      assertThat(again.classes()).doesNotContain(VERIFIES, OF_THE_JDK);
+      assertThat(again.classes()).contains(VERIFIES);
 
       // Both authorities have the same name.
       var refusing = run("get a --cacert=" + others + shown + flags);
       assertThat(refusing.lines().getLast())
           .contains(
               clients.endpoint() + ": the server's certificate is not signed by a trusted CA");
-      assertThat(refusing.classes()).contains(OF_THE_JDK);
+      assertThat(refusing.classes()).contains(VERIFIES);
 
       var refused = run("get a --cacert=" + ours + flags);
       assertThat(refused.lines().getLast())
