@@ -50,7 +50,7 @@
     <!-- The JVM's first compiler alone, which costs least where tests run for seconds. Modules that
          simulate for minutes set 4, for both. -->
     <test.compilers>1</test.compilers>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED</test.jvm.args>
     <!-- Two where tests mostly wait for elections, leases and processes. -->
     <test.forks>1</test.forks>
     <!-- A JUnit tag expression that selects the test tier; see docs/CONTRIBUTING.md. -->

@@ -2,8 +2,8 @@ package dev.keelson.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.ProcessCluster;
-import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class RejoinProcessTest {
   @Test
   void memberThatStartsEmptyBeforeTheOthersRejoinsWithoutASupervisor() throws IOException {
-    try (var cluster = ProcessCluster.start(Program.Keelson.plain(), 3, List.of())) {
+    try (var cluster = ProcessCluster.start(Members.ofThisBuild(), 3, List.of())) {
       var wiped = cluster.member(2);
       cluster.members().forEach(TestProcess::stop);
       Files.move(wiped.spec().dataDir(), cluster.scratch().resolve("volume"));

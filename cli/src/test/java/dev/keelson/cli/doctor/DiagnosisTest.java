@@ -260,7 +260,7 @@ class DiagnosisTest {
         "keelson_feature_level{scope=\"member\"} 1.0\nkeelson_feature_level{scope=\"cluster\"} ";
     String low = levels + "0.0";
 
-    assertThat(diagnose(with(1, low), with(2, low), with(3, "")))
+    assertThat(diagnose(with(1, low), with(2, low), with(3, "etcd_server_has_leader 1.0")))
         .extracting(Finding::problem)
         .singleElement()
         .asString()

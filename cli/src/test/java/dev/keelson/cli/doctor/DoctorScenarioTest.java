@@ -8,6 +8,7 @@ import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import java.io.IOException;
@@ -481,7 +482,7 @@ class DoctorScenarioTest {
       var environment = Map.of("ETCDCTL_ENDPOINTS", String.join(",", cluster.endpoints()));
       soon().until(() -> Run.of("put k v", environment).exitCode() == 0);
       cluster.members().forEach(MemberProcess::stop);
-      cluster.members().forEach(member -> member.become(Program.Keelson.ofThisClassPath()));
+      cluster.members().forEach(member -> member.become(Members.ofThisBuild()));
       var last = cluster.members().getLast();
       cluster.members().getFirst().start();
       String waiting = cluster.endpoints().getFirst();

@@ -7,6 +7,7 @@ import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.member.testing.Etcdctl;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberSpec;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import java.nio.file.Path;
@@ -38,11 +39,11 @@ class MigrateTest {
     BACK;
 
     Program from() {
-      return this == THERE ? Program.Etcd.debian() : Program.Keelson.ofThisClassPath();
+      return this == THERE ? Program.Etcd.debian() : Members.ofThisBuild();
     }
 
     Program to() {
-      return this == THERE ? Program.Keelson.ofThisClassPath() : Program.Etcd.debian();
+      return this == THERE ? Members.ofThisBuild() : Program.Etcd.debian();
     }
 
     int newMembers() {

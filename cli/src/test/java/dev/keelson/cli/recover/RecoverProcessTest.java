@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.ProcessCluster;
-import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class RecoverProcessTest {
 
   @Test
   void whatTheCommandPrintsBringsTheClusterBack() throws IOException {
-    try (var cluster = ProcessCluster.start(Program.Keelson.plain(), 3, List.of())) {
+    try (var cluster = ProcessCluster.start(Members.ofThisBuild(), 3, List.of())) {
       var survivor = cluster.member(0);
       environment.put("ETCDCTL_ENDPOINTS", survivor.endpoint());
       run("put greeting hello");

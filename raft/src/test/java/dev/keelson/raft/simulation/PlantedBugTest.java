@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the checkers find bugs: the mutants of docs/internals/testing.md. */
 @Tag("mutants")
+@Tag("extended")
 public class PlantedBugTest {
   private static final long MAX_SEEDS = 5_000;
   private static final int MANY_TICKS = 2_000;

@@ -17,8 +17,10 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.interfaces.RSAPrivateKey;
 import java.security.spec.ECGenParameterSpec;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.Deque;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signed tokens with every method (AU31, AU32). */
 class SignedTokensTest {
+  private static final Deque<KeyPair> RSA_PAIRS = new ArrayDeque<>();
   private static final Verdict UNKNOWN = new Verdict.Unknown();
 
   @TempDir Path directory;
@@ -66,7 +69,7 @@ class SignedTokensTest {
 
   private static KeyPair pair(String method) throws GeneralSecurityException {
     return switch (method.substring(0, 2)) {
-      case "RS", "PS" -> generated("RSA", 2048);
+      case "RS", "PS" -> nextRsaPair();
       case "ES" -> {
         var generator = KeyPairGenerator.getInstance("EC");
         var bits = method.endsWith("512") ? "521" : method.substring(2);
@@ -75,6 +78,13 @@ class SignedTokensTest {
       }
       default -> generated("Ed25519", 255);
     };
+  }
+
+  /** Alternates between two pairs, because generating one takes about a second. */
+  private static KeyPair nextRsaPair() throws GeneralSecurityException {
+    KeyPair pair = RSA_PAIRS.size() < 2 ? generated("RSA", 2048) : RSA_PAIRS.removeFirst();
+    RSA_PAIRS.addLast(pair);
+    return pair;
   }
 
   private static KeyPair generated(String algorithm, int bits) throws GeneralSecurityException {

@@ -91,6 +91,9 @@ public sealed interface Program {
               "-Xmx384m",
               "-XX:+UseSerialGC",
               "-XX:TieredStopAtLevel=1",
+              // The defaults would cause full collections during startup.
+              "-XX:ReservedCodeCacheSize=240m",
+              "-XX:MetaspaceSize=96m",
               "--enable-native-access=ALL-UNNAMED",
               // Netty as in the distribution's member.jvm, which has the reasons.
               "--sun-misc-unsafe-memory-access=allow",
