@@ -362,17 +362,35 @@ final class PendingBatch {
   }
 
   /**
+   * As {@link #delete}, but about twice as fast, because the batch cannot read the change back.
+   * Only for a run of distinct keys that starts after a spill and ends with one.
+   */
+  void deleteBetweenSpills(Bytes key, VersionHead previous, int sub) {
+    hashed(totals.minus(previous));
+    writeTombstone(key, sub);
+    reserveHistory(key, revision + 1, sub, 0);
+    records.delete(Family.LATEST, key.toArray());
+    leases.detach(key, previous.lease(), records);
+    cache.remove(key); // readers cannot add it again, since the spill has begun an update
+    heldChanges++;
+  }
+
+  /**
    * Adds a deletion whose key is unknown: compaction keeps one at its own revision, and nothing
    * before it.
    */
   void putTombstone(Bytes key, int sub) {
+    writeTombstone(key, sub);
+    remember(key, new Version.Delete(revision + 1, sub));
+  }
+
+  private void writeTombstone(Bytes key, int sub) {
     long main = revision + 1;
     var tombstone = ChangeCodec.tombstone(key);
     records.reserve(Family.CHANGES, KeyCodec.REVISION_BYTES, ChangeCodec.length(tombstone));
     KeyCodec.writeRevision(records.array(), records.keyAt(), main, sub);
     ChangeCodec.writeDelete(records.array(), records.valueAt(), tombstone);
     writtenBytes += Footprint.ofTombstone(key.length());
-    remember(key, new Version.Delete(main, sub));
   }
 
   private void remember(Bytes key, Version version) {

@@ -73,6 +73,14 @@ final class PendingLeases {
     }
   }
 
+  /** Writes the removal of a key from its lease, if it has one, directly to the batch. */
+  void detach(Bytes key, long lease, EngineBatch batch) {
+    if (lease != 0) {
+      write(batch, lease, key, false);
+      sizes.computeIfPresent(lease, (_, size) -> size.minus(key));
+    }
+  }
+
   private Map<Bytes, Boolean> attachmentsOf(long lease) {
     return attachments.computeIfAbsent(lease, _ -> new HashMap<>());
   }

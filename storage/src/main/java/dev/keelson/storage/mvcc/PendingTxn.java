@@ -13,6 +13,10 @@ final class PendingTxn implements WriteTxn {
   private final long baseRevision;
   private int nextSub;
   private boolean ended;
+
+  /** Whether the current delete operation has spilled, and so must end with a spill. */
+  private boolean spilling;
+
   private int puts;
   private int deletes;
   private int ranges;
@@ -121,8 +125,9 @@ final class PendingTxn implements WriteTxn {
     }
     // Each part has a new iterator, because an open one would keep the engine's memtables alive.
     for (var rest = deletePart(range); rest.isPresent(); rest = deletePart(rest.get())) {
-      spill.run();
+      spillWithinDelete();
     }
+    endDelete();
     return nextSub - before;
   }
 
@@ -140,7 +145,7 @@ final class PendingTxn implements WriteTxn {
                   ? new KeyRange.HalfOpen(key, to)
                   : new KeyRange.From(key));
         }
-        batch.delete(key, visibleKeys.head(), nextSub++);
+        delete(key, visibleKeys.head());
       }
     }
     return Optional.empty();
@@ -151,17 +156,40 @@ final class PendingTxn implements WriteTxn {
     checkOpen();
     int deleted = 0;
     for (var key : batch.attachedKeys(lease)) {
-      spillIfDue();
+      if (batch.isSpillDue()) {
+        spillWithinDelete();
+      }
       var head = batch.head(key);
       Invariant.check(
           head.isPresent() && head.get().lease() == lease,
           "a key of %d bytes is indexed under lease %d but does not have that lease",
           key.length(),
           lease);
-      batch.delete(key, head.get(), nextSub++);
+      delete(key, head.get());
       deleted++;
     }
+    endDelete();
     return deleted;
+  }
+
+  private void delete(Bytes key, VersionHead head) {
+    if (spilling) {
+      batch.deleteBetweenSpills(key, head, nextSub++);
+    } else {
+      batch.delete(key, head, nextSub++);
+    }
+  }
+
+  private void spillWithinDelete() {
+    spill.run();
+    spilling = true;
+  }
+
+  private void endDelete() {
+    if (spilling) {
+      spill.run();
+      spilling = false;
+    }
   }
 
   private void spillIfDue() {

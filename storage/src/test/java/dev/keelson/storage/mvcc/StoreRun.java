@@ -50,7 +50,10 @@ final class StoreRun {
     assertThat(store.revision()).isEqualTo(model.revision);
     assertThat(store.compactRevision()).isEqualTo(model.compactRevision);
     assertThat(store.isUnfinished()).isFalse();
-    checkEveryRevision();
+    try (var view = store.openView()) {
+      var all = RangeQuery.all(new KeyRange.From(Bytes.EMPTY));
+      checkRange(all, view.range(all), model.revision);
+    }
     checkLeases();
     checkTotals();
     if (applied < log.size()) {
