@@ -17,7 +17,7 @@ final class Conditions {
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys in the snapshot scenarios (default: 1000000).")
+      description = "Keys in the snapshot and delete scenarios (default: 1000000).")
   int keys = 1_000_000;
 
   @Option(

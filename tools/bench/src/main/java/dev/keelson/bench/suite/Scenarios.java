@@ -46,6 +46,7 @@ final class Scenarios {
         case LEADER_KILLED -> outages.killLeaders(plan.kills());
         case MILLION -> compactAndRestart();
         case LARGE -> grow();
+        case DELETES -> new LargeDeletes(run).run();
         case FAULTS -> outages.temporaryFaults();
         case DISK_LOST -> outages.loseDisk();
         case QUORUM_LOST -> outages.loseQuorum();
