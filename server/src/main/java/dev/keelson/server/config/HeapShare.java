@@ -10,7 +10,7 @@ public record HeapShare(long heapBytes) {
   /** What the JVM reports of the usual heap of 512 MiB is a little less than that. */
   private static final long USUAL_HEAP_BYTES = 480L << 20;
 
-  /** What the JVM reports of 180 MiB, in which the largest delete that members allow fits. */
+  /** What the JVM reports of 180 MiB, the heap in the smallest supported container. */
   private static final long SAFE_HEAP_BYTES = 175L << 20;
 
   private static final long LEAST_BYTES = 4L << 20;
@@ -20,15 +20,15 @@ public record HeapShare(long heapBytes) {
     return new HeapShare(Runtime.getRuntime().maxMemory());
   }
 
-  /** What the operator must know if not every request fits into this heap. */
+  /** What the operator must know if this heap is below the supported minimum. */
   public Optional<String> warning() {
     return heapBytes >= SAFE_HEAP_BYTES
         ? Optional.empty()
         : Optional.of(
             "a heap of "
                 + (heapBytes >> 20)
-                + " MiB is too small to delete 100,000 keys in one request or lease expiry. Such a"
-                + " delete causes a crash loop. Give the member 384 MiB of memory, or set"
+                + " MiB is below the supported minimum, and the member may run out of memory under"
+                + " load. Give the member 384 MiB of memory, or set"
                 + " KEELSON_JAVA_OPTS=-Xmx192m");
   }
 

@@ -29,7 +29,7 @@ class HeapShareTest {
   }
 
   @Test
-  void aHeapInWhichNotEveryDeleteFitsIsWarnedOf() {
+  void aHeapBelowTheMinimumCausesAWarning() {
     assertThat(new HeapShare(176 * MIB).warning()).isEmpty();
     assertThat(new HeapShare(124 * MIB).warning().orElseThrow())
         .contains("a heap of 124 MiB", "384 MiB of memory");

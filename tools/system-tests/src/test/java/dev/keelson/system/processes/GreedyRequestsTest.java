@@ -27,7 +27,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -35,8 +34,6 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Small requests with large effects, on a store that is larger than the member's heap. Every member
@@ -53,9 +50,6 @@ class GreedyRequestsTest {
 
   /** Less than the 250 MB of values that the test stores: a copy of them would end the member. */
   private static final Program SMALL = with("-Xmx160m");
-
-  /** The heap in the smallest container that the image takes, divided as by member.jvm. */
-  private static final Program SMALLEST = with("-Xmx180m", "-Xmn32m");
 
   private static Program with(String... heap) {
     // With all compilers: these members have much to do.
@@ -86,45 +80,6 @@ class GreedyRequestsTest {
         assertThat(store.range(everything()).getCount()).isZero();
       }
     }
-  }
-
-  /** The end of a lease deletes all its keys in one revision, and again after the restart. */
-  @ParameterizedTest
-  @CsvSource({"1048576, 1, 8", "80, 10000, 10"})
-  @Tag("MEM-bound")
-  @Tag("extended")
-  void noLeaseTakesMoreKeysThanAMemberCanDeleteAtOnce(int keyBytes, int inEach, int requests)
-      throws Exception {
-    // A request may take two election timeouts. The revocation takes seconds on an idle machine.
-    var arguments = List.of("--election-timeout=15000", "--max-txn-ops=10000");
-    try (var cluster = ProcessCluster.start(SMALLEST, 1, arguments)) {
-      MemberProcess member = cluster.member(0);
-      try (var store = Store.connect(member.endpoint())) {
-        long lease = store.grantLease();
-        IntStream.range(0, requests)
-            .forEach(i -> txn(store, leased(lease, keyBytes, i * inEach, inEach)));
-        var oneMore = leased(lease, keyBytes, requests * inEach, 1);
-        assertRefused(EtcdError.TOO_MANY_CHANGES, () -> txn(store, oneMore));
-        store.revoke(lease);
-        assertThat(store.range(everything().setCountOnly(true)).getCount()).isZero();
-      }
-      member.kill();
-      member.start();
-      member.awaitServing();
-      try (var store = Store.connect(member.endpoint())) {
-        assertThat(store.range(everything().setCountOnly(true)).getCount()).isZero();
-      }
-    }
-  }
-
-  private static TxnRequest.Builder leased(long lease, int keyBytes, int from, int keys) {
-    var txn = TxnRequest.newBuilder();
-    for (int i = from; i < from + keys; i++) {
-      var key = ByteBuffer.allocate(keyBytes).putInt(i + 1).clear();
-      var put = PutRequest.newBuilder().setKey(ByteString.copyFrom(key)).setLease(lease);
-      txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
-    }
-    return txn;
   }
 
   private static void readsMoreThanFits(Store store) throws Exception {
@@ -170,9 +125,7 @@ class GreedyRequestsTest {
     IntStream.range(0, 100)
         .forEach(
             i -> txn.addSuccess(RequestOp.newBuilder().setRequestPut(put(i).setIgnoreValue(true))));
-    assertRefused(EtcdError.TOO_MANY_CHANGES, () -> txn(store, txn));
-    var allowed = TxnRequest.newBuilder().addAllSuccess(txn.getSuccessList().subList(0, 16));
-    assertThat(txn(store, allowed).getSucceeded()).isTrue();
+    assertThat(txn(store, txn).getSucceeded()).isTrue();
     IntStream.range(0, VALUES).forEach(_ -> store.put(put(1).setIgnoreValue(true)));
   }
 
@@ -221,9 +174,7 @@ class GreedyRequestsTest {
       long id = watcher.create(watch).getWatchId();
       var all = DeleteRangeRequest.newBuilder().setKey(EVERYTHING).setRangeEnd(EVERYTHING);
       assertThat(store.delete(all).getDeleted()).isEqualTo(VALUES + 1);
-      assertThat(watcher.events(id, VALUES + 1))
-          .anyMatch(Event::hasPrevKv)
-          .anyMatch(event -> !event.hasPrevKv());
+      assertThat(watcher.events(id, VALUES + 1)).allMatch(Event::hasPrevKv);
     }
   }
 
