@@ -13,7 +13,7 @@ public interface AnswerSource {
   /** Creates the source of a response. */
   @FunctionalInterface
   interface Opener {
-    /** Returns empty after failing the call. */
+    /** Returns empty if it has ended the call itself. */
     Optional<AnswerSource> open(Resources resources);
   }
 

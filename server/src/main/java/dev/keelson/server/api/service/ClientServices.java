@@ -91,7 +91,8 @@ public final class ClientServices {
                     new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())))
             .methods(),
         new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
-        new WatchService(member.watch(), headers, fragmentBytes, access).methods(),
+        new WatchService(member.watch(), headers, fragmentBytes, access, admission.streaming())
+            .methods(),
         new HealthService().methods());
   }
 

@@ -24,6 +24,7 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.AnswerSource;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.CallContext.Extent;
@@ -38,6 +39,7 @@ import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
+import java.util.Optional;
 
 /** etcdserverpb.Lease: grants and revocations through the log, times from the leader. */
 final class LeaseService {
@@ -174,14 +176,36 @@ final class LeaseService {
         call,
         answer,
         guard ->
-            call.read(
+            call.readOrStream(
                 Extent.RANGE,
                 guard.of(
                     view ->
                         LeaseAccess.readRefusal(guard.session(), request.getID(), view)
                             .ifPresentOrElse(
                                 answer::fail,
-                                () -> answer.success(withKeys(request, living, view))))));
+                                () -> answer.success(withKeys(request, living, view)))),
+                guard.ofSource(
+                    resources ->
+                        streamedKeys(request, living, guard.session(), resources, answer))));
+  }
+
+  private Optional<AnswerSource> streamedKeys(
+      LeaseTimeToLiveRequest request,
+      LeaseTime.Living living,
+      AuthSession session,
+      AnswerSource.Resources resources,
+      Answer<LeaseTimeToLiveResponse> answer) {
+    var view = resources.view();
+    var refusal = LeaseAccess.readRefusal(session, request.getID(), view);
+    var header = headers.at(view.revision());
+    if (refusal.isPresent()) {
+      answer.fail(refusal.get());
+    } else if (view.lease(request.getID()).isEmpty()) {
+      answer.success(gone(request, header));
+    } else {
+      return StreamedLeaseKeys.of(alive(request, living, header).build(), resources, answer);
+    }
+    return Optional.empty();
   }
 
   private LeaseTimeToLiveResponse withKeys(

@@ -1,16 +1,11 @@
 package dev.keelson.server.api.service;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.server.api.call.EncodedAnswer;
-import io.grpc.MethodDescriptor;
 import java.nio.ByteBuffer;
 import java.util.List;
 
 /** A WatchResponse ready to be sent: a small envelope of its own, and events shared with others. */
 public final class WatchAnswer implements EncodedAnswer {
-  public static final MethodDescriptor.Marshaller<WatchAnswer> MARSHALLER =
-      EncodedAnswer.marshaller();
 
   private final byte[] envelope;
   private final List<byte[]> events;
@@ -31,6 +26,11 @@ public final class WatchAnswer implements EncodedAnswer {
     this.size = Math.toIntExact(bytes);
   }
 
+  /** The same envelope with other events. */
+  WatchAnswer with(List<byte[]> otherEvents) {
+    return new WatchAnswer(envelope, otherEvents);
+  }
+
   @Override
   public int size() {
     return size;
@@ -41,15 +41,6 @@ public final class WatchAnswer implements EncodedAnswer {
     target.put(envelope);
     for (byte[] event : events) {
       target.put(event);
-    }
-  }
-
-  /** The same as a message, for callers without a connection. */
-  WatchResponse message() {
-    try {
-      return WatchResponse.parseFrom(toArray());
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("failed to parse an encoded watch response", e);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.keelson.server.api.service;
 import com.google.protobuf.CodedOutputStream;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.server.api.call.StreamingLimits;
 import dev.keelson.server.state.watch.Delivery;
 import dev.keelson.server.state.watch.WatchEvent;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class WatchAnswers {
 
   private final ResponseHeaders headers;
   private final int fragmentBytes;
+  private final StreamingLimits streaming;
   private ResponseHeader lastHeader = ResponseHeader.getDefaultInstance();
 
   /** As a field of a response. */
@@ -25,7 +27,8 @@ final class WatchAnswers {
    * @param fragmentBytes W15: from this size on an answer is sent in parts to clients that take
    *     them
    */
-  WatchAnswers(ResponseHeaders headers, int fragmentBytes) {
+  WatchAnswers(ResponseHeaders headers, int fragmentBytes, StreamingLimits streaming) {
+    this.streaming = streaming;
     this.headers = headers;
     this.fragmentBytes = fragmentBytes;
   }
@@ -50,14 +53,16 @@ final class WatchAnswers {
       case Delivery.Progress(long id, long revision) ->
           target.accept(alone(envelope(id, revision)));
       case Delivery.Events events -> events(events, target);
-      case Delivery.LargeRevision large -> {
-        var encoded = new ArrayList<byte[]>();
-        for (var cursor = large.events().cursor(); cursor.hasNext(); ) {
-          encoded.addAll(cursor.next(Long.MAX_VALUE));
-        }
-        target.accept(new WatchAnswer(eventEnvelope(large.watchId(), large.revision()), encoded));
-      }
+      case Delivery.LargeRevision _ ->
+          throw new IllegalArgumentException("a large revision must be read in pages");
     }
+  }
+
+  LargeRevisionReader reader(Delivery.LargeRevision large) {
+    var last = new WatchAnswer(eventEnvelope(large.watchId(), large.revision()), List.of());
+    var fragment = alone(envelope(large.watchId(), large.revision() - 1).setFragment(true));
+    return new LargeRevisionReader(
+        large, new LargeRevisionReader.Envelopes(last, fragment, fragmentBytes), streaming);
   }
 
   private void events(Delivery.Events delivery, Consumer<WatchAnswer> target) {

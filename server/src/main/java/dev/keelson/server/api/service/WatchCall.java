@@ -6,8 +6,11 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
+import dev.keelson.server.api.service.LargeRevisionReader.Page;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.watch.Delivery;
@@ -24,14 +27,15 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One client's stream of watchers. Deliveries wait here until the client has room; the hub is told
  * as they go, and bounds how many there are. All but {@link #deliver} is on the connection's
  * thread.
  */
-final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
+final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
   /** Requests of one client that the hub has not dealt with: it pays to send several at once. */
   private static final int MAX_REQUESTS = 16;
 
@@ -43,15 +47,17 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
       "etcdserver: watch stream closed because the client stopped reading and other watches need"
           + " its memory; resume after the last revision received";
 
-  private final StreamSink<R> sink;
+  private final StreamSink<?> sink;
   private final WatchAnswers answers;
   private final Access access;
-  private final Function<WatchAnswer, R> form;
+  private final Consumer<EncodedAnswer> out;
   private final WatchStream stream;
   private final OutgoingDeliveries waiting = new OutgoingDeliveries();
 
-  /** The unsent fragments of one delivery; the transport copies each only when it is due. */
-  private final Queue<WatchAnswer> fragments = new ArrayDeque<>();
+  /**
+   * The unsent fragments or parts of one delivery; the transport copies each only when it is due.
+   */
+  private final Queue<EncodedAnswer> fragments = new ArrayDeque<>();
 
   /** Handed over by the hub; it bounds what is in here together with what waits. */
   private final Queue<Turn> turns = new ConcurrentLinkedQueue<>();
@@ -62,6 +68,10 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
   /** Requests behind one whose caller is not known yet: their order is kept. */
   private final Queue<WatchRequest> held = new ArrayDeque<>();
 
+  /** The revision whose remaining pages must be sent before any other delivery. */
+  private @Nullable LargeRevisionReader large;
+
+  private boolean readsPage;
   private boolean judging;
   private int requestsDone;
 
@@ -78,12 +88,12 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
       WatchHub hub,
       WatchAnswers answers,
       Access access,
-      StreamSink<R> sink,
-      Function<WatchAnswer, R> form) {
+      StreamSink<?> sink,
+      Consumer<EncodedAnswer> out) {
     this.sink = sink;
     this.answers = answers;
     this.access = access;
-    this.form = form;
+    this.out = out;
     this.stream = hub.open(this);
     sink.requestMore(MAX_REQUESTS - 1);
   }
@@ -218,26 +228,38 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
   }
 
   private void pass() {
-    while (!(fragments.isEmpty() && waiting.isEmpty()) && sink.isWritable()) {
+    while (hasNext() && sink.isWritable()) {
       if (bytesSinceProgress >= PROGRESS_BYTES) {
         bytesSinceProgress = 0;
         stream.progressed();
       }
       if (fragments.isEmpty()) {
         var next = waiting.remove();
-        answers.of(next.delivery(), fragments::add);
         sent += next.deliveries();
         sentBytes += next.bytes();
+        var delivery = next.delivery();
+        if (delivery instanceof Delivery.LargeRevision revision) {
+          large = answers.reader(revision);
+          break;
+        }
+        answers.of(delivery, fragments::add);
       }
       var answer = fragments.remove();
       bytesSinceProgress += answer.size();
       if (answer.size() >= PROGRESS_BYTES) {
         reportMemory(); // or a large response would be counted twice
       }
-      sink.send(form.apply(answer));
+      out.accept(answer);
     }
     reportMemory();
     if (over || !sink.isWritable()) {
+      return;
+    }
+    if (large != null) {
+      if (!readsPage) {
+        readsPage = true;
+        readPage(large);
+      }
       return;
     }
     if (sent > 0) {
@@ -249,6 +271,51 @@ final class WatchCall<R> implements StreamReceiver<WatchRequest>, WatchOutlet {
     if (requestsDone > 0) {
       sink.requestMore(requestsDone);
       requestsDone = 0;
+    }
+  }
+
+  private boolean hasNext() {
+    return !fragments.isEmpty() || (large == null && !waiting.isEmpty());
+  }
+
+  /** Waits without a limit while the member is busy, since the stream holds nothing meanwhile. */
+  private void readPage(LargeRevisionReader reader) {
+    Runnable later = () -> sink.executeAfter(Admission.ROOM_LOOK_MILLIS, () -> readPage(reader));
+    if (!sink.hasResponseMemory()) {
+      later.run();
+      return;
+    }
+    sink.read(
+        _ -> charged(reader.next()),
+        this::take,
+        error -> {
+          if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS) {
+            later.run();
+          } else {
+            sink.fail(error);
+          }
+        });
+  }
+
+  /** On a read thread: the page may wait for the connection's thread. */
+  private Page charged(Page page) {
+    if (page instanceof Page.Read(var read, _)) {
+      sink.holdResponses(read.stream().mapToLong(EncodedAnswer::size).sum());
+    }
+    return page;
+  }
+
+  private void take(Page page) {
+    readsPage = false;
+    sink.holdResponses(0);
+    switch (page) {
+      case Page.Failed(var code, var message) -> sink.fail(code, message);
+      case Page.Read(var read, boolean last) -> {
+        stream.progressed();
+        fragments.addAll(read);
+        large = last ? null : large;
+        pass();
+      }
     }
   }
 

@@ -16,6 +16,7 @@ import dev.keelson.server.api.call.CallGate;
 import dev.keelson.server.api.call.CallLanes;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.call.ConnectionMeter;
+import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.FailureLog;
 import dev.keelson.server.api.call.OpenStreams;
 import dev.keelson.server.api.call.ReadPool;
@@ -111,7 +112,7 @@ final class GatewayPort implements AutoCloseable {
             _ -> {
               throw new AssertionError("a connection is served encoded answers");
             },
-            WatchAnswer.MARSHALLER,
+            EncodedAnswer.<WatchAnswer>marshaller(),
             handler));
   }
 

@@ -58,6 +58,7 @@ enum Load {
   DISK_LOST("the leader loses its disk"),
   QUORUM_LOST("two members lose their disks"),
   DISK_FULL("the leader runs out of space"),
+  UNPAGED_RANGE("one range of all keys"),
   SNAPSHOTS("snapshot save and restore"),
   SNAPSHOTS_PACED("snapshots limited to 50 MB/s"),
   COMMANDS("client commands"),

@@ -1,5 +1,6 @@
 package dev.keelson.system.processes;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,6 +61,7 @@ class GreedyRequestsTest {
 
   @Test
   @Tag("MEM-bound")
+  @Tag("MEM-stream")
   void noRequestTakesAMemberMoreMemoryThanItHas() throws Exception {
     try (var cluster = ProcessCluster.start(SMALL, 1, List.of(Clusters.PATIENT))) {
       MemberProcess member = cluster.member(0);
@@ -83,13 +85,18 @@ class GreedyRequestsTest {
   }
 
   private static void readsMoreThanFits(Store store) throws Exception {
-    assertRefused(EtcdError.ANSWER_TOO_LARGE, () -> store.range(everything()));
+    var all = KVGrpc.newBlockingStub(store.channel()).range(everything().build()).getKvsList();
+    assertThat(all.stream().filter(kv -> kv.getValue().equals(VALUE)).count()).isEqualTo(VALUES);
     try (var client = HttpClient.newHttpClient()) {
       var url = URI.create("http://" + store.endpoint() + "/v3/kv/range");
       var get = HttpRequest.BodyPublishers.ofString("{\"key\":\"AA==\",\"range_end\":\"AA==\"}");
       var answer =
-          client.send(HttpRequest.newBuilder(url).POST(get).build(), BodyHandlers.ofString());
-      assertThat(answer.body()).contains(EtcdError.ANSWER_TOO_LARGE.message());
+          client.send(HttpRequest.newBuilder(url).POST(get).build(), BodyHandlers.ofInputStream());
+      try (var json = answer.body()) {
+        json.skipNBytes((long) VALUES * VALUE.size() / 3 * 4);
+        assertThat(new String(json.readAllBytes(), UTF_8))
+            .endsWith("\"}],\"count\":\"" + VALUES + "\"}");
+      }
     }
     // The writes of a transaction take effect even if its answer is too large to send.
     var txn =
