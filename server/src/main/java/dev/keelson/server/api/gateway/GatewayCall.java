@@ -214,6 +214,11 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     finish(Status.RESOURCE_EXHAUSTED.withDescription(message));
   }
 
+  /** A longer text and its copies would exceed the memory budget even on an idle member. */
+  private long maxTextBytes() {
+    return environment.admission().limitBytes() / 16 * 15 / (PARSE_COPIES + 1);
+  }
+
   private void refuseForMemory() {
     finish(
         streamsOut
@@ -265,6 +270,10 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
       long objectBytes = JsonMessages.objectBytes(object);
       if (objectBytes > environment.admission().maxParsedBytes()) {
         finish(statusOf(EtcdError.REQUEST_TOO_LARGE));
+      } else if (object.length > maxTextBytes()) {
+        refuse(
+            "etcdserver: request is too large for this member's heap, use gRPC (JSON limit %d)"
+                .formatted(maxTextBytes()));
       } else if (input.add(objectBytes + (long) PARSE_COPIES * object.length)) {
         pass(object);
       } else {

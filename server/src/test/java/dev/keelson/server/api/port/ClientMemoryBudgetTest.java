@@ -145,6 +145,11 @@ class ClientMemoryBudgetTest {
       assertThat(json.status()).isEqualTo(400);
       assertThat(json.next().get("message").getAsString()).isEqualTo(tooLarge);
     }
+    try (var json = JsonStream.open(port.address().getPort(), "/v3/kv/put")) {
+      json.send("{\"key\":\"YQ==\"" + " ".repeat(3_200_000) + "}").end();
+      assertThat(json.status()).isEqualTo(429);
+      assertThat(json.next().get("message").getAsString()).contains("this member's heap");
+    }
   }
 
   private MethodMeasures putMeasures() {
