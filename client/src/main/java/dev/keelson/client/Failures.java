@@ -8,6 +8,8 @@ import io.grpc.Status;
 final class Failures {
   private static final String TOO_LARGE = "grpc: received message larger than max";
 
+  private static final int MAX_CAUSES = 16;
+
   private Failures() {}
 
   /**
@@ -44,6 +46,25 @@ final class Failures {
       case RESOURCE_EXHAUSTED -> exhausted(status, kind, sent);
       default -> unknownOutcome(status, kind, sent);
     };
+  }
+
+  /**
+   * Replaces the status of a call whose response exhausted this process's memory. gRPC reports that
+   * like a broken connection, which would be retried until the deadline.
+   */
+  static Status explainOutOfMemory(Status status) {
+    Throwable cause = status.getCause();
+    for (int depth = 0; cause != null && depth < MAX_CAUSES; depth++) {
+      if (cause instanceof OutOfMemoryError) {
+        return Status.RESOURCE_EXHAUSTED
+            .withDescription(
+                "the response does not fit into this client's heap of %d MiB: ask for fewer keys"
+                    .formatted(Runtime.getRuntime().maxMemory() >> 20))
+            .withCause(cause);
+      }
+      cause = cause.getCause();
+    }
+    return status;
   }
 
   private static KeelsonException exhausted(Status status, CallKind kind, boolean sent) {

@@ -324,7 +324,7 @@ final class UnaryCall<Q, R, T> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      ended(status, response, this);
+      ended(Failures.explainOutOfMemory(status), response, this);
     }
   }
 

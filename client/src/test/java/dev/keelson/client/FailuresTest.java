@@ -87,4 +87,17 @@ class FailuresTest {
     assertThat(Failures.of(asEtcdSendsIt, CallKind.WRITE, true))
         .isInstanceOf(OverloadedException.class);
   }
+
+  @Test
+  void responseThatExhaustsTheHeapIsNotMistakenForABrokenConnection() {
+    var cause = new IllegalStateException(new OutOfMemoryError("Java heap space"));
+
+    Status status = Failures.explainOutOfMemory(Status.CANCELLED.withCause(cause));
+
+    assertThat(status.getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    assertThat(Failures.of(status, CallKind.WRITE, true))
+        .isInstanceOf(IndefiniteException.class)
+        .hasMessageContaining("does not fit into this client's heap");
+    assertThat(Failures.explainOutOfMemory(Status.CANCELLED)).isSameAs(Status.CANCELLED);
+  }
 }
