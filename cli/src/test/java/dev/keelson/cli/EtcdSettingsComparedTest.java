@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * the real etcd must not start either. A run tries a seeded sample of the refusals; {@code
  * -Dkeelson.seeds=100} tries all.
  */
-@Tag("full")
 @Timeout(1800)
+@Tag("extended")
 class EtcdSettingsComparedTest {
   private static final int SAMPLE = 30;
 

@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-@Tag("full")
 @Tag("MB-stale")
 @Timeout(600)
+@Tag("extended")
 class RejoinProcessTest {
   @Test
   void memberThatStartsEmptyBeforeTheOthersRejoinsWithoutASupervisor() throws IOException {

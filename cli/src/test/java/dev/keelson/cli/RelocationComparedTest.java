@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Starts restored and copied data directories with seeded combinations of name, address and initial
  * cluster. etcd on its directory, Keelson on etcd's and Keelson on its own must serve the same.
  */
-@Tag("full")
 @Timeout(1800)
+@Tag("extended")
 class RelocationComparedTest {
   private static final String[] FAST = {"--heartbeat-interval=20", "--election-timeout=200"};
 

@@ -80,6 +80,7 @@ class UpProcessTest {
   }
 
   @Test
+  @Tag("extended")
   void withTlsItPrintsWhatClientsNeed() throws IOException, InterruptedException {
     External.needsEtcdctl();
     try (var up = KeelsonProcess.start(scratch, "up", "--tls", "--port-base=" + base)) {
@@ -99,6 +100,7 @@ class UpProcessTest {
   }
 
   @Test
+  @Tag("extended")
   void aKilledMemberIsReportedAndComesBack() throws IOException, InterruptedException {
     External.needsEtcdctl();
     try (var up = KeelsonProcess.start(scratch, "up", "--port-base=" + base)) {
@@ -152,6 +154,7 @@ class UpProcessTest {
   }
 
   @Test
+  @Tag("extended")
   void noMemberOutlivesAConsoleThatWasKilled() throws IOException {
     try (var up = KeelsonProcess.start(scratch, "up", "--port-base=" + base)) {
       up.awaitLine("Ctrl-C stops all members.");

@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** {@link LeaseContract} over plain sockets. */
-@Tag("full")
+@Tag("extended")
 class SocketTransportLeaseTest extends LeaseContract {
   @Override
   protected StoreUnderTest open() {

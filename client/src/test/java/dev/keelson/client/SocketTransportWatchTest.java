@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** {@link WatchContract} over plain sockets. */
-@Tag("full")
+@Tag("extended")
 class SocketTransportWatchTest extends WatchContract {
   @Override
   protected StoreUnderTest open() {

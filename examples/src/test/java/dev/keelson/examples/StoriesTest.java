@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** Runs every example on three members, whose leader is killed. */
 @KeelsonCluster(members = 3)
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class StoriesTest {
   @Test
   void servicesFindEachOtherAndFailOver(EmbeddedCluster cluster) throws Exception {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process sees the altered clock, and its syncs are slow. */
-@Tag("full")
+@Tag("extended")
 class MachineTest {
   @TempDir private Path directory;
 

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each test breaks a cluster, checks the diagnosis, and repairs the cluster by the advice. */
-@Tag("full")
 @Timeout(600)
+@Tag("extended")
 class DoctorScenarioTest {
   @TempDir private Path folder;
 

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A cluster with authentication moves while a client writes and another one watches, which both
  * miss nothing.
  */
-@Tag("full")
 @Timeout(300)
+@Tag("extended")
 class MigrateTest {
   private static final int SOME = 100;
   private static final long LEASE = 0x4d2;

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Two of three disks are lost: an operator does what the command says. Then one more is lost. */
-@Tag("full")
 @Tag("MB-promote")
 @Tag("MB-recover")
 @Tag("MB-rejoin")
 @Timeout(600)
+@Tag("extended")
 class RecoverProcessTest {
   private static final Pattern INITIAL = Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]+)\"");
   private static final Pattern PROMOTE = Pattern.compile("ETCD_AUTO_PROMOTE=\"([^\"]+)\"");

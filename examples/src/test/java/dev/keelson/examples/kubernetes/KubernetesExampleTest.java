@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A whole control plane on three members, whose leader is killed. */
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class KubernetesExampleTest {
   @Test
   void aDeploymentGrowsWhileTheLeaderIsKilled() throws Exception {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** The code of docs/start/embedded-and-tests.md that needs Docker. */
 @EnabledIfSystemProperty(named = "keelson.compose", matches = "true")
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class GuideTest {
   @BeforeAll
   static void buildTheImage() throws IOException, InterruptedException {

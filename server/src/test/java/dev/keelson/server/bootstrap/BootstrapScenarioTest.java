@@ -130,6 +130,7 @@ class BootstrapScenarioTest {
   }
 
   @Test
+  @Tag("extended")
   void backupsDoNotKeepAMemberFromJoiningLateOrRejoining() throws Exception {
     Path backups = directory.resolve("backups");
     try (var cluster = new TestCluster(directory, 3, "--backup-dir=" + backups)) {
@@ -158,6 +159,7 @@ class BootstrapScenarioTest {
   }
 
   @Test
+  @Tag("extended")
   void backupsDoNotKeepTheFounderOfAGrownClusterFromRejoining() throws Exception {
     Path backups = directory.resolve("backups");
     try (var cluster =

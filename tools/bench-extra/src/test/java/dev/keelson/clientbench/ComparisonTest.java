@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(300)
-@Tag("full")
+@Tag("extended")
 class ComparisonTest {
   private static final Duration SHORT = Duration.ofMillis(200);
 

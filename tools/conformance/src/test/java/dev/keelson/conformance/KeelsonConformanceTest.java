@@ -86,6 +86,7 @@ class KeelsonConformanceTest {
 
   /** Uses the last member, so that most writes and reads are forwarded to the leader. */
   @TestFactory
+  @Tag("extended")
   Stream<DynamicTest> everyCaseHoldsOnThreeMembers() {
     return run(
         Environment.own(clusters.getLast().endpoints().reversed()),

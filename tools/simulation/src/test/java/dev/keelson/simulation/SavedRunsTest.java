@@ -47,6 +47,7 @@ class SavedRunsTest {
   }
 
   @Test
+  @Tag("extended")
   void aRunIsTheSameAgain() throws IOException, URISyntaxException {
     var plan = plan(saved().getFirst());
 

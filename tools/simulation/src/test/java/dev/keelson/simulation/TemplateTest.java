@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("MB-id")
 @Tag("MB-recover")
 @Tag("MB-rejoin")
-@Tag("full")
+@Tag("extended")
 class TemplateTest {
   private static final int SEEDS = 1;
   private static final int MANY_SEEDS = 40;

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * files in {@code starters} name their sources.
  */
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class DistributionStartersTest {
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Path STARTERS =

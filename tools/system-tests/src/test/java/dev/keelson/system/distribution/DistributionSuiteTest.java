@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code keelson bench suite} with real members of both stores. */
 @Timeout(300)
-@Tag("full")
+@Tag("extended")
 class DistributionSuiteTest {
   private static final String LAUNCHER =
       Path.of(System.getProperty("keelson.root"), "keelson").toString();

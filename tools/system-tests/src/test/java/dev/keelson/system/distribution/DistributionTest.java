@@ -87,6 +87,7 @@ class DistributionTest {
   }
 
   @Test
+  @Tag("extended")
   void prepareMakesTheCacheThatIsMissing() throws IOException, InterruptedException {
     Path dist = Files.createDirectories(scratch.resolve("tree/cli/target/dist"));
     try (var parts = Files.list(DIST)) {

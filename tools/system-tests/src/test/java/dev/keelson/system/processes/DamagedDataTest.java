@@ -52,6 +52,7 @@ class DamagedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void aSecondProcessOnTheSameDirectoryIsRefused() {
     Clusters.patient(
         1,
@@ -91,6 +92,7 @@ class DamagedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void anotherMembersDirectoryIsRefusedAndStaysItsOwn() {
     Clusters.patient(
         3,
@@ -112,6 +114,7 @@ class DamagedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void aMemberFileWithAnotherIdIsRefused() {
     Clusters.patient(
         1,
@@ -136,6 +139,7 @@ class DamagedDataTest {
   }
 
   @Test
+  @Tag("extended")
   void aLogOfAnotherVersionIsRefusedAndKept() {
     Clusters.patient(
         1,

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
  * end the cluster for good.
  */
 @Tag("JV-depth")
-@Tag("full")
+@Tag("extended")
 class GreedyRequestsTest {
   private static final int VALUES = 250;
 

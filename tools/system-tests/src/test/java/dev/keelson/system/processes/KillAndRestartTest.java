@@ -35,6 +35,7 @@ class KillAndRestartTest {
   @MethodSource("seeds")
   @Tag("DU-ack")
   @Tag("DV-hash")
+  @Tag("extended")
   void tenKillsLoseNoAcknowledgedWrite(long seed) {
     Clusters.with(
         3,

@@ -67,6 +67,7 @@ class LaggingFollowerTest {
   @Test
   @Tag("case-210")
   @Tag("W22")
+  @Tag("extended")
   void aWatcherOfAFollowerThatMissedMoreThanTheLogIsToldAllOfItOnce() {
     Clusters.with(
         3,
