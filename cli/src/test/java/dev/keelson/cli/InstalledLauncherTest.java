@@ -68,8 +68,15 @@ class InstalledLauncherTest {
     assertThat(run(Map.of("KEELSON_JAVA_OPTS", "-Xmx2g *"), "server", "a  b", "*"))
         .containsSequence("-Xmx2g", "*", "-cp")
         .endsWith(MAIN, "server", "a  b", "*");
-    assertThat(run(Map.of("KEELSON_JAVA_OPTS", "-Xmx2g"), "etcdctl", "get", "a"))
-        .containsSequence("-Xmx2g", "-cp");
+  }
+
+  @Test
+  void clientCommandsTakeOnlyTheHeapLimitOfAMember() throws IOException, InterruptedException {
+    var environment = Map.of("KEELSON_JAVA_OPTS", "-javaagent:jmx.jar=9404 -Xmx2g");
+
+    assertThat(run(environment, "etcdctl", "get", "a"))
+        .containsSequence("-Xmx2g", "-cp")
+        .doesNotContain("-javaagent:jmx.jar=9404");
   }
 
   @Test
