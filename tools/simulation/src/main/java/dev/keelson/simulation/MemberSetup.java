@@ -93,7 +93,7 @@ record MemberSetup(Settings settings, List<String> flags) {
             1L << 20,
             sizes.scanChanges(),
             8,
-            4L << 20),
+            spillBytes),
         1L << 16,
         5 * SECOND,
         1L << 20,
