@@ -51,7 +51,7 @@
          simulate for minutes set 4, for both. -->
     <test.compilers>1</test.compilers>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED</test.jvm.args>
-    <!-- Two where tests mostly wait for elections, leases and processes. -->
+    <!-- Higher in modules whose tests mostly wait for elections, leases and processes. -->
     <test.forks>1</test.forks>
     <!-- A JUnit tag expression that selects the test tier; see docs/CONTRIBUTING.md. -->
     <test.groups>any() | none()</test.groups>

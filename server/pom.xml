@@ -11,7 +11,7 @@
 
   <properties>
     <java.module.name>dev.keelson.server</java.module.name>
-    <test.forks>2</test.forks>
+    <test.forks>3</test.forks>
   </properties>
 
   <dependencies>

@@ -1,6 +1,9 @@
 package dev.keelson.client;
 
+import org.junit.jupiter.api.Tag;
+
 /** {@link LeaseContract} on Keelson. */
+@Tag("full")
 class KeelsonLeaseTest extends LeaseContract {
   @Override
   protected StoreUnderTest open() {

@@ -19,11 +19,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Leases that share a stream, which a member may end because of one of them. */
 @Timeout(120)
+@Tag("full")
 class LeaseRenewalTest {
   private static final Duration RENEWED = ofHours(1);
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A client of three Keelson members, one of which stops and returns. */
 @Timeout(900)
+@Tag("full")
 class ThreeMembersTest {
   private StoreUnderTest store;
   private KeelsonClient client;

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The alerts that etcd's mixin has for Prometheus are true for Keelson, but for a few. */
 @Timeout(300)
+@Tag("full")
 class EtcdAlertsTest {
   private static final String LEFT_OUT = "-";
 

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * code of an internal error (OV-oom).
  */
 @Tag("OV-oom")
+@Tag("full")
 class WorkerDeathTest {
   private static final int DISK = 70;
   private static final int INTERNAL = 71;

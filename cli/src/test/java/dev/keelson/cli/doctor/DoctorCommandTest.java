@@ -17,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a command finds; how it is judged is in {@code DiagnosisTest}. */
 @Timeout(300)
+@Tag("full")
 class DoctorCommandTest {
   @TempDir private Path scratch;
 

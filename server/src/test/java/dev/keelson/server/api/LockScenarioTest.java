@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks and elections on one whole member. */
+@Tag("full")
 class LockScenarioTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

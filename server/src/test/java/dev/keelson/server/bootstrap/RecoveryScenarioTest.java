@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What is left of a cluster that lost its majority. */
 @Tag("MB-recover")
 @Timeout(300)
+@Tag("full")
 class RecoveryScenarioTest {
   /** Three members that were stopped: the last one misses a write. */
   @TempDir private static Path stopped;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Members begin with data that others have left. */
 @Timeout(300)
+@Tag("full")
 class RestoreScenarioTest {
   private static final long LEASE = 7_777;
   private static final long TTL_SECONDS = 600;

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Torn tails are cut, damage is refused, and the two are distinguished (DK-torn). */
 @Tag("DK-torn")
+@Tag("full")
 class WalDamageTest {
   private static final Path DIRECTORY = Path.of("/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);

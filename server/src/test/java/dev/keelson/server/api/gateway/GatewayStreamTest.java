@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Streams through the gateway, to a handler that is what the test says. */
 @Timeout(180)
+@Tag("full")
 class GatewayStreamTest {
   private final StreamCalls calls = new StreamCalls();
 

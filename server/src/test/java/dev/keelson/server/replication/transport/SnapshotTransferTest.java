@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class SnapshotTransferTest {
   private static final int CHUNK = SnapshotFrames.CHUNK_BYTES;
   private static final long TERM = 9;

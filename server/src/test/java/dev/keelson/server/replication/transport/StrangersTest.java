@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Who is not a peer is told so, and harms nobody who is. */
+@Tag("full")
 class StrangersTest {
   private static final long OTHER_CLUSTER = 0xc2;
 

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Watches on three whole members: at followers, across leaders, without one, and many of them. */
+@Tag("full")
 class WatchScenarioTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

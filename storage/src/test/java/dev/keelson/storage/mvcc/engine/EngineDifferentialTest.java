@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the engine of the simulator with RocksDB. */
+@Tag("full")
 class EngineDifferentialTest {
   private static final int STEPS = 150;
   private static final List<Survival> SURVIVALS = List.of(Survival.values());
