@@ -175,7 +175,7 @@ record StoreMeters(MetricSources sources) {
         () -> watches.get().slowStreams());
     families.gauge(
         "keelson_watch_waiting_bytes",
-        "Bytes of watch events waiting to be read by clients.",
+        "Bytes of watch events queued in memory for clients. Excludes streamed large revisions.",
         () -> watches.get().waitingBytes());
   }
 

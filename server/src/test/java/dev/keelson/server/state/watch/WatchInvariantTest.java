@@ -89,19 +89,21 @@ class WatchInvariantTest {
     awaitAll(List.of(stopped), ResumingWatcher::isWatching);
     pause(stopped);
     deleteAll();
-    await()
-        .atMost(PATIENCE)
-        .until(
-            () -> Scrape.of(cluster.clientPort(0)).value("keelson_watch_waiting_bytes") > 8 << 20);
+    await().atMost(PATIENCE).until(() -> metric("etcd_debugging_mvcc_events_total") == KEYS);
 
     var second = watch(Protocol.GRPC, false, revision);
     checkReaders();
 
     assertThat(second.seen()).hasSize(KEYS).noneMatch(event -> event.previous().isEmpty());
+    assertThat(stopped.seen()).isEmpty();
+    assertThat(metric("keelson_watch_waiting_bytes"))
+        .as("the undelivered events stay in the store")
+        .isStrictlyBetween(0.0, (double) VALUE_BYTES);
     resume(stopped);
     put(0, 10);
     checkReaders();
-    assertThat(stopped.ends()).singleElement().asString().startsWith("UNAVAILABLE");
+    assertThat(stopped.seen()).hasSize(KEYS + 1);
+    assertThat(stopped.ends()).isEmpty();
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -138,9 +140,11 @@ class WatchInvariantTest {
     put(0, 10);
     checkReaders();
     watchers.keySet().forEach(ResumingWatcher::close);
-    await()
-        .atMost(PATIENCE)
-        .until(() -> Scrape.of(cluster.clientPort(0)).value("keelson_watch_waiting_bytes") == 0);
+    await().atMost(PATIENCE).until(() -> metric("keelson_watch_waiting_bytes") == 0);
+  }
+
+  private double metric(String name) {
+    return Scrape.of(cluster.clientPort(0)).value(name);
   }
 
   /**
