@@ -118,7 +118,9 @@ final class Steadfast implements ClientInterceptor {
       @Override
       public void onClose(Status status, Metadata trailers) {
         if (cancelled == null && mayBeRepeated(method, status)) {
-          CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS)
+          // Not in the common pool: the caller may be blocking its only thread.
+          CompletableFuture.delayedExecutor(
+                  PAUSE_MILLIS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
               .execute(Repeated.this::attempt);
           return;
         }

@@ -92,7 +92,9 @@ class WorkerDeathTest {
       var member = cluster.server(0);
       long last = member.status().lastIndex();
       disk.hang();
-      var write = CompletableFuture.runAsync(() -> cluster.client(0).put("during", "2"));
+      var write =
+          CompletableFuture.runAsync(
+              () -> cluster.client(0).put("during", "2"), Thread::startVirtualThread);
       await().until(() -> member.status().lastIndex() > last);
 
       Thread.ofPlatform().start(member::close);
@@ -117,7 +119,8 @@ class WorkerDeathTest {
           } catch (InterruptedException e) {
             throw new IllegalStateException(e);
           }
-        });
+        },
+        Thread::startVirtualThread);
   }
 
   /** It writes to its log so much that the next segment is prepared, and compacts. */

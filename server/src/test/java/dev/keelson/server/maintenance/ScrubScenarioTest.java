@@ -146,7 +146,8 @@ class ScrubScenarioTest {
           } catch (InterruptedException e) {
             throw new IllegalStateException(e);
           }
-        });
+        },
+        Thread::startVirtualThread);
   }
 
   private static Path first(Path within, String suffix) throws IOException {

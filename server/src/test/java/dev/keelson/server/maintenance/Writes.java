@@ -28,7 +28,8 @@ final class Writes {
                   count.incrementAndGet();
                 }
               }
-            });
+            },
+            Thread::startVirtualThread);
   }
 
   /** Begins to write at the member with this port. */

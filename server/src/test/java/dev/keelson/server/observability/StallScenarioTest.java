@@ -36,7 +36,9 @@ class StallScenarioTest {
       await().untilAsserted(() -> assertThat(get(port, "/readyz").statusCode()).isEqualTo(200));
       try {
         disk.hang();
-        var write = CompletableFuture.runAsync(() -> cluster.client(0).put("during", "1"));
+        var write =
+            CompletableFuture.runAsync(
+                () -> cluster.client(0).put("during", "1"), Thread::startVirtualThread);
 
         await()
             .untilAsserted(

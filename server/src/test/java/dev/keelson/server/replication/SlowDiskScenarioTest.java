@@ -36,7 +36,9 @@ class SlowDiskScenarioTest {
       try {
         disks.get(stuck).hang();
         // What the disk hangs with. It waits until another one leads, or fails; both will do.
-        var write = CompletableFuture.runAsync(() -> cluster.client(other).put("during", "1"));
+        var write =
+            CompletableFuture.runAsync(
+                () -> cluster.client(other).put("during", "1"), Thread::startVirtualThread);
 
         await()
             .ignoreExceptions()

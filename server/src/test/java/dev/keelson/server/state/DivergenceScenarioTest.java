@@ -132,7 +132,8 @@ class DivergenceScenarioTest {
               } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
               }
-            });
+            },
+            Thread::startVirtualThread);
     for (int written = 0; written < WRITES && !stop.isDone(); written++) {
       put(cluster, "key-" + written);
     }

@@ -330,7 +330,9 @@ class AuthScenarioTest {
       var readers = new ArrayList<CompletableFuture<Void>>();
       for (int member = 0; member < 3; member++) {
         var token = SignedIn.as(cluster.client(member).channel(), "user").channel();
-        readers.add(CompletableFuture.runAsync(() -> readOn(token, over, seen)));
+        readers.add(
+            CompletableFuture.runAsync(
+                () -> readOn(token, over, seen), Thread::startVirtualThread));
       }
       for (int round = 0; round < rounds; round++) {
         root.revoke("user", "k");
