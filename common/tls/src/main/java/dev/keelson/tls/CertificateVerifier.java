@@ -9,6 +9,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -19,9 +21,16 @@ import org.jspecify.annotations.Nullable;
  * may block to look up names.
  */
 class CertificateVerifier extends X509ExtendedTrustManager {
+  private static final int MAX_CALLERS = 256;
+
   private final Optional<TrustedRoots> roots;
   private final CertificateRules rules;
   private final InstantSource clock;
+
+  /** The peers that passed the address check, so that resuming a session needs no name lookup. */
+  private final Set<Caller> callers = ConcurrentHashMap.newKeySet();
+
+  private record Caller(ParsedCertificate certificate, String address) {}
 
   /**
    * Creates a verifier.
@@ -46,16 +55,33 @@ class CertificateVerifier extends X509ExtendedTrustManager {
     }
     var leaf = verifyChain(chain, usage);
     if (usage == Usage.CLIENT) {
-      rules.checkCaller(leaf, host == null ? "" : host);
+      checkCaller(new Caller(leaf, host == null ? "" : host));
     } else {
       CertificateRules.checkDialled(leaf, host == null ? "" : host);
     }
   }
 
-  /** Repeats the checks that depend on the time, for a resumed session. Does not block. */
-  final void verifyAgain(X509Certificate[] chain, Usage usage) throws CertificateException {
+  /**
+   * Repeats the checks that depend on the time or on the caller's address, for a resumed session.
+   * Blocks only if a peer with a valid certificate resumes from a new address.
+   */
+  final void verifyAgain(X509Certificate[] chain, Usage usage, @Nullable String host)
+      throws CertificateException {
     if (roots.isPresent()) {
-      verifyChain(chain, usage);
+      var caller = new Caller(verifyChain(chain, usage), host == null ? "" : host);
+      if (usage == Usage.CLIENT && !callers.contains(caller)) {
+        checkCaller(caller);
+      }
+    }
+  }
+
+  private void checkCaller(Caller caller) throws CertificateRejection {
+    rules.checkCaller(caller.certificate(), caller.address());
+    if (!rules.allowed().anyAddress()) {
+      if (callers.size() >= MAX_CALLERS) {
+        callers.clear();
+      }
+      callers.add(caller);
     }
   }
 

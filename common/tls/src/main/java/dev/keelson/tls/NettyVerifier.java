@@ -30,12 +30,12 @@ final class NettyVerifier extends CertificateVerifier implements ResumableX509Ex
   @Override
   public void resumeClientTrusted(X509Certificate[] chain, SSLEngine engine)
       throws CertificateException {
-    verifyAgain(chain, Usage.CLIENT);
+    verifyAgain(chain, Usage.CLIENT, engine.getPeerHost());
   }
 
   @Override
   public void resumeServerTrusted(X509Certificate[] chain, SSLEngine engine)
       throws CertificateException {
-    verifyAgain(chain, Usage.SERVER);
+    verifyAgain(chain, Usage.SERVER, engine.getPeerHost());
   }
 }

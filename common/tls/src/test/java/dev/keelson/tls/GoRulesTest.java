@@ -255,6 +255,28 @@ class GoRulesTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"EC-256,TLSv1.2", "EC-256,TLSv1.3", "EC-521,TLSv1.2", "EC-521,TLSv1.3"})
+  void resumedPeerSessionMustFitItsNewAddress(String ownKey, String protocol) throws Exception {
+    ordinary = direct(Draft.leaf(ownKey)).write(directory.resolve("ordinary"));
+    var chain = direct(leaf.with(Draft.NAMES, false, Draft.names("IP:127.0.0.1", "IP:127.0.0.2")));
+    chain.write(directory);
+    var peers = new TlsSettings.Allowed(List.of(), List.of(), false);
+    var member =
+        TlsContexts.open(
+            Material.settings(ordinary, directory.resolve("ca.crt"), Optional.empty(), peers),
+            List.of());
+    var client = chain.client(protocol);
+
+    for (String remote : List.of("127.0.0.1", "127.0.0.1", "127.0.0.2", "127.0.0.3")) {
+      try (var handshake = new HandshakeInMemory(client, "a", member.listening(), remote)) {
+        assertThat(handshake.isDone())
+            .as(remote + handshake.serverFault())
+            .isEqualTo(!remote.equals("127.0.0.3"));
+      }
+    }
+  }
+
   @Test
   void onlyTheAddressThatNeedsItLeavesBoringSsl() throws Exception {
     assumeTrue(OpenSsl.isAvailable(), "there is only one engine");
