@@ -58,10 +58,16 @@ final class SystemCertificates {
     for (String directory : (directories.isEmpty() ? DIRECTORIES : directories).split(":", -1)) {
       filesIn(directory).forEach(one -> found.addAll(read(one)));
     }
-    if (withRuntime || (found.isEmpty() && file.isEmpty() && directories.isEmpty())) {
+    if (withRuntime || (found.isEmpty() && !areReplaced(environment))) {
       found.addAll(ofRuntime());
     }
     return found;
+  }
+
+  /** Returns whether a variable selects the trusted certificates. */
+  static boolean areReplaced(Map<String, String> environment) {
+    return !environment.getOrDefault("SSL_CERT_FILE", "").isEmpty()
+        || !environment.getOrDefault("SSL_CERT_DIR", "").isEmpty();
   }
 
   private static List<Path> filesIn(String directory) {

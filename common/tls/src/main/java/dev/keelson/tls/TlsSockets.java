@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -39,6 +40,15 @@ public final class TlsSockets {
   public static TlsSockets open(
       Optional<Path> authorities, Optional<CertificateFiles> own, boolean verifies)
       throws TlsException {
+    return open(authorities, own, verifies, System.getenv());
+  }
+
+  static TlsSockets open(
+      Optional<Path> authorities,
+      Optional<CertificateFiles> own,
+      boolean verifies,
+      Map<String, String> environment)
+      throws TlsException {
     Optional<KeyedCertificate> certificate = Optional.empty();
     if (own.isPresent()) {
       var files = own.get();
@@ -50,7 +60,7 @@ public final class TlsSockets {
     var rules = new CertificateRules(List.of(), TlsSettings.Allowed.ALL, HostLookup.SYSTEM);
     var verifier =
         new CertificateVerifier(
-            verifies ? Optional.of(trusted(authorities)) : Optional.empty(),
+            verifies ? Optional.of(trusted(authorities, environment)) : Optional.empty(),
             rules,
             InstantSource.system());
     HandshakeParser.install();
@@ -64,9 +74,11 @@ public final class TlsSockets {
     }
   }
 
-  private static TrustedRoots trusted(Optional<Path> authorities) throws TlsException {
+  /** Released commands trust the CAs that were added to the Java runtime, so those still count. */
+  private static TrustedRoots trusted(Optional<Path> authorities, Map<String, String> environment)
+      throws TlsException {
     return authorities.isEmpty()
-        ? TrustedRoots.ofSystem(System.getenv(), false)
+        ? TrustedRoots.ofSystem(environment, !SystemCertificates.areReplaced(environment))
         : TrustedRoots.of(Certificates.readAuthorities(SourceFile.read(authorities.get())));
   }
 
