@@ -24,6 +24,7 @@ import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.config.TlsFlags;
 import dev.keelson.server.maintenance.certificates.CertificateWatch;
 import dev.keelson.server.maintenance.scrub.Scrub;
 import dev.keelson.server.observability.metrics.MemberMetrics;
@@ -366,7 +367,7 @@ public final class KeelsonServer implements AutoCloseable {
           cause -> memberFailed(CERTIFICATES, cause),
           workers.worker(CERTIFICATES));
     } catch (TlsException e) {
-      throw new StartException(String.valueOf(e.getMessage()), e);
+      throw new StartException(TlsFlags.name(config.security(), String.valueOf(e.getMessage())), e);
     }
   }
 

@@ -34,7 +34,7 @@ final class TlsBuilder {
    * @param isDialled whether this member also connects to such listeners of others
    * @param fixtures where a certificate of its own is kept, below the data directory, as in etcd
    */
-  private record Plane(
+  record Plane(
       List<Flag> urls,
       boolean isDialled,
       Flag certificate,
@@ -47,7 +47,7 @@ final class TlsBuilder {
       Flag automatic,
       String fixtures) {}
 
-  private static final Plane CLIENTS =
+  static final Plane CLIENTS =
       new Plane(
           CLIENT_LISTENERS,
           false,
@@ -61,7 +61,7 @@ final class TlsBuilder {
           Flag.AUTO_TLS,
           "client");
 
-  private static final Plane PEERS =
+  static final Plane PEERS =
       new Plane(
           List.of(Flag.LISTEN_PEER_URLS),
           true,
