@@ -33,6 +33,12 @@ public record RaftConfig(
   /** The production value of {@code maxUncommittedBytes} and {@code maxApplyBytes}. */
   public static final long MAX_WAITING_BYTES = 64L << 20;
 
+  /**
+   * The most {@link Effect.Apply} effects that are outstanding. The state machine must queue that
+   * many without blocking, or a long command would stop the heartbeats.
+   */
+  public static final int MAX_APPLY_BATCHES = 8_192;
+
   public RaftConfig {
     Invariant.check(id != 0, "a member's id must not be 0");
     Invariant.check(

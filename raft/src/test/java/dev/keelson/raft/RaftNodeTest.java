@@ -91,6 +91,22 @@ class RaftNodeTest {
   }
 
   @Test
+  void smallBatchesThatWaitForTheStateMachineAreLimitedInNumber() {
+    var leader = ScriptedMember.of(3).inOffice();
+    for (long id = 1; id <= RaftConfig.MAX_APPLY_BATCHES + 10; id++) {
+      leader.step(ScriptedMember.proposal(id));
+      leader.persist();
+      leader.acknowledgeAll();
+    }
+    assertThat(leader.takeTrace().stream().filter(Effect.Apply.class::isInstance).count())
+        .isEqualTo(RaftConfig.MAX_APPLY_BATCHES);
+
+    leader.apply();
+
+    assertThat(leader.takeHanded().getLast().index()).isEqualTo(leader.status().lastIndex());
+  }
+
+  @Test
   void singleVoterLeadsOnItsFirstTickAndServesAtOnce() {
     var group = new Group(Set.of(1L));
 

@@ -2,13 +2,14 @@ package dev.keelson.raft.log;
 
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.Invariant;
+import dev.keelson.raft.RaftConfig;
 import java.util.ArrayDeque;
 import java.util.List;
 
 /**
  * What the state machine was given to apply, and what it has applied. Only entries that are
  * committed and durable on this member are passed on: a state machine ahead of its own log could
- * not be recovered by replay (DU-apply). The outstanding payload is bounded.
+ * not be recovered by replay (DU-apply). The outstanding payload and batches are bounded.
  */
 public final class ApplyWindow {
   private record Batch(long lastIndex, long bytes) {}
@@ -69,7 +70,9 @@ public final class ApplyWindow {
 
   private boolean isFull() {
     return !outstanding.isEmpty()
-        && (outstandingBytes >= maxBytes || outstanding.getLast().bytes() > LARGE_BATCH_BYTES);
+        && (outstandingBytes >= maxBytes
+            || outstanding.size() >= RaftConfig.MAX_APPLY_BATCHES
+            || outstanding.getLast().bytes() > LARGE_BATCH_BYTES);
   }
 
   /** The state machine was replaced by that of a snapshot. */

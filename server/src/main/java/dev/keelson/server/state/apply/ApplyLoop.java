@@ -9,6 +9,7 @@ import dev.keelson.machine.work.Worker;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.RaftConfig;
 import dev.keelson.storage.mvcc.StateHash;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,8 @@ public final class ApplyLoop implements AutoCloseable {
   /** The most bytes in one write and its answers; one command may go over it. */
   private static final long MAX_BATCH_BYTES = 8 << 20;
 
-  private static final int QUEUE_CAPACITY = 4_096;
+  /** All batches that Raft hands over, and a few tasks: the replica thread must never wait. */
+  private static final int QUEUE_CAPACITY = RaftConfig.MAX_APPLY_BATCHES + 64;
 
   private final ArrayBlockingQueue<Work> queue = new ArrayBlockingQueue<>(QUEUE_CAPACITY);
   private final LiveStore store;

@@ -13,6 +13,7 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.storage.mvcc.StateHash;
@@ -87,6 +88,18 @@ class ApplyLoopTest {
 
     apply(put(5, "alone"));
     assertThat(worker.gathersLoad()).isFalse();
+  }
+
+  /** The submitter is the replica thread, which sends no heartbeats while it waits. */
+  @Test
+  @Tag("MEM-apply")
+  void everyBatchThatRaftHandsOverDuringALongCommandIsQueuedWithoutWaiting() {
+    for (int index = 1; index <= RaftConfig.MAX_APPLY_BATCHES; index++) {
+      loop.submit(List.of(put(index, "k")));
+    }
+    loop.execute(() -> {});
+
+    assertThat(heard.batches).as("rounds that the submitter waited for").isEmpty();
   }
 
   /** The put was admitted before it was proposed, and the store has grown since. */
