@@ -106,6 +106,27 @@ class WatchInvariantTest {
     assertThat(stopped.ends()).isEmpty();
   }
 
+  @Test
+  @Tag("WA-fresh")
+  void aStoppedClientGetsAnErrorWhenItsLargeDeleteIsCompacted() throws Exception {
+    startMember();
+    fill();
+    var stopped = watch(Protocol.GRPC, false, revision + 1);
+    awaitAll(List.of(stopped), ResumingWatcher::isWatching);
+    pause(stopped);
+    deleteAll();
+    await().atMost(PATIENCE).until(() -> metric("etcd_debugging_mvcc_events_total") == KEYS);
+    put(0, 10);
+    compact(revision);
+
+    resume(stopped);
+    checkReaders();
+
+    assertThat(stopped.seen()).isEmpty();
+    assertThat(stopped.ends()).first().asString().startsWith("UNAVAILABLE");
+    assertThat(stopped.compactRevision()).isEqualTo(revision);
+  }
+
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   @Tag("WA-fair")
