@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
@@ -139,6 +140,45 @@ class LargeDeleteTest {
         MANY_OPERATIONS);
   }
 
+  @Test
+  @Tag("extended")
+  @Tag("LE-keys")
+  void theLeaderKeepsItsTermWhileALeaseWithManyKeysExpires() {
+    int keys = 300_000;
+    Clusters.with(
+        Program.Keelson.ofThisClassPath("-Xmx256m"),
+        3,
+        cluster -> {
+          var leader = Clusters.awaitLeader(cluster);
+          try (var store = Store.connect(leader.endpoint());
+              var keepAlive = store.keepAlive()) {
+            long lease = store.grantLease(1, 15).getID();
+            long revision = fill(store, keys, lease, () -> keepAlive.renew(lease)) + 1;
+            long term = store.status().getRaftTerm();
+
+            var hashes = new HashSet<Integer>();
+            for (var endpoint : cluster.endpoints()) {
+              try (var member = Store.connect(endpoint)) {
+                await()
+                    .atMost(Clusters.PATIENCE)
+                    .until(() -> member.status().getHeader().getRevision() >= revision);
+                assertThat(count(member, 0)).isZero();
+                assertThat(count(member, revision - 1)).isEqualTo(keys);
+                assertThat(member.revision()).isEqualTo(revision);
+                assertThat(member.status().getRaftTerm()).isEqualTo(term);
+                hashes.add(member.hashKv(revision).getHash());
+              }
+            }
+
+            assertThat(hashes).hasSize(1);
+            assertThat(leader.leads()).isTrue();
+            assertThat(store.timeToLive(lease).getTTL()).isEqualTo(-1);
+          }
+        },
+        "--election-timeout=2000",
+        MANY_OPERATIONS);
+  }
+
   private static void restart(MemberProcess member) {
     member.stop();
     member.start();
@@ -184,6 +224,10 @@ class LargeDeleteTest {
 
   /** Returns the last revision. */
   private static long fill(Store store, int keys, long lease) {
+    return fill(store, keys, lease, () -> {});
+  }
+
+  private static long fill(Store store, int keys, long lease, Runnable afterEachTxn) {
     long revision = 0;
     for (int from = 0; from < keys; from += KEYS_PER_TXN) {
       var txn = TxnRequest.newBuilder();
@@ -192,6 +236,7 @@ class LargeDeleteTest {
         txn.addSuccess(RequestOp.newBuilder().setRequestPut(put));
       }
       revision = KVGrpc.newBlockingStub(store.channel()).txn(txn.build()).getHeader().getRevision();
+      afterEachTxn.run();
     }
     return revision;
   }
