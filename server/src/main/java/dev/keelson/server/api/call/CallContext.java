@@ -90,9 +90,8 @@ public interface CallContext {
   void read(Extent extent, Consumer<ReadView> read);
 
   /**
-   * As {@link #read}, for a read whose result is the response of this call. If a range needs more
-   * memory than the streaming threshold, the read is abandoned and the response is streamed
-   * instead.
+   * As {@link #read}, for a read whose result is the response of this call. If the read needs more
+   * memory than the streaming threshold, it is abandoned and the response is streamed instead.
    */
   default void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener streamed) {
     read(extent, read);

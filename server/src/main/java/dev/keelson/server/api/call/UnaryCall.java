@@ -302,11 +302,11 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener opener) {
-    if (extent != Extent.RANGE) {
-      read(extent, read);
+    var admission = environment.admission();
+    if (extent == Extent.POINT) {
+      read(extent, view -> readPointsOrStream(view, read, opener));
       return;
     }
-    var admission = environment.admission();
 
     readRange(
         read,
@@ -319,6 +319,24 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
           }
         },
         admission.roomPatienceMillis());
+  }
+
+  /** Even a few values can exceed the heap if requests may be very large. */
+  private void readPointsOrStream(
+      ReadView view, Consumer<ReadView> read, AnswerSource.Opener opener) {
+    long[] left = {environment.admission().streaming().thresholdBytes()};
+    ReadMemory limit =
+        bytes -> {
+          left[0] -= bytes;
+          if (left[0] < 0) {
+            throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
+          }
+        };
+    try {
+      read.accept(new BoundedView(view, limit));
+    } catch (AnswerTooLargeException e) {
+      stream(opener);
+    }
   }
 
   private void stream(AnswerSource.Opener opener) {

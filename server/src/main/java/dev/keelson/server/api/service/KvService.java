@@ -116,7 +116,10 @@ final class KvService {
         call,
         answer,
         view -> encodedRange(WireKeyValues.queryOf(request), view, answer),
-        Optional.of(resources -> StreamedRanges.ofRange(request, headers, resources, answer)));
+        request.getRangeEnd().isEmpty()
+            ? Optional.empty() // one value always fits
+            : Optional.of(
+                resources -> StreamedRanges.ofRange(request, headers, resources, answer)));
   }
 
   /** The answer is encoded before {@link Answer#success} returns, so while the view is open. */

@@ -254,6 +254,24 @@ class StreamedRangeTest {
   }
 
   @Test
+  void transactionOfSingleKeysIsStreamedOnlyIfItsValuesAreLarge() {
+    fill(1, 50_000);
+    var kv = KVGrpc.newBlockingStub(port(budget(64 << 20, limits(1 << 20, NEVER))).channel());
+    var read = RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(wire(0)));
+    var txn = TxnRequest.newBuilder().addSuccess(read);
+    var one = kv.txn(txn.build()).getResponses(0);
+    assertThat(scans).hasValue(0);
+
+    while (txn.getSuccessCount() < 16) {
+      txn.addSuccess(read);
+    }
+
+    assertThat(kv.txn(txn.build()).getResponsesList()).hasSize(16).containsOnly(one);
+    assertThat(scans).hasValue(16);
+    until(() -> openViews.get() == 0);
+  }
+
+  @Test
   void sortThatNeedsTooManyPassesFails() {
     fill(100, 50_000);
     var channel = port(budget(512 << 10, limits(Integer.MAX_VALUE, NEVER))).channel();
