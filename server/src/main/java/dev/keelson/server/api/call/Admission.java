@@ -25,6 +25,12 @@ public final class Admission {
   /** Such a request on a light connection is admitted whatever large ones are in progress. */
   private static final int SMALL_REQUEST_BYTES = 16 << 10;
 
+  /** A request above this size is held many times on its way to the store and the watchers. */
+  private static final int VERY_LARGE_REQUEST_BYTES = 8 << 20;
+
+  /** The fraction of the budget for such requests. A single one may exceed it. */
+  private static final int VERY_LARGE_FRACTION = 10;
+
   // Levels of use, in sixteenths of the limit.
   private static final int EVICT_DOWN_TO = 11;
   private static final int PLENTY_BELOW = 12;
@@ -39,6 +45,7 @@ public final class Admission {
   private final AtomicLong leaving = new AtomicLong();
 
   private final AtomicLong inbound = new AtomicLong();
+  private final AtomicLong veryLargeBytes = new AtomicLong();
   private final AtomicInteger streams = new AtomicInteger();
   private final AtomicLong outboundBytes = new AtomicLong();
 
@@ -140,7 +147,10 @@ public final class Admission {
   boolean admitCall(long requestBytes, boolean light) {
     long load = inbound.addAndGet(oneCall(requestBytes));
     boolean exempt = light && requestBytes <= SMALL_REQUEST_BYTES;
-    if (load >>> BYTE_BITS > share(budget.maxCalls(), light)
+    long veryLarge =
+        requestBytes > VERY_LARGE_REQUEST_BYTES ? veryLargeBytes.addAndGet(requestBytes) : 0;
+    if ((veryLarge > requestBytes && veryLarge > budget.maxBytes() / VERY_LARGE_FRACTION)
+        || load >>> BYTE_BITS > share(budget.maxCalls(), light)
         || (!exempt && (load & BYTE_MASK) > share(budget.maxInboundBytes(), light))) {
       releaseCall(requestBytes);
       return false;
@@ -150,6 +160,9 @@ public final class Admission {
 
   void releaseCall(long requestBytes) {
     inbound.addAndGet(-oneCall(requestBytes));
+    if (requestBytes > VERY_LARGE_REQUEST_BYTES) {
+      veryLargeBytes.addAndGet(-requestBytes);
+    }
   }
 
   /** False if there are as many streams already as there may be calls. */

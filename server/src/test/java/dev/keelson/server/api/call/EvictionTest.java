@@ -36,6 +36,18 @@ class EvictionTest {
   }
 
   @Test
+  void veryLargeRequestsShareATenthOfTheBudgetUnlessOneIsAlone() {
+    assertThat(admission.admitCall(33 * MIB, true)).isTrue();
+    assertThat(admission.admitCall(9 * MIB, true)).isFalse();
+    assertThat(admission.admitCall(2 * MIB, false)).isTrue();
+
+    admission.releaseCall(33 * MIB);
+    assertThat(admission.admitCall(16 * MIB, true)).isTrue();
+    assertThat(admission.admitCall(16 * MIB, true)).isTrue();
+    assertThat(admission.admitCall(16 * MIB, true)).isFalse();
+  }
+
+  @Test
   void largestRangeAndManyWatchersFitTogether() {
     connect("watches", Use.STATE, 60 * MIB);
     IntStream.range(0, 2_000).forEach(i -> connect("idle", Use.STATE, 13_000));
