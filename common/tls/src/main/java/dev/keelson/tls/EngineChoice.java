@@ -55,11 +55,8 @@ final class EngineChoice {
   }
 
   synchronized void failed(String host, boolean withJdk, Throwable failure) {
-    if (Instant.MAX.equals(hosts.get(host))) {
-      return;
-    }
-    if (withJdk) {
-      hosts.remove(host); // The engine was not the cause.
+    // A failure does not end a trial, because it may be another caller's, such as a TCP probe's.
+    if (withJdk || Instant.MAX.equals(hosts.get(host))) {
       return;
     }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
