@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 /** Needs Docker, and a base image: {@code deploy/compose.sh install daemon base} makes them. */
 @EnabledIfSystemProperty(named = "keelson.compose", matches = "true")
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class KeelsonContainerTest {
   @BeforeAll
   static void buildTheImage() throws IOException, InterruptedException {
