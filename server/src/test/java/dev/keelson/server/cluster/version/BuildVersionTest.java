@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Properties;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class BuildVersionTest {
   }
 
   @Test
+  @Tag("full")
   void aBuildNamesItsCommitAndWhetherItsSourcesDiffer() throws Exception {
     commit();
     String head = run(tree, "git", "rev-parse", "HEAD").substring(0, 12);
@@ -43,6 +45,7 @@ class BuildVersionTest {
   }
 
   @Test
+  @Tag("full")
   void anArchiveOfTheSourcesKnowsItsCommitWithoutGit() throws Exception {
     commit();
     String head = run(tree, "git", "rev-parse", "HEAD").substring(0, 12);
