@@ -479,6 +479,10 @@
           <systemPropertyVariables>
             <keelson.root>${maven.multiModuleProjectDirectory}</keelson.root>
           </systemPropertyVariables>
+          <environmentVariables>
+            <!-- As the launcher does: without a locale, Java cannot encode non-ASCII file names. -->
+            <LC_ALL>C.UTF-8</LC_ALL>
+          </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
         </configuration>
