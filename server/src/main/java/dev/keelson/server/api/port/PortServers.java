@@ -126,7 +126,7 @@ final class PortServers {
     return List.copyOf(addresses);
   }
 
-  /** Takes no more calls; those under way go on. */
+  /** Stops accepting calls. Calls in progress continue. */
   void shutdown() {
     var _ = channels.close();
     files.forEach(PortServers::remove);
@@ -142,7 +142,7 @@ final class PortServers {
     }
   }
 
-  /** Takes no more calls, and ends those under way. */
+  /** Stops accepting calls and cancels those in progress. */
   void shutdownNow() {
     var _ = channels.close();
     var _ = channels.close(); // an HTTP/2 connection stops waiting for its client
