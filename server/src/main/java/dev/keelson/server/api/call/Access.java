@@ -5,9 +5,12 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.server.state.auth.Caller;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.server.state.auth.PublishedAuthState;
 import dev.keelson.server.state.auth.Tokens;
 import dev.keelson.storage.mvcc.ReadView;
+import io.grpc.Attributes;
+import io.grpc.Metadata;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -33,10 +36,32 @@ public record Access(PublishedAuthState published, Tokens tokens, LongSupplier a
   public void identify(CallContext call, Answer<?> answer, Consumer<AuthSession> then) {
     var state = published.current();
     if (state.enabled()) {
-      identify(call.credentials(), call::resumeAfter, answer::fail, then);
+      identify(
+          call.credentials(),
+          call::resumeAfter,
+          answer::fail,
+          session -> {
+            call.identified(session.caller());
+            then.accept(session);
+          });
     } else {
       then.accept(state.anonymous());
     }
+  }
+
+  /** The client of a call: the user of its token if that is valid, else that of its connection. */
+  Client clientOf(Metadata headers, Attributes connection) {
+    var client = ConnectionAttributes.clientOf(connection);
+    var state = published.current();
+    if (!state.enabled()) {
+      return client;
+    }
+    var token = new Credentials.OfCall(headers, connection).token();
+    return token.isPresent()
+            && tokens.judge(token.get(), state, appliedIndex.getAsLong())
+                instanceof Tokens.Verdict.Known(Caller.User user)
+        ? client.named(user.name())
+        : client;
   }
 
   /** As {@link #identify(CallContext, Answer, Consumer)}, for what is no call with one answer. */

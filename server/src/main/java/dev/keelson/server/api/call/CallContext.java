@@ -2,6 +2,8 @@ package dev.keelson.server.api.call;
 
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.state.auth.Caller;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 
@@ -104,4 +106,12 @@ public interface CallContext {
 
   /** What the client is known by; the same for all that is done for its call. */
   Credentials credentials();
+
+  /** The origin of the call. Costs a field read while authentication is off. */
+  default Client client() {
+    return Client.LOCAL;
+  }
+
+  /** The caller's token was verified, which {@link #client} therefore need not repeat. */
+  default void identified(Caller caller) {}
 }

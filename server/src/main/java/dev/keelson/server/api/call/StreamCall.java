@@ -6,6 +6,7 @@ import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ServiceBinder.StreamCalls;
 import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One streaming call, between the gRPC library and its handler. All of it happens on the thread of
@@ -56,6 +58,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   private boolean headersSent;
   private boolean closed;
   private volatile boolean ended;
+
+  /** Set on first use; threads that race compute equal values. */
+  private @Nullable Client client;
 
   /** Handler calls under way: what a handler sets off may lead back into it. */
   private int depth;
@@ -233,6 +238,16 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   @Override
   public Credentials credentials() {
     return new Credentials.OfCall(headers, call.getAttributes());
+  }
+
+  @Override
+  public Client client() {
+    var known = client;
+    if (known == null) {
+      known = environment.access().clientOf(headers, call.getAttributes());
+      client = known;
+    }
+    return known;
   }
 
   @Override

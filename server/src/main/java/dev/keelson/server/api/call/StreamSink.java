@@ -3,6 +3,7 @@ package dev.keelson.server.api.call;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -72,4 +73,9 @@ public interface StreamSink<R> {
 
   /** What the client is known by. */
   Credentials credentials();
+
+  /** The origin of the call. Thread-safe. */
+  default Client client() {
+    return Client.LOCAL;
+  }
 }

@@ -4,9 +4,9 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ServiceBinder.UnaryCalls;
-import dev.keelson.server.state.apply.AnswerTooLargeException;
 import dev.keelson.server.state.auth.AuthSession;
-import dev.keelson.storage.mvcc.ReadMemory;
+import dev.keelson.server.state.auth.Caller;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.KnownLength;
 import io.grpc.Metadata;
@@ -47,6 +47,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   private final Holding unstarted;
 
   private final RequestMemory requestMemory;
+  private final CallReads reads;
 
   /** A large response, until it is encoded. */
   private final Holding building;
@@ -68,19 +69,13 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   private byte[] message = NO_MESSAGE;
 
-  /** It reads few keys, whose values count only once they are answered. */
-  private boolean readsPoints;
-
   /** The request, once it is read. */
   private Object asked = "";
 
   private volatile int answered;
 
-  /** The memory of the latest range read, which its response takes over. */
-  private volatile @Nullable CallReadMemory reading;
-
-  /** Confined to the connection's thread. */
-  private @Nullable StreamedAnswer streamed;
+  /** Set on first use; threads that race compute equal values. */
+  private @Nullable Client client;
 
   UnaryCall(
       ServerCall<InputStream, R> call, Metadata headers, UnaryCalls<Q, R> all, CallLane lane) {
@@ -93,6 +88,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     this.account = ServiceBinder.accountOf(call);
     this.unstarted = account.holding(Use.INPUT);
     this.requestMemory = new RequestMemory(account);
+    this.reads = new CallReads(this, environment, lane, account);
     this.building = account.holding(Use.BUILDING);
     this.unread = account.holding(Use.OUTPUT);
     this.startedNanos = all.measures().callStarted();
@@ -202,16 +198,12 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public void onReady() {
-    if (streamed != null) {
-      streamed.writable();
-    }
+    reads.writable();
   }
 
   private void release() {
     over = true;
-    if (streamed != null) {
-      streamed.close();
-    }
+    reads.close();
     atEnd.run();
     forgetMessage();
     building.close();
@@ -258,7 +250,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public CallContext detached() {
-    return new Detached();
+    return new DetachedCall(this, lane);
   }
 
   @Override
@@ -271,13 +263,35 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     return new Credentials.OfCall(headers, call.getAttributes());
   }
 
+  @Override
+  public Client client() {
+    var known = client;
+    if (known == null) {
+      known = environment.access().clientOf(headers, call.getAttributes());
+      client = known;
+    }
+    return known;
+  }
+
+  @Override
+  public void identified(Caller caller) {
+    if (caller instanceof Caller.User user) {
+      client = ConnectionAttributes.clientOf(call.getAttributes()).named(user.name());
+    }
+  }
+
   private void runUnlessCancelled(Runnable work) {
     if (!isCancelled()) {
       run(work);
     }
   }
 
-  private void run(Runnable work) {
+  /** Whether the call has ended; for the connection's thread. */
+  boolean isOver() {
+    return over;
+  }
+
+  void run(Runnable work) {
     try {
       work.run();
     } catch (RuntimeException e) {
@@ -287,123 +301,28 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public void read(Extent extent, Consumer<ReadView> read) {
-    switch (extent) {
-      case POINT -> {
-        readsPoints = true;
-        retainRequest();
-        lane.read(new CallRead(read));
-      }
-      case RANGE ->
-          readRange(
-              read, memory -> memory, this::fail, environment.admission().roomPatienceMillis());
-      case EVERYTHING, COPY -> readBounded(extent, read, memory -> memory, this::fail);
-    }
+    reads.read(extent, read);
   }
 
   @Override
   public void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener opener) {
-    var admission = environment.admission();
-    if (extent == Extent.POINT) {
-      read(extent, view -> readPointsOrStream(view, read, opener));
-      return;
-    }
-
-    readRange(
-        read,
-        memory -> memory.below(admission.streaming().thresholdBytes()),
-        error -> {
-          if (error == EtcdError.ANSWER_TOO_LARGE) {
-            resume(() -> stream(opener));
-          } else {
-            fail(error);
-          }
-        },
-        admission.roomPatienceMillis());
+    reads.readOrStream(extent, read, opener);
   }
 
-  /** Even a few values can exceed the heap if requests may be very large. */
-  private void readPointsOrStream(
-      ReadView view, Consumer<ReadView> read, AnswerSource.Opener opener) {
-    long[] left = {environment.admission().streaming().thresholdBytes()};
-    ReadMemory limit =
-        bytes -> {
-          left[0] -= bytes;
-          if (left[0] < 0) {
-            throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
-          }
-        };
-    try {
-      read.accept(new BoundedView(view, limit));
-    } catch (AnswerTooLargeException e) {
-      stream(opener);
-    }
-  }
-
-  private void stream(AnswerSource.Opener opener) {
-    if (!over) {
-      streamed = new StreamedAnswer(opener, new Parts(), environment, lane, account);
-      streamed.start();
-    }
-  }
-
-  /**
-   * Reads once the answers of others leave room. To be refused costs a client more than to wait: it
-   * asks for the same again.
-   */
-  private void readRange(
-      Consumer<ReadView> read,
-      Function<CallReadMemory, ReadMemory> limit,
-      Consumer<EtcdError> refused,
-      long patienceMillis) {
-    readBounded(
-        Extent.RANGE,
-        read,
-        limit,
-        error -> {
-          if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS && patienceMillis > 0) {
-            long wait = Admission.ROOM_LOOK_MILLIS;
-            resumeAfter(wait, () -> readRange(read, limit, refused, patienceMillis - wait));
-          } else {
-            refused.accept(error);
-          }
-        });
-  }
-
-  /** The answer is in the connection's buffers, and counted there, when the read returns. */
-  private void readBounded(
-      Extent extent,
-      Consumer<ReadView> read,
-      Function<CallReadMemory, ReadMemory> limit,
-      Consumer<EtcdError> refused) {
-    var bounded =
-        new CallRead(
-            view -> {
-              try (var memory = account.readMemory()) {
-                reading = memory;
-                read.accept(new BoundedView(view, limit.apply(memory)));
-              } catch (AnswerTooLargeException e) {
-                refused.accept(e.error());
-              }
-            });
-    retainRequest();
-    if (!hasAnswerMemory() || !environment.readPool().offer(extent, bounded)) {
-      releaseRequest();
-      refused.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    }
+  /** Where the parts of a streamed response go. */
+  StreamedAnswer.Target parts() {
+    return new Parts();
   }
 
   @Override
   public void success(R response) {
     int size = EncodedAnswer.sizeOf(response);
     boolean large = size > ClientAccount.SMALL_BYTES;
-    if (large && readsPoints && !account.hasResponseMemory(size)) {
+    if (large && reads.readsPoints() && !account.hasResponseMemory(size)) {
       fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return;
     }
-    var read = reading;
-    if (read != null) {
-      read.close();
-    }
+    reads.releaseMemory();
     if ((large && !holdResult(size)) || !settle(Status.Code.OK)) {
       return;
     }
@@ -459,7 +378,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     return listened;
   }
 
-  private void failUnexpectedly(RuntimeException cause) {
+  void failUnexpectedly(RuntimeException cause) {
     environment.failures().callFailed(method.name(), cause);
     fail(EtcdError.INTERNAL_ERROR);
   }
@@ -506,88 +425,6 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     @Override
     public void failUnexpectedly(RuntimeException cause) {
       UnaryCall.this.failUnexpectedly(cause);
-    }
-  }
-
-  /** The call, but that its end changes nothing. */
-  private final class Detached implements CallContext {
-    @Override
-    public boolean isCancelled() {
-      return false;
-    }
-
-    @Override
-    public void resume(Runnable work) {
-      lane.execute(() -> UnaryCall.this.run(work));
-    }
-
-    @Override
-    public void resumeAfter(long millis, Runnable work) {
-      lane.schedule(
-          millis,
-          () -> {
-            if (!over) {
-              UnaryCall.this.run(work);
-            }
-          });
-    }
-
-    @Override
-    public void whenOver(Runnable work) {
-      UnaryCall.this.whenOver(work);
-    }
-
-    @Override
-    public void retainRequest() {
-      UnaryCall.this.retainRequest();
-    }
-
-    @Override
-    public void releaseRequest() {
-      UnaryCall.this.releaseRequest();
-    }
-
-    @Override
-    public CallContext detached() {
-      return this;
-    }
-
-    @Override
-    public boolean hasAnswerMemory() {
-      return UnaryCall.this.hasAnswerMemory();
-    }
-
-    @Override
-    public Credentials credentials() {
-      return UnaryCall.this.credentials();
-    }
-
-    @Override
-    public void read(Extent extent, Consumer<ReadView> read) {
-      UnaryCall.this.read(extent, read);
-    }
-  }
-
-  /** A read of this call; one whose client has gone costs nothing more. */
-  private final class CallRead implements ViewRead {
-    private final Consumer<ReadView> read;
-
-    CallRead(Consumer<ReadView> read) {
-      this.read = read;
-    }
-
-    @Override
-    public void run(ReadView view) {
-      if (!isCancelled()) {
-        read.accept(view);
-      }
-      releaseRequest(); // after an exception, failed() does
-    }
-
-    @Override
-    public void failed(RuntimeException cause) {
-      releaseRequest();
-      failUnexpectedly(cause);
     }
   }
 }

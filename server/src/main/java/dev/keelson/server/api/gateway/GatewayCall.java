@@ -5,19 +5,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.DynamicMessage;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.AnswerPart;
-import dev.keelson.server.api.call.CallLane;
 import dev.keelson.server.api.call.CallTimeout;
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.ConnectionAttributes;
 import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.Holding;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
-import dev.keelson.server.api.call.ServiceBinder;
 import dev.keelson.server.api.gateway.JsonGateway.GatewayEnvironment;
 import dev.keelson.server.api.gateway.JsonGateway.GatewayMethod;
-import dev.keelson.server.api.http.ClientSecurity;
 import dev.keelson.server.api.http.HttpExchange;
 import dev.keelson.server.api.http.HttpHead;
 import dev.keelson.server.api.http.HttpReceiver;
@@ -115,20 +112,14 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     this.streamsIn = type.isClientStreaming();
     this.streamsOut = type.isServerStreaming();
     this.large = new LargeResponses(type, exchange, account, this::drained);
-    this.connection = connection(environment.lanes().of(exchange.loop()), head.client());
-  }
-
-  /**
-   * As for a gRPC connection. Unlike a gateway that stands apart, this one knows the certificate of
-   * its own client (GW11).
-   */
-  private Attributes connection(CallLane lane, ClientSecurity client) {
-    var attributes =
-        Attributes.newBuilder().set(ServiceBinder.LANE, lane).set(ClientAccount.KEY, account);
-    client
-        .certificateUser()
-        .ifPresent(user -> attributes.set(Credentials.OfCall.CERTIFICATE_USER, user));
-    return attributes.build();
+    // Unlike a separate gateway, this one knows the certificate of its own client (GW11).
+    this.connection =
+        ConnectionAttributes.of(
+                environment.lanes().of(exchange.loop()),
+                head.remote(),
+                head.client().certificateUser())
+            .set(ClientAccount.KEY, account)
+            .build();
   }
 
   void start() {

@@ -1,6 +1,7 @@
 package dev.keelson.server.api.http;
 
 import io.netty.handler.codec.http.HttpHeaders;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Map;
 
@@ -15,4 +16,5 @@ public record HttpHead(
     String path,
     Map<String, List<String>> parameters,
     HttpHeaders headers,
-    ClientSecurity client) {}
+    ClientSecurity client,
+    SocketAddress remote) {}

@@ -91,7 +91,8 @@ public final class HttpRoutes {
         query.path(),
         query.parameters(),
         headers,
-        policy.trustsCertificate(headers) ? client : client.withoutUser());
+        policy.trustsCertificate(headers) ? client : client.withoutUser(),
+        channel.remoteAddress());
   }
 
   HttpReceiver open(HttpHead head, HttpExchange exchange, ClientAccount account) {

@@ -34,7 +34,12 @@ final class WebSocketUpgrade {
     var headers = head.headers().copy();
     token(headers).ifPresent(token -> headers.set(HttpHeaderNames.AUTHORIZATION, token));
     return new HttpHead(
-        HttpMethod.POST.name(), head.path(), head.parameters(), headers, head.client());
+        HttpMethod.POST.name(),
+        head.path(),
+        head.parameters(),
+        headers,
+        head.client(),
+        head.remote());
   }
 
   private static Optional<String> token(HttpHeaders headers) {

@@ -2,9 +2,8 @@ package dev.keelson.server.api.port;
 
 import dev.keelson.server.api.call.CallEnvironment;
 import dev.keelson.server.api.call.CallLanes;
+import dev.keelson.server.api.call.ConnectionAttributes;
 import dev.keelson.server.api.call.ConnectionMeter;
-import dev.keelson.server.api.call.Credentials;
-import dev.keelson.server.api.call.ServiceBinder;
 import dev.keelson.server.api.grpc.GrpcConnection;
 import dev.keelson.server.api.grpc.GrpcMethods;
 import dev.keelson.server.api.http.ClientSecurity;
@@ -12,7 +11,6 @@ import dev.keelson.server.api.http.Http2Requests;
 import dev.keelson.server.api.http.HttpRoutes;
 import dev.keelson.server.api.service.ServiceDependencies;
 import io.grpc.Attributes;
-import io.grpc.Grpc;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import java.util.Optional;
@@ -58,13 +56,10 @@ record ClientProtocols(
   }
 
   private Attributes attributes(Channel channel) {
-    var attributes =
-        Attributes.newBuilder()
-            .set(ServiceBinder.LANE, lanes.of(channel.eventLoop()))
-            .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, channel.remoteAddress());
-    ClientSecurity.of(channel)
-        .certificateUser()
-        .ifPresent(user -> attributes.set(Credentials.OfCall.CERTIFICATE_USER, user));
-    return attributes.build();
+    return ConnectionAttributes.of(
+            lanes.of(channel.eventLoop()),
+            channel.remoteAddress(),
+            ClientSecurity.of(channel).certificateUser())
+        .build();
   }
 }

@@ -1,0 +1,76 @@
+package dev.keelson.server.api.call;
+
+import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.state.auth.Caller;
+import dev.keelson.server.state.auth.Client;
+import dev.keelson.storage.mvcc.ReadView;
+import java.util.function.Consumer;
+
+/** A call whose work continues after its client has gone. */
+record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext {
+  @Override
+  public boolean isCancelled() {
+    return false;
+  }
+
+  @Override
+  public void resume(Runnable work) {
+    lane.execute(() -> call.run(work));
+  }
+
+  @Override
+  public void resumeAfter(long millis, Runnable work) {
+    lane.schedule(
+        millis,
+        () -> {
+          if (!call.isOver()) {
+            call.run(work);
+          }
+        });
+  }
+
+  @Override
+  public void whenOver(Runnable work) {
+    call.whenOver(work);
+  }
+
+  @Override
+  public void retainRequest() {
+    call.retainRequest();
+  }
+
+  @Override
+  public void releaseRequest() {
+    call.releaseRequest();
+  }
+
+  @Override
+  public CallContext detached() {
+    return this;
+  }
+
+  @Override
+  public boolean hasAnswerMemory() {
+    return call.hasAnswerMemory();
+  }
+
+  @Override
+  public Credentials credentials() {
+    return call.credentials();
+  }
+
+  @Override
+  public Client client() {
+    return call.client();
+  }
+
+  @Override
+  public void identified(Caller caller) {
+    call.identified(caller);
+  }
+
+  @Override
+  public void read(Extent extent, Consumer<ReadView> read) {
+    call.read(extent, read);
+  }
+}
