@@ -1,7 +1,6 @@
 package dev.keelson.cli.doctor;
 
 import dev.keelson.cli.ctl.Session;
-import dev.keelson.cli.doctor.Finding.Level;
 import dev.keelson.cli.doctor.StoredMember.Stage;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.limits.ProcessLimits;
@@ -15,6 +14,10 @@ import dev.keelson.server.cluster.MemberFile;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.maintenance.diagnosis.Allowance;
+import dev.keelson.server.maintenance.diagnosis.Finding;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Probe;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;

@@ -1,7 +1,13 @@
 package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.doctor.Finding.Level;
 import dev.keelson.cli.doctor.StoredMember.Stage;
+import dev.keelson.server.maintenance.diagnosis.ClusterView;
+import dev.keelson.server.maintenance.diagnosis.ExaminedMember;
+import dev.keelson.server.maintenance.diagnosis.Finding;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Probe;
+import dev.keelson.server.maintenance.diagnosis.Waiting;
+import dev.keelson.server.maintenance.diagnosis.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;

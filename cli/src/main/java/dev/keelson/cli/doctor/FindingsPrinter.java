@@ -3,6 +3,7 @@ package dev.keelson.cli.doctor;
 import dev.keelson.cli.ctl.print.Columns;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
+import dev.keelson.server.maintenance.diagnosis.Finding;
 import java.util.List;
 import java.util.Locale;
 

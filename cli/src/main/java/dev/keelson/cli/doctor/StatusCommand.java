@@ -16,6 +16,8 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.Overview;
 import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.server.maintenance.diagnosis.Builds;
+import dev.keelson.server.maintenance.diagnosis.Waiting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
-import dev.keelson.cli.doctor.Failure.Kind;
-import dev.keelson.cli.doctor.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Failure.Kind;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import java.time.Instant;
 import java.util.Locale;
@@ -7,13 +7,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Formats the values in findings. */
-final class Words {
+public final class Words {
   private static final Pattern PLAIN = Pattern.compile("[\\w.,:/=@+-]+");
 
   private Words() {}
 
   /** Quotes a name or an address, so that it stays one word in a command that is pasted. */
-  static String forShell(String text) {
+  public static String forShell(String text) {
     return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 

@@ -1,6 +1,6 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
-import dev.keelson.cli.doctor.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

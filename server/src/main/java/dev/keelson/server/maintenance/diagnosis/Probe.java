@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;

@@ -1,7 +1,7 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.StatusResponse;
-import dev.keelson.cli.doctor.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 /**
  * Why an endpoint did not return its status.
@@ -58,7 +58,7 @@ public record Failure(Kind kind, String detail) {
     };
   }
 
-  String problem() {
+  public String problem() {
     return detail.isEmpty() ? kind.problem : kind.problem + ": " + detail;
   }
 

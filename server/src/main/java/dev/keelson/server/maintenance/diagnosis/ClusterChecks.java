@@ -1,8 +1,8 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.StatusResponse;
-import dev.keelson.cli.doctor.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The members of one cluster, each matched with the probe of its process. */
-record ClusterView(long id, List<ExaminedMember> members) {
+public record ClusterView(long id, List<ExaminedMember> members) {
   /** The clusters whose member list one of the probes has returned. */
-  static List<ClusterView> of(List<Probe> probes) {
+  public static List<ClusterView> of(List<Probe> probes) {
     var newestLists = new LinkedHashMap<Long, Probe>();
     probes.stream()
         .filter(probe -> !probe.members().isEmpty())
@@ -63,11 +63,11 @@ record ClusterView(long id, List<ExaminedMember> members) {
     return statusOf(probe).getHeader().getClusterId();
   }
 
-  Stream<Probe> probes() {
+  public Stream<Probe> probes() {
     return members.stream().flatMap(member -> member.probe().stream());
   }
 
-  Stream<StatusResponse> statuses() {
+  public Stream<StatusResponse> statuses() {
     return probes().flatMap(probe -> probe.status().stream());
   }
 
@@ -94,7 +94,7 @@ record ClusterView(long id, List<ExaminedMember> members) {
   }
 
   /** A command for this cluster, to be quoted in advice. */
-  String command(String words) {
+  public String command(String words) {
     return "`keelson %s --endpoints=%s`".formatted(words, endpoints());
   }
 }

@@ -1,6 +1,6 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
-import dev.keelson.cli.doctor.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
 import java.util.Optional;
@@ -8,19 +8,19 @@ import java.util.Optional;
  *
  * @param probe empty if no address of it is known, or if its address leads to another member
  */
-record ExaminedMember(Member member, Optional<Probe> probe) {
+public record ExaminedMember(Member member, Optional<Probe> probe) {
   /** An endpoint whose cluster is unknown, named by its address. */
   static ExaminedMember of(Probe probe) {
     var member = Member.newBuilder().setName(probe.endpoint()).addClientURLs(probe.endpoint());
     return new ExaminedMember(member.setID(probe.memberId().orElse(0)).build(), Optional.of(probe));
   }
 
-  String name() {
+  public String name() {
     return member.getName().isEmpty() ? id() : member.getName();
   }
 
   /** As the {@code member} commands take it. */
-  String id() {
+  public String id() {
     return Long.toHexString(member.getID());
   }
 
@@ -28,7 +28,7 @@ record ExaminedMember(Member member, Optional<Probe> probe) {
     return !member.getIsLearner();
   }
 
-  boolean serves() {
+  public boolean serves() {
     return probe.filter(Probe::serves).isPresent();
   }
 }

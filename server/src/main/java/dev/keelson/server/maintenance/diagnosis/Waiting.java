@@ -1,4 +1,4 @@
-package dev.keelson.cli.doctor;
+package dev.keelson.server.maintenance.diagnosis;
 
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,7 +15,7 @@ public final class Waiting {
       "If a majority has permanently lost its data, stop all members and run `keelson recover"
           + " DATA_DIR` on the members that still have data.";
 
-  static final String RESTORE_ALL =
+  public static final String RESTORE_ALL =
       "Stop all members, move their data directories aside, and restore every member from the same"
           + " backup and revision with `keelson snapshot restore`.";
 
