@@ -30,6 +30,11 @@ final class MetaKeys {
     return ascii(NOTE_PREFIX + name);
   }
 
+  /** The name that was given to {@link #note}. */
+  static String noteName(byte[] key) {
+    return new String(key, StandardCharsets.US_ASCII).substring(NOTE_PREFIX.length());
+  }
+
   /** A lower bound for all {@link #opaque} keys. */
   static byte[] opaqueFrom() {
     return OPAQUE_PREFIX.toArray();

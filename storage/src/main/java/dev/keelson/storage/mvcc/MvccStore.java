@@ -172,7 +172,22 @@ public final class MvccStore implements AutoCloseable {
 
   /** The note of this name that was stored last, without the open batch. */
   public Optional<Bytes> getNote(String name) {
-    return engine.get(Family.META, MetaKeys.note(name).toArray()).map(Bytes::wrap);
+    return notes().get(name);
+  }
+
+  /** Removes a note in the open batch. Apply thread only. */
+  public void deleteNote(String name) {
+    batch.deleteNote(name);
+  }
+
+  /** The notes without the open batch. */
+  public StoredNotes notes() {
+    return new StoredNotes(engine);
+  }
+
+  /** The newest revision, including the open batch. Apply thread only. */
+  public long pendingRevision() {
+    return batch.revision();
   }
 
   /**

@@ -39,7 +39,7 @@ final class PendingBatch {
   private Map<Bytes, List<Version>> changedByKey = new HashMap<>();
 
   private final Map<Bytes, Bytes> meta = new HashMap<>();
-  private final Map<Bytes, Bytes> notes = new HashMap<>();
+  private final Map<Bytes, Optional<Bytes>> notes = new HashMap<>();
   private final PendingLeases leases;
   private final StateJournal journal;
   private final CRC32C crc = new CRC32C();
@@ -174,7 +174,11 @@ final class PendingBatch {
   }
 
   void putNote(String name, Bytes value) {
-    notes.put(MetaKeys.note(name), value);
+    notes.put(MetaKeys.note(name), Optional.of(value));
+  }
+
+  void deleteNote(String name) {
+    notes.put(MetaKeys.note(name), Optional.empty());
   }
 
   /** Updates the sums after a change. */
@@ -411,7 +415,11 @@ final class PendingBatch {
     writeIndexes();
     leases.writeRecordsTo(records);
     meta.forEach((key, value) -> records.put(Family.META, MetaKeys.opaque(key), value.toArray()));
-    notes.forEach((key, value) -> records.put(Family.META, key.toArray(), value.toArray()));
+    notes.forEach(
+        (key, note) ->
+            note.ifPresentOrElse(
+                value -> records.put(Family.META, key.toArray(), value.toArray()),
+                () -> records.delete(Family.META, key.toArray())));
     records.put(Family.META, MetaKeys.STATE.toArray(), state(applied).encode());
     return records;
   }
@@ -509,6 +517,7 @@ final class PendingBatch {
     clearKeys();
     leases.clear();
     meta.clear();
+    notes.clear();
   }
 
   private void clearKeys() {

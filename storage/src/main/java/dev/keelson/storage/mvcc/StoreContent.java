@@ -135,6 +135,11 @@ public final class StoreContent {
     return reader.get(Family.META, MetaKeys.opaque(key)).map(Bytes::wrap);
   }
 
+  /** The notes of this view. */
+  public StoredNotes notes() {
+    return new StoredNotes(reader);
+  }
+
   /** Sizes that were read while an iterator was open. */
   private static final class SizeBatch {
     final boolean[] deletes = new boolean[BATCH_SIZES];
