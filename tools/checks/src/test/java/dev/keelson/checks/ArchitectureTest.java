@@ -378,6 +378,7 @@ class ArchitectureTest {
                         BASE + "server.api.grpc..",
                         BASE + "server.api.gateway..",
                         BASE + "server.api.service..",
+                        BASE + "server.api.inspect..",
                         BASE + "server.api.call..",
                         BASE + "server.observability.tracing..",
                         BASE + "server.bootstrap.discovery..",

@@ -34,9 +34,15 @@ public final class ClientPort implements AutoCloseable {
   private final EventLoops loops;
   private final ReadPool readPool;
   private final OpenStreams streams;
+  private final ClientServices api;
 
   private ClientPort(
-      PortServers servers, EventLoops loops, ReadPool readPool, OpenStreams streams) {
+      PortServers servers,
+      EventLoops loops,
+      ReadPool readPool,
+      OpenStreams streams,
+      ClientServices api) {
+    this.api = api;
     this.servers = servers;
     this.loops = loops;
     this.readPool = readPool;
@@ -72,8 +78,9 @@ public final class ClientPort implements AutoCloseable {
             dependencies.monitoring().calls(),
             dependencies.access(),
             config.limits().maxRequestBytes() + PortServers.MESSAGE_OVERHEAD_BYTES);
-    var servers = servers(config, dependencies, environment, loops);
-    var port = new ClientPort(servers, loops, readPool, streams);
+    var api = new ClientServices(dependencies, config.limits(), environment.admission());
+    var servers = servers(config, dependencies, environment, loops, api);
+    var port = new ClientPort(servers, loops, readPool, streams, api);
     try {
       servers.listen(config.addresses());
     } catch (IOException e) {
@@ -97,8 +104,8 @@ public final class ClientPort implements AutoCloseable {
       ClientPortConfig config,
       ServiceDependencies dependencies,
       CallEnvironment environment,
-      EventLoops loops) {
-    var api = new ClientServices(dependencies, config.limits(), environment.admission());
+      EventLoops loops,
+      ClientServices api) {
     var services = new ServiceBinder(environment, config.decorator()).bind(api.methods());
     var unknown = UnknownMethods.beside(services);
     var lanes = new CallLanes(dependencies.views());
@@ -160,6 +167,7 @@ public final class ClientPort implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     readPool.close();
+    api.close();
     loops.close();
   }
 }

@@ -7,6 +7,7 @@ import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.call.StreamMethod;
 import dev.keelson.server.api.call.UnaryHandler;
 import dev.keelson.server.api.call.UnaryMethod;
+import dev.keelson.server.api.inspect.InspectCalls;
 import dev.keelson.server.backup.ReadRate;
 import dev.keelson.server.config.ServerConfig;
 import io.grpc.MethodDescriptor;
@@ -21,11 +22,12 @@ import java.util.stream.Stream;
  * The API of one member: the methods that its services declare. A port binds them to sockets; the
  * simulator calls them without.
  */
-public final class ClientServices {
+public final class ClientServices implements AutoCloseable {
   /** What etcd adds to max-request-bytes where it decides to send a watch's answer in parts. */
   private static final int FRAGMENT_BYTES = 512 << 10;
 
   private final Map<String, ApiMethod<?, ?>> methods;
+  private final InspectCalls inspect;
 
   /**
    * Assembles the services of a member.
@@ -34,8 +36,13 @@ public final class ClientServices {
    */
   public ClientServices(
       ServiceDependencies member, ServerConfig.Limits limits, Admission admission) {
+    var headers =
+        new ResponseHeaders(member.identity(), member.replica()::status, member.revision());
+    var reads = new LinearizableReads(member.replica(), member.access());
+    this.inspect =
+        new InspectCalls(reads, member.views(), headers::at, member.clock(), member.failure());
     var byName = new LinkedHashMap<String, ApiMethod<?, ?>>();
-    services(member, limits, admission)
+    Stream.concat(services(member, limits, admission, headers, reads), inspectServices())
         .flatMap(List::stream)
         .forEach(method -> byName.put(method.name(), method));
     new ReflectionService(byName.values())
@@ -44,16 +51,23 @@ public final class ClientServices {
     this.methods = Collections.unmodifiableMap(byName);
   }
 
+  /** The classes that declare methods of the Inspect service. */
+  private Stream<List<ApiMethod<?, ?>>> inspectServices() {
+    return Stream.of();
+  }
+
   private static Stream<List<ApiMethod<?, ?>>> services(
-      ServiceDependencies member, ServerConfig.Limits limits, Admission admission) {
+      ServiceDependencies member,
+      ServerConfig.Limits limits,
+      Admission admission,
+      ResponseHeaders headers,
+      LinearizableReads reads) {
     var replica = member.replica();
     var access = member.access();
     var auth = member.auth();
-    var headers = new ResponseHeaders(member.identity(), replica::status, member.revision());
     var space = new OutOfSpace(member.quota());
     var limit = new RequestLimit(limits.maxRequestBytes());
     var proposals = new Proposals(replica, access, limit, member.alarms(), space);
-    var reads = new LinearizableReads(replica, access);
     var kv =
         new KvService(
             proposals,
@@ -94,6 +108,12 @@ public final class ClientServices {
         new WatchService(member.watch(), headers, fragmentBytes, access, admission.streaming())
             .methods(),
         new HealthService().methods());
+  }
+
+  /** Stops the thread of the Inspect service, if a call has started it. */
+  @Override
+  public void close() {
+    inspect.close();
   }
 
   /** All of them, a service after the other. */

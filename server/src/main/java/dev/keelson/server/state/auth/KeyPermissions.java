@@ -2,6 +2,7 @@ package dev.keelson.server.state.auth;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
+import dev.keelson.storage.mvcc.KeyInterval;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,6 +34,16 @@ public final class KeyPermissions {
   /** Whether every key is allowed: the keys of a lease need not be looked up then. */
   public boolean isUnlimited() {
     return refusal.isEmpty() && rights.isRoot();
+  }
+
+  /** Why the caller has no permissions at all, such as a missing or outdated login. */
+  public Optional<EtcdError> refusal() {
+    return refusal;
+  }
+
+  /** The readable keys, as ascending intervals that do not touch. */
+  public List<KeyInterval> readable() {
+    return rights.readable();
   }
 
   public Optional<EtcdError> mayRead(Bytes key, Bytes rangeEnd) {

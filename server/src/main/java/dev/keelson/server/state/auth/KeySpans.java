@@ -1,6 +1,7 @@
 package dev.keelson.server.state.auth;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.storage.mvcc.KeyInterval;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +29,10 @@ final class KeySpans {
       }
     }
     return new KeySpans(List.copyOf(joined));
+  }
+
+  List<KeyInterval> intervals() {
+    return spans.stream().map(span -> new KeyInterval(span.from(), span.to())).toList();
   }
 
   /** Whether one span contains every key of the range. */

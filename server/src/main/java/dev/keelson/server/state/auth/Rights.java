@@ -1,6 +1,7 @@
 package dev.keelson.server.state.auth;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.storage.mvcc.KeyInterval;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,6 +35,10 @@ final class Rights {
   /** Whether the user has the role {@code root}, whatever its own name is (AU35). */
   boolean isRoot() {
     return root;
+  }
+
+  List<KeyInterval> readable() {
+    return root ? List.of(KeyInterval.ALL) : readable.intervals();
   }
 
   boolean mayRead(Bytes key, Bytes rangeEnd) {

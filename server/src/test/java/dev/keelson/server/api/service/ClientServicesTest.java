@@ -36,7 +36,9 @@ class ClientServicesTest {
 
   private static Collection<ApiMethod<?, ?>> declared() {
     try (var port = TestPort.start()) {
-      return port.services().methods();
+      return port.services().methods().stream()
+          .filter(method -> !method.name().startsWith("keelson.inspect."))
+          .toList();
     }
   }
 
