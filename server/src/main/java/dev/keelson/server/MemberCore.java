@@ -47,6 +47,7 @@ import dev.keelson.server.maintenance.space.SpaceGuard;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.observability.metrics.MetricSources;
 import dev.keelson.server.replication.FeatureGate;
+import dev.keelson.server.replication.PeerSurvey;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.replica.DurabilityGate;
 import dev.keelson.server.replication.replica.LogRetention;
@@ -92,6 +93,7 @@ public final class MemberCore implements AutoCloseable {
   private final MemberStorage storage;
   private final AuthDependencies auth;
   private final MemberTransport transport;
+  private final PeerSurvey survey;
   private final Consensus node;
   private final IncomingSnapshots incoming;
   private final WatchHub watch;
@@ -143,6 +145,7 @@ public final class MemberCore implements AutoCloseable {
     closeStack.add(auth.passwords());
     this.transport = around.network.transport(identity(), storage.peerDisks());
     closeStack.add(transport);
+    this.survey = new PeerSurvey(identity().memberId(), store().members()::table, transport);
     store().members().whenChanged(this::membersChanged);
     this.node = node();
     this.incoming = incomingSnapshots();
@@ -441,7 +444,12 @@ public final class MemberCore implements AutoCloseable {
 
   /** Takes the messages of peers. */
   public PeerListener router() {
-    return new PeerMessageRouter(inbox, leases, returning, bootstrap, departure);
+    return new PeerMessageRouter(inbox, leases, returning, bootstrap, departure, survey);
+  }
+
+  /** Asks the other members for their local figures. */
+  public PeerSurvey survey() {
+    return survey;
   }
 
   /** Where snapshots of peers arrive. */

@@ -2,6 +2,7 @@ package dev.keelson.server;
 
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.bootstrap.BootstrapChecks;
@@ -9,6 +10,7 @@ import dev.keelson.server.bootstrap.ExclusionHandler;
 import dev.keelson.server.bootstrap.rejoin.ReturningMembers;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.lease.LeaseLoop;
+import dev.keelson.server.replication.PeerSurvey;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.transport.PeerListener;
 import java.util.List;
@@ -19,7 +21,8 @@ record PeerMessageRouter(
     LeaseLoop leases,
     ReturningMembers returning,
     BootstrapChecks bootstrap,
-    ExclusionHandler departure)
+    ExclusionHandler departure,
+    PeerSurvey survey)
     implements PeerListener {
   @Override
   public void onMessage(Message message) {
@@ -36,6 +39,11 @@ record PeerMessageRouter(
   @Override
   public void onLeaseAnswers(long peer, LeaseAnswers answers) {
     leases.onAnswers(answers);
+  }
+
+  @Override
+  public void onQuery(long peer, PeerQuery query) {
+    survey.onQuery(peer, query);
   }
 
   @Override

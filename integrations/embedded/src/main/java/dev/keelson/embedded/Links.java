@@ -2,6 +2,7 @@ package dev.keelson.embedded;
 
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.Message;
 import dev.keelson.server.replication.transport.MemberTransport;
@@ -109,6 +110,18 @@ final class Links implements PeerFilter {
     public void send(long peer, LeaseAnswers answers) {
       if (!isLost(self, peer)) {
         transport.send(peer, answers);
+      }
+    }
+
+    @Override
+    public boolean acceptsQueries(long peer) {
+      return transport.acceptsQueries(peer);
+    }
+
+    @Override
+    public void sendQuery(long peer, PeerQuery query) {
+      if (!isLost(self, peer)) {
+        transport.sendQuery(peer, query);
       }
     }
 

@@ -67,6 +67,7 @@ final class Handshake {
         .setIncarnation(self.incarnation())
         .setSpeaks(ClusterVersion.NEWEST)
         .setCapabilities(Features.OWN)
+        .setAcceptsQueries(true)
         .build();
   }
 

@@ -6,6 +6,7 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.MembersAnswer;
 import dev.keelson.api.peer.MembersRequest;
+import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.server.cluster.MemberTableCodec;
 import dev.keelson.server.cluster.Returning;
@@ -128,6 +129,8 @@ final class InboundPeer implements FrameHandler {
       listener.onLeaseQuestions(peer, Frames.parse(body, LeaseQuestions::parseFrom));
     } else if (kind == FrameKind.LEASE_ANSWERS) {
       listener.onLeaseAnswers(peer, Frames.parse(body, LeaseAnswers::parseFrom));
+    } else if (kind == FrameKind.QUERY) {
+      listener.onQuery(peer, Frames.parse(body, PeerQuery::parseFrom));
     } else {
       listener.onMessage(MessageCodec.read(kind, body, peer, context.self().memberId()));
     }

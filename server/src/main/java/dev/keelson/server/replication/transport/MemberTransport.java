@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.api.command.Capabilities;
+import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
@@ -25,6 +26,14 @@ public interface MemberTransport extends PeerTransport, LeaseMessages {
   default Optional<Capabilities> capabilitiesOf(long peer) {
     return Optional.empty();
   }
+
+  /** Whether the peer is connected, and its release understands {@link PeerQuery}. */
+  default boolean acceptsQueries(long peer) {
+    return false;
+  }
+
+  /** Sends a query or a response at once, or drops it unless the peer accepts queries. */
+  default void sendQuery(long peer, PeerQuery query) {}
 
   /** The table of members is another one: its addresses count from now on. */
   void membersChanged();

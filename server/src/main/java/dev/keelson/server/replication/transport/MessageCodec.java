@@ -152,6 +152,7 @@ final class MessageCodec {
           SNAPSHOT_RESULT,
           LEASE_QUESTIONS,
           LEASE_ANSWERS,
+          QUERY,
           MEMBERS_REQUEST,
           MEMBERS_ANSWER,
           UNRECOGNIZED ->

@@ -5,6 +5,7 @@ import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Worker;
@@ -289,6 +290,22 @@ public final class NettyPeerTransport implements MemberTransport {
     context.onLoop(() -> send(peer, FrameKind.LEASE_ANSWERS, answers));
   }
 
+  @Override
+  public boolean acceptsQueries(long peer) {
+    return Arrays.stream(links).anyMatch(link -> link.peer() == peer && link.acceptsQueries());
+  }
+
+  @Override
+  public void sendQuery(long peer, PeerQuery query) {
+    context.onLoop(
+        () -> {
+          // Checked on the event loop: the peer may have just reconnected with an older release.
+          if (acceptsQueries(peer)) {
+            send(peer, FrameKind.QUERY, query);
+          }
+        });
+  }
+
   private void send(long peer, FrameKind kind, MessageLite body) {
     for (PeerLink link : links) {
       if (link.peer() == peer) {
@@ -462,6 +479,11 @@ public final class NettyPeerTransport implements MemberTransport {
     @Override
     public void onLeaseAnswers(long peer, LeaseAnswers answers) {
       listener.onLeaseAnswers(peer, answers);
+    }
+
+    @Override
+    public void onQuery(long peer, PeerQuery query) {
+      listener.onQuery(peer, query);
     }
 
     @Override

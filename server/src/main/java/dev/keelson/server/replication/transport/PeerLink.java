@@ -58,6 +58,9 @@ final class PeerLink implements FrameHandler {
   /** From the peer's last handshake. */
   private volatile Capabilities capabilities = Features.BASE;
 
+  /** From the peer's last handshake. */
+  private volatile boolean acceptsQueries;
+
   /** Whether messages are taken: the state as other threads may see it. */
   private volatile boolean ready;
 
@@ -156,6 +159,10 @@ final class PeerLink implements FrameHandler {
   /** What the peer supports; empty without a connection. */
   Optional<Capabilities> capabilities() {
     return ready ? Optional.of(capabilities) : Optional.empty();
+  }
+
+  boolean acceptsQueries() {
+    return ready && acceptsQueries;
   }
 
   PeerStats stats() {
@@ -333,6 +340,7 @@ final class PeerLink implements FrameHandler {
     condition = Ping.Condition.CONDITION_UNSPECIFIED;
     spoken = Handshake.spokenBy(welcome.getSpeaks());
     capabilities = welcome.getCapabilities();
+    acceptsQueries = welcome.getAcceptsQueries();
     ready = true;
     lost = false;
     log.connected(connection.remote(), welcome.getServerVersion());

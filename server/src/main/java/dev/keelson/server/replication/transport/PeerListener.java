@@ -2,6 +2,7 @@ package dev.keelson.server.replication.transport;
 
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
+import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.raft.Message;
 import dev.keelson.server.cluster.Returning;
 import java.util.List;
@@ -18,6 +19,9 @@ public interface PeerListener {
   default void onLeaseQuestions(long peer, LeaseQuestions questions) {}
 
   default void onLeaseAnswers(long peer, LeaseAnswers answers) {}
+
+  /** A peer asks for this member's figures, or responds with its own. */
+  default void onQuery(long peer, PeerQuery query) {}
 
   /** The connection to this peer is open, and its identity was checked. */
   void onConnected(long peer);
