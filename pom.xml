@@ -20,6 +20,7 @@
     <module>lease</module>
     <module>common/tls</module>
     <module>common/etcd-files</module>
+    <module>common/console</module>
     <module>server</module>
     <module>integrations/embedded</module>
     <module>tools/simulation</module>
@@ -226,6 +227,11 @@
       <dependency>
         <groupId>dev.keelson</groupId>
         <artifactId>keelson-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
+        <artifactId>keelson-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,96 @@
+// Calls the JSON gateway of the member that served the page, and holds the tab's credentials.
+import { createStore } from './store.js';
+
+const TIMEOUT_MILLIS = 20_000;
+const UNAUTHENTICATED = 16;
+
+/** When the member last responded, if it is unreachable now; otherwise 0. */
+export const disconnectedSince = createStore(0);
+
+/** Whether the member has refused the token, or requires one. */
+export const signInNeeded = createStore(false);
+
+let lastResponse = Date.now();
+
+// `keelson ui` prints an address with a token. It must not stay in an address that may be shared.
+const proxyToken = new URLSearchParams(location.search).get('token');
+if (proxyToken) {
+  sessionStorage.setItem('proxy-token', proxyToken);
+  history.replaceState(null, '', location.pathname + location.hash);
+}
+
+export class CallError extends Error {
+  /** @param {string} message @param {number} code the gRPC status, or 0 if there was no response */
+  constructor(message, code) {
+    super(message.replace(/^(etcdserver|keelson): /, ''));
+    this.code = code;
+  }
+}
+
+/** @param {unknown} error */
+export const isDenied = (error) => error instanceof CallError && error.code === 7;
+
+/** @param {string} path @param {object} request @param {string | null} token @param {AbortSignal} [signal] */
+async function post(path, request, token, signal) {
+  const headers = new Headers({ 'Content-Type': 'application/json' });
+  const proxy = sessionStorage.getItem('proxy-token');
+  if (token) headers.set('Authorization', token);
+  if (proxy) headers.set('Keelson-Ui-Token', proxy);
+  const timeout = AbortSignal.timeout(TIMEOUT_MILLIS);
+  try {
+    const response = await fetch(`../v3/${path}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(request),
+      signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
+    });
+    const text = await response.text();
+    if (response.status === 502 || (response.status > 502 && !text.startsWith('{'))) throw new Error(text);
+    lastResponse = Date.now();
+    disconnectedSince.set(0);
+    return { ok: response.ok, text };
+  } catch (error) {
+    if (signal?.aborted) throw error;
+    disconnectedSince.set(lastResponse);
+    throw new CallError('The member does not respond.', 0);
+  }
+}
+
+/** @param {string} text */
+function errorOf(text) {
+  try {
+    const { message, code } = JSON.parse(text);
+    return new CallError(message, code);
+  } catch {
+    return new CallError(text.trim().slice(0, 300), 2);
+  }
+}
+
+/** @param {string} path below `/v3/` @param {object} request @param {AbortSignal} [signal] @returns {Promise<any>} */
+export async function call(path, request, signal) {
+  const token = sessionStorage.getItem('token');
+  const { ok, text } = await post(path, request, token, signal);
+  if (ok) return JSON.parse(text);
+  const error = errorOf(text);
+  const refused = error.code === UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(error.message);
+  if (refused && token === sessionStorage.getItem('token')) {
+    sessionStorage.removeItem('token');
+    signInNeeded.set(true);
+  }
+  throw error;
+}
+
+/** @param {string} name @param {string} password */
+export async function signIn(name, password) {
+  const { ok, text } = await post('auth/authenticate', { name, password }, null);
+  if (!ok) throw errorOf(text);
+  sessionStorage.setItem('token', JSON.parse(text).token);
+  signInNeeded.set(false);
+}
+
+export const hasToken = () => sessionStorage.getItem('token') !== null;
+
+export function signOut() {
+  sessionStorage.removeItem('token');
+  location.reload();
+}

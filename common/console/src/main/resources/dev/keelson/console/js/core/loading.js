@@ -1,0 +1,85 @@
+// Hooks that load data and run changes.
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { signInNeeded } from './gateway.js';
+import { createStore } from './store.js';
+
+export const POLL_MILLIS = 2000;
+
+/** Counts the changes made from this tab, after which everything on the page is loaded again. */
+const changesMade = createStore(0);
+
+/** @template T @typedef {{data?: T, error?: Error, reload: () => void}} Loaded */
+
+/** @param {unknown} thrown */
+export const asError = (thrown) => (thrown instanceof Error ? thrown : new Error(String(thrown)));
+
+/**
+ * Loads data, and again after each interval while the tab is visible. A refresh keeps the previous
+ * data, even if it fails. A change of `inputs` discards it.
+ * @template T
+ * @param {(signal: AbortSignal, previous: T | undefined) => Promise<T>} load
+ * @param {unknown[]} inputs
+ * @param {number} [interval] in milliseconds, or 0 to load once
+ * @returns {Loaded<T>}
+ */
+export function useLoad(load, inputs, interval = POLL_MILLIS) {
+  /** @type {Loaded<T>} */
+  const state = useMemo(() => ({ reload() {} }), inputs);
+  const [, render] = useState({});
+  const latest = useRef(load);
+  latest.current = load;
+
+  useEffect(() => {
+    let abort = new AbortController();
+    let timer = 0;
+    const stop = () => {
+      abort.abort();
+      clearTimeout(timer);
+    };
+    const run = async () => {
+      stop();
+      if (signInNeeded.get()) return;
+      abort = new AbortController();
+      const { signal } = abort;
+      const outcome = await latest.current(signal, state.data).then(
+        (data) => ({ data, error: undefined }),
+        (thrown) => ({ error: asError(thrown) }),
+      );
+      if (signal.aborted || signInNeeded.get()) return;
+      Object.assign(state, outcome);
+      render({});
+      if (interval) timer = setTimeout(poll, interval);
+    };
+    const poll = () => interval && !document.hidden && run();
+    const refresh = () => (interval || state.data === undefined) && run();
+    state.reload = run;
+    refresh();
+    document.addEventListener('visibilitychange', poll);
+    const subscriptions = [signInNeeded.subscribe(refresh), changesMade.subscribe(refresh)];
+    return () => {
+      stop();
+      document.removeEventListener('visibilitychange', poll);
+      for (const unsubscribe of subscriptions) unsubscribe();
+    };
+  }, [state, interval]);
+
+  return { ...state, reload: () => state.reload() };
+}
+
+/** Runs one change at a time, and keeps its error for display. */
+export function useAction() {
+  const [state, setState] = useState(/** @type {{busy: boolean, error?: Error}} */ ({ busy: false }));
+  /** @param {() => Promise<unknown>} action */
+  async function run(action) {
+    if (state.busy) return;
+    setState({ busy: true });
+    try {
+      await action();
+      setState({ busy: false });
+    } catch (thrown) {
+      setState({ busy: false, error: asError(thrown) });
+    }
+    changesMade.set(changesMade.get() + 1);
+  }
+  return { ...state, run };
+}

@@ -1,0 +1,55 @@
+// Changes to keys, through etcd's API. They use the stored bytes, never a decoded or masked text.
+import { fromBase64, prefixEnd, toBase64 } from './bytes.js';
+import { big } from './format.js';
+import { call } from './gateway.js';
+
+/** @typedef {import('./bytes.js').Bytes} Bytes */
+/** @typedef {{value: Bytes, revision: string, lease: string}} Stored the revision is '0' if the key does not exist */
+
+/** @type {Stored} */
+export const ABSENT = { value: '', revision: '0', lease: '0' };
+
+/** @param {Bytes} key @param {string} [revision] @returns {Promise<Stored>} */
+export async function readStored(key, revision) {
+  const [kv] = (await call('kv/range', { key: toBase64(key), revision })).kvs ?? [];
+  return kv ? { value: fromBase64(kv.value), revision: kv.mod_revision, lease: kv.lease ?? '0' } : ABSENT;
+}
+
+/** @param {Bytes} key @param {string} revision @param {object} operation @returns {Promise<string | null>} */
+async function ifUnchanged(key, revision, operation) {
+  const compare = [{ key: toBase64(key), target: 'MOD', result: 'EQUAL', mod_revision: revision }];
+  const response = await call('kv/txn', { compare, success: [operation] });
+  return response.succeeded ? response.header.revision : null;
+}
+
+/**
+ * Writes a value if the key still has the given revision, and keeps the key's lease.
+ * @param {Bytes} key @param {Bytes} value @param {string} revision
+ * @returns the new revision, or null after a conflict
+ */
+export const putIfUnchanged = (key, value, revision) =>
+  ifUnchanged(key, revision, { request_put: { key: toBase64(key), value: toBase64(value), ignore_lease: revision !== '0' } });
+
+/** @param {Bytes} key @param {string} revision */
+export const deleteIfUnchanged = (key, revision) => ifUnchanged(key, revision, { request_delete_range: { key: toBase64(key) } });
+
+/** @param {Bytes} prefix */
+const rangeOf = (prefix) => ({ key: toBase64(prefix), range_end: toBase64(prefixEnd(prefix)) });
+
+/** @param {Bytes} prefix @returns {Promise<{keys: string, revision: string}>} */
+export async function countKeys(prefix) {
+  const response = await call('kv/range', { ...rangeOf(prefix), count_only: true });
+  return { keys: response.count ?? '0', revision: response.header.revision };
+}
+
+/**
+ * Deletes a prefix unless a key was created in it after the revision at which it was counted.
+ * @param {Bytes} prefix @param {string} counted
+ * @returns {Promise<{keys: string, revision: string} | null>}
+ */
+export async function deletePrefix(prefix, counted) {
+  const compare = [{ ...rangeOf(prefix), target: 'CREATE', result: 'LESS', create_revision: String(big(counted) + 1n) }];
+  const response = await call('kv/txn', { compare, success: [{ request_delete_range: rangeOf(prefix) }] });
+  if (!response.succeeded) return null;
+  return { keys: response.responses[0].response_delete_range.deleted ?? '0', revision: response.header.revision };
+}
