@@ -1,0 +1,33 @@
+package dev.keelson.server.support.values;
+
+/**
+ * A value as a person reads it.
+ *
+ * @param format how the value is stored
+ * @param description the format for people, such as "apps/v1 Deployment (protobuf)"
+ * @param text YAML for Kubernetes objects, indented JSON, the text itself, or a hex dump. It may
+ *     contain control characters, so whoever displays it must escape them
+ * @param masked whether secrets were left out; the stored bytes must then not be shown either
+ * @param note what the text omits, or why the value was not decoded; empty if nothing
+ */
+public record DecodedValue(
+    Format format, String description, String text, boolean masked, String note) {
+
+  /** How a value is stored. */
+  public enum Format {
+    KUBERNETES_PROTOBUF,
+    /** Encrypted at rest by a Kubernetes API server. */
+    KUBERNETES_ENCRYPTED,
+    JSON,
+    CBOR,
+    TEXT,
+    BINARY,
+    /** Masked as a whole. */
+    HIDDEN
+  }
+
+  /** Whether the stored bytes (not {@link #text}) are UTF-8 text that a person may edit. */
+  public boolean isEditable() {
+    return !masked && (format == Format.JSON || format == Format.TEXT);
+  }
+}

@@ -1,0 +1,190 @@
+package dev.keelson.server.support.values;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.ByteString;
+import dev.keelson.server.support.values.DecodedValue.Format;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Decodes a value as Kubernetes protobuf, JSON, CBOR or text, and otherwise dumps it as hex. Masks
+ * protect against onlookers; only permissions protect the data. Thread-safe, and accepts any bytes.
+ */
+public final class ValueDecoder {
+  private static final int MAX_STRUCTURED_BYTES = 4 << 20;
+  private static final int MAX_HEX_BYTES = 256 << 10;
+  private static final String MASK = "<masked>";
+
+  /** kubectl apply repeats the whole object in this annotation. */
+  private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+  /** Of Kubernetes and of OpenShift. */
+  private static final List<ByteString> SECRET_PREFIXES =
+      List.of(
+          ByteString.copyFromUtf8("/registry/secrets/"),
+          ByteString.copyFromUtf8("/kubernetes.io/secrets/"));
+
+  private static final Pattern ENCRYPTED = Pattern.compile("k8s:enc:(\\w+):(v\\d+):([ -9;-~]*):");
+  private static final Pattern SECRET_KIND = Pattern.compile("Secret(?![A-Za-z])");
+  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a\\x1c-\\x1f]");
+
+  private final List<ByteString> maskedPrefixes;
+
+  /** The values of keys under these prefixes are masked as a whole. */
+  public ValueDecoder(List<ByteString> maskedPrefixes) {
+    this.maskedPrefixes = List.copyOf(maskedPrefixes);
+  }
+
+  /** Whether the stored bytes may be shown or searched only on a request to reveal them. */
+  public boolean isMasked(ByteString key, ByteString value) {
+    boolean candidate =
+        isUnder(key, maskedPrefixes) || isUnder(key, SECRET_PREFIXES) || mentionsSecret(value);
+    return candidate && decode(key, value, false).masked();
+  }
+
+  public DecodedValue decode(ByteString key, ByteString value, boolean reveal) {
+    if (!reveal && isUnder(key, maskedPrefixes)) {
+      return hidden("The values under this prefix are masked.");
+    }
+    var encrypted = ENCRYPTED.matcher(latin1(head(value, 512)));
+    if (encrypted.lookingAt()) {
+      String text =
+          "provider: %s %s\nkey: %s\n"
+              .formatted(encrypted.group(1), encrypted.group(2), encrypted.group(3));
+      String note = "The API server encrypted this value, and only it has the key.";
+      return new DecodedValue(Format.KUBERNETES_ENCRYPTED, "encrypted", text, false, note);
+    }
+    var format = formatOf(value);
+    String note = "";
+    try {
+      if (format != Format.BINARY) {
+        var tree = parse(format, value);
+        if (reveal || isSecret(tree) || !isUnder(key, SECRET_PREFIXES)) {
+          return structured(format, tree, !reveal && isSecret(tree));
+        }
+      }
+    } catch (UndecodableException e) {
+      // One in four random values starts like CBOR.
+      if (format != Format.CBOR || CborValues.isSelfDescribed(value)) {
+        note = "The value was not decoded, because " + e.getMessage() + ". ";
+      }
+    }
+    if (!reveal && (isUnder(key, SECRET_PREFIXES) || (!note.isEmpty() && mentionsSecret(value)))) {
+      return hidden(note + "It is masked as a whole, because it may be a Kubernetes Secret.");
+    }
+    return unstructured(value, note);
+  }
+
+  private static Format formatOf(ByteString value) {
+    if (KubernetesProtobuf.resembles(value)) {
+      return Format.KUBERNETES_PROTOBUF;
+    }
+    if (JsonValues.resembles(value)) {
+      return Format.JSON;
+    }
+    return CborValues.resembles(value) ? Format.CBOR : Format.BINARY;
+  }
+
+  private static JsonElement parse(Format format, ByteString value) throws UndecodableException {
+    if (value.size() > MAX_STRUCTURED_BYTES) {
+      throw new UndecodableException("it is larger than 4 MiB");
+    }
+    return switch (format) {
+      case JSON -> JsonValues.parse(value, new DecodeBudget(), 0);
+      case CBOR -> CborValues.parse(value, new DecodeBudget(), 0);
+      default -> KubernetesProtobuf.parse(value);
+    };
+  }
+
+  private static DecodedValue structured(Format format, JsonElement tree, boolean mask)
+      throws UndecodableException {
+    boolean protobuf = format == Format.KUBERNETES_PROTOBUF;
+    String apiVersion = string(tree, "apiVersion");
+    String kind = string(tree, "kind");
+    if (!protobuf && (apiVersion.isEmpty() || kind.isEmpty())) {
+      return new DecodedValue(format, format.name(), Rendering.json(tree), false, "");
+    }
+    var metadata = child(tree, "metadata");
+    if (mask) {
+      maskSecret(tree.getAsJsonObject());
+    }
+    String note = "";
+    if (protobuf && !KubernetesSchema.knows(KubernetesSchema.typeOf(apiVersion, kind))) {
+      note = "This version of Keelson does not know the type, so fields are shown by number.";
+    } else if (metadata.remove("managedFields") != null) {
+      note = "managedFields is omitted, as in kubectl.";
+    }
+    String description = "%s %s (%s)".formatted(apiVersion, kind, protobuf ? "protobuf" : format);
+    return new DecodedValue(format, description, Rendering.yaml(tree), mask, note);
+  }
+
+  private static boolean isSecret(JsonElement tree) {
+    return string(tree, "kind").equals("Secret") && string(tree, "apiVersion").equals("v1");
+  }
+
+  private static void maskSecret(JsonObject secret) {
+    var mask = new JsonPrimitive(MASK);
+    for (String name : List.of("data", "stringData")) {
+      if (secret.get(name) instanceof JsonObject entries) {
+        entries.asMap().replaceAll((entry, value) -> mask);
+      } else {
+        secret.asMap().replace(name, mask);
+      }
+    }
+    child(child(secret, "metadata"), "annotations").asMap().replace(LAST_APPLIED, mask);
+  }
+
+  private static DecodedValue unstructured(ByteString value, String note) {
+    if (value.isValidUtf8()) {
+      String text = value.toStringUtf8();
+      if (!CONTROL.matcher(text).find()) {
+        return new DecodedValue(Format.TEXT, "text", text, false, note.strip());
+      }
+    }
+    String cut = value.size() > MAX_HEX_BYTES ? "Only the first 256 KiB are shown." : "";
+    String dump = Rendering.hex(head(value, MAX_HEX_BYTES));
+    return new DecodedValue(Format.BINARY, "binary", dump, false, (note + cut).strip());
+  }
+
+  private static DecodedValue hidden(String note) {
+    return new DecodedValue(Format.HIDDEN, "masked", MASK + "\n", true, note);
+  }
+
+  /** True for every Secret, and for few other values. */
+  private static boolean mentionsSecret(ByteString value) {
+    var format = formatOf(value);
+    if (format == Format.BINARY) {
+      return false;
+    }
+    String text = latin1(format == Format.KUBERNETES_PROTOBUF ? head(value, 32) : value);
+    // In CBOR, the next field's header follows the kind, and may look like a letter.
+    return format == Format.CBOR ? text.contains("Secret") : SECRET_KIND.matcher(text).find();
+  }
+
+  private static boolean isUnder(ByteString key, List<ByteString> prefixes) {
+    return prefixes.stream().anyMatch(key::startsWith);
+  }
+
+  private static JsonObject child(JsonElement parent, String name) {
+    return parent instanceof JsonObject object && object.get(name) instanceof JsonObject child
+        ? child
+        : new JsonObject();
+  }
+
+  private static String string(JsonElement parent, String name) {
+    return parent instanceof JsonObject object && object.get(name) instanceof JsonPrimitive value
+        ? value.getAsString()
+        : "";
+  }
+
+  private static ByteString head(ByteString value, int bytes) {
+    return value.substring(0, Math.min(bytes, value.size()));
+  }
+
+  private static String latin1(ByteString value) {
+    return value.toString(StandardCharsets.ISO_8859_1);
+  }
+}
