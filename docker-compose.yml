@@ -40,6 +40,8 @@ x-environment: &environment
   KEELSON_INITIAL_CLUSTER_TOKEN: keelson-compose
   # A browser on this machine reaches the published ports. To allow a page, append its origin.
   KEELSON_CORS: loopback
+  # The ports are published only on loopback, which the members cannot know.
+  KEELSON_ENABLE_UI: "true"
   # Smaller caches leave more of the container's memory for the heap.
   KEELSON_BLOCK_CACHE_BYTES: 64MiB
   KEELSON_MEMTABLE_BYTES: 32MiB

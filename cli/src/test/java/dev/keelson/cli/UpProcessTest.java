@@ -115,7 +115,7 @@ class UpProcessTest {
   }
 
   @Test
-  void onlyLoopbackAndListedWebPagesCanWrite() throws IOException, InterruptedException {
+  void onlyTheConsoleAndListedWebPagesCanWrite() throws IOException, InterruptedException {
     try (var up =
             KeelsonProcess.start(
                 scratch, "up", "--members=1", "--cors=https://app.example", "--port-base=" + base);
@@ -124,7 +124,9 @@ class UpProcessTest {
 
       assertThat(putFromPage(http, "https://other.example")).isEqualTo(403);
       assertThat(putFromPage(http, "https://app.example")).isEqualTo(200);
-      assertThat(putFromPage(http, "http://localhost:5173")).isEqualTo(200);
+      assertThat(putFromPage(http, "http://localhost:5173")).isEqualTo(403);
+      assertThat(putFromPage(http, "http://127.0.0.1:" + base)).isEqualTo(200);
+      assertThat(up.lines()).contains("Console: http://127.0.0.1:" + base + "/ui/");
       up.terminate();
       assertThat(up.awaitExit()).isEqualTo(128 + 15);
     }

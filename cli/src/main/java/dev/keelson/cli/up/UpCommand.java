@@ -116,6 +116,7 @@ public final class UpCommand {
   private static void greet(
       ClusterDirectory directory, String leader, Duration took, Console console) {
     var plan = directory.plan();
+    String keelson = System.getProperty(COMMAND_PROPERTY, "keelson");
     console.text(
         "%s after %.1f s; data and logs in %s"
             .formatted(
@@ -130,6 +131,10 @@ public final class UpCommand {
                   member.clientUrl(),
                   member.name().equals(leader) ? "  leader" : ""));
     }
+    console.text(
+        plan.tls()
+            ? "\nConsole: run `" + keelson + " ui` with the variables below"
+            : "\nConsole: " + plan.members().getFirst().clientUrl() + "/ui/");
     console.text("\nTry these commands in another terminal:");
     if (plan.portBase() != ClusterPlan.DEFAULT_PORT_BASE || plan.tls()) {
       console.text("  export ETCDCTL_ENDPOINTS=" + plan.endpoints());
@@ -137,7 +142,6 @@ public final class UpCommand {
     directory.certificates().stream()
         .flatMap(certificates -> certificates.exports().stream())
         .forEach(export -> console.text("  " + export));
-    String keelson = System.getProperty(COMMAND_PROPERTY, "keelson");
     for (String command : List.of("put greeting hello", "get greeting", "status")) {
       console.text("  " + keelson + " " + command);
     }

@@ -15,7 +15,7 @@ import java.util.List;
  * @param members 0 if not given: the number of the existing cluster, or three
  * @param portBase 0 if not given: that of the existing cluster, or 2379
  * @param tls false if not given: an existing cluster keeps what it was made with
- * @param cors the members' {@code --cors}, which always includes loopback
+ * @param cors the members' {@code --cors}, which refuses every page that it does not list
  */
 record UpOptions(
     int members,
@@ -36,8 +36,8 @@ record UpOptions(
         --port-base=N        client port of the first member (default 2379); the second uses
                              N+20000, the third N+30000, and so on; peer port = client port + 1
         --tls                use TLS for all connections, with certificates generated in DIR/tls
-        --cors=ORIGIN,...    web origins to allow in addition to localhost, as
-                             scheme://host[:port] or '*'
+        --cors=ORIGIN,...    web origins to allow in addition to the console, as
+                             scheme://host[:port], 'loopback' or '*'
         --no-restart         do not restart a member that exits
         --help               show this help
 
@@ -83,7 +83,7 @@ record UpOptions(
         directory(given.text("data-dir")),
         given.isOn("tls"),
         !given.isOn("no-restart"),
-        given.isGiven("cors") ? corsWith(given.text("cors")) : HttpPolicy.LOOPBACK,
+        given.isGiven("cors") ? corsWith(given.text("cors")) : HttpPolicy.NONE,
         given.isOn("help") || given.isOn("h"));
   }
 
@@ -95,7 +95,7 @@ record UpOptions(
                 .formatted(origins, origin));
       }
     }
-    return HttpPolicy.LOOPBACK + "," + origins;
+    return HttpPolicy.NONE + "," + origins;
   }
 
   private static int memberCount(String value) throws UpException {

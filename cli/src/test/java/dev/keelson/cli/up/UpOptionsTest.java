@@ -13,7 +13,7 @@ class UpOptionsTest {
   @Test
   void nothingToldLeavesTheChoiceToWhatTheDirectoryHolds() throws UpException {
     assertThat(UpOptions.parse(List.of()))
-        .isEqualTo(new UpOptions(0, 0, Path.of("keelson-data"), false, true, "loopback", false));
+        .isEqualTo(new UpOptions(0, 0, Path.of("keelson-data"), false, true, "none", false));
   }
 
   @Test
@@ -26,8 +26,7 @@ class UpOptionsTest {
         UpOptions.parse(
             List.of("--members=5", "--port-base=100", "-data-dir=d", "-tls", "-no-restart"));
 
-    assertThat(spaced)
-        .isEqualTo(new UpOptions(5, 100, Path.of("d"), true, false, "loopback", false));
+    assertThat(spaced).isEqualTo(new UpOptions(5, 100, Path.of("d"), true, false, "none", false));
     assertThat(joined).isEqualTo(spaced);
   }
 
@@ -38,10 +37,10 @@ class UpOptionsTest {
   }
 
   @Test
-  void originsAreAddedToLoopback() throws UpException {
+  void onlyListedOriginsAreAllowed() throws UpException {
     var options = UpOptions.parse(List.of("--cors=https://a,http://b:81", "--cors", "https://c"));
 
-    assertThat(options.cors()).isEqualTo("loopback,https://a,http://b:81,https://c");
+    assertThat(options.cors()).isEqualTo("none,https://a,http://b:81,https://c");
   }
 
   @ParameterizedTest(name = "{0}")

@@ -5,11 +5,13 @@ import dev.keelson.server.state.auth.TokenSetting;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Builds a configuration from settings, or says which of them are invalid. */
@@ -66,6 +68,7 @@ final class ConfigBuilder {
     }
     var identity = identity(name);
     var listeners = addresses.listeners();
+    var security = tls.security(listeners, identity.dataDir());
     return new ServerConfig(
         identity,
         listeners,
@@ -77,8 +80,8 @@ final class ConfigBuilder {
         connections(),
         autoCompaction(),
         auth(),
-        http(),
-        tls.security(listeners, identity.dataDir()),
+        http(listeners, security),
+        security,
         resources(),
         new LogBuilder(typed).log(),
         warningTimes(),
@@ -204,17 +207,38 @@ final class ConfigBuilder {
         (int) typed.number(Flag.BCRYPT_COST, Integer.MIN_VALUE, Integer.MAX_VALUE));
   }
 
-  private HttpPolicy http() throws ConfigException {
+  private HttpPolicy http(ServerConfig.Listeners listeners, ServerConfig.Security security)
+      throws ConfigException {
     var origins = listed(Flag.CORS);
     for (var origin : origins) {
       if (!HttpPolicy.isValidOrigin(origin)) {
         throw settings.refuse(
             Flag.CORS,
-            "'" + origin + "' is not a valid origin; use scheme://host:port, loopback or *");
+            "'" + origin + "' is not a valid origin; use scheme://host:port, loopback, none or *");
       }
     }
+    var advertised =
+        listeners.advertiseClientUrls().stream()
+            .map(url -> url.host().toLowerCase(Locale.ROOT))
+            .filter(host -> !host.equals("localhost"))
+            .collect(Collectors.toSet());
     return new HttpPolicy(
-        origins, listed(Flag.HOST_WHITELIST), typed.isOn(Flag.ENABLE_GRPC_GATEWAY));
+        origins,
+        listed(Flag.HOST_WHITELIST),
+        typed.isOn(Flag.ENABLE_GRPC_GATEWAY),
+        console(security),
+        advertised);
+  }
+
+  private HttpPolicy.Console console(ServerConfig.Security security) throws ConfigException {
+    if (settings.has(Flag.ENABLE_UI)) {
+      return typed.isOn(Flag.ENABLE_UI)
+          ? HttpPolicy.Console.EVERYWHERE
+          : HttpPolicy.Console.NOWHERE;
+    }
+    return security.clients().clientCertificates()
+        ? HttpPolicy.Console.WHERE_PROTECTED_OR_TLS
+        : HttpPolicy.Console.WHERE_PROTECTED;
   }
 
   /** Splits a list; an empty one means all, as in etcd. */

@@ -225,8 +225,8 @@ public enum Flag {
       Section.LIMITS,
       "cors",
       "*",
-      "origins allowed to read HTTP responses (CORS), as scheme://host:port,...; '*' allows"
-          + " all; 'loopback' allows loopback origins and rejects requests from unlisted origins"),
+      "origins of web pages that may use the JSON gateway (CORS), as scheme://host:port,...; '*'"
+          + " allows all, 'loopback' loopback origins, and 'none' only the member's own console"),
   HOST_WHITELIST(
       Section.LIMITS,
       "host-whitelist",
@@ -235,6 +235,12 @@ public enum Flag {
 
   ENABLE_GRPC_GATEWAY(
       Section.LIMITS, "enable-grpc-gateway", "true", "enable the JSON gateway under /v3/"),
+  ENABLE_UI(
+      Section.LIMITS,
+      "enable-ui",
+      "false",
+      "serve the web console at /ui/ on all listeners; if unset, it requires a loopback listener,"
+          + " authentication or client certificates; an explicit 'false' disables it"),
 
   CERT_FILE(
       Section.TLS,

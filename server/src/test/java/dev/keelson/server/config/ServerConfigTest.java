@@ -52,7 +52,7 @@ class ServerConfigTest {
         => 'TLS_RSA_WITH_AES_128' is not a known cipher suite
       --cors=a.example
         => --cors=a.example: 'a.example' is not a valid origin; use scheme://host:port, \
-      loopback or *
+      loopback, none or *
       --cors=http://a.example/page
         => 'http://a.example/page' is not a valid origin
       --host-whitelist=a,,b

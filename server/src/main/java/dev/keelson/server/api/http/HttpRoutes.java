@@ -27,6 +27,7 @@ public final class HttpRoutes {
   private final RequestPolicy policy;
   private final BooleanSupplier open;
   private final HttpReply notFound;
+  private final Optional<ConsoleRoute> console;
 
   /**
    * Creates the routes by path; a path that ends with a slash takes everything below it.
@@ -40,7 +41,7 @@ public final class HttpRoutes {
       Map<String, HttpService> services,
       HttpPolicy policy,
       BooleanSupplier open) {
-    this(endpoints, services, policy, open, HttpReply.notFound());
+    this(endpoints, services, policy, open, HttpReply.notFound(), Optional.empty());
   }
 
   private HttpRoutes(
@@ -48,18 +49,30 @@ public final class HttpRoutes {
       Map<String, HttpService> services,
       HttpPolicy policy,
       BooleanSupplier open,
-      HttpReply notFound) {
+      HttpReply notFound,
+      Optional<ConsoleRoute> console) {
     this.endpoints = Map.copyOf(endpoints);
     this.services = Map.copyOf(services);
     this.policy = new RequestPolicy(policy);
     this.open = open;
     this.notFound = notFound;
+    this.console = console;
+  }
+
+  /** The same routes, and the console. It does not wait until the member has joined. */
+  public HttpRoutes with(ConsoleRoute route) {
+    return new HttpRoutes(endpoints, services, policy.policy(), open, notFound, Optional.of(route));
   }
 
   /** Serves nothing, and says why. */
   public static HttpRoutes none(String reason) {
     return new HttpRoutes(
-        Map.of(), Map.of(), HttpPolicy.OPEN, () -> true, HttpReply.plain(404, reason));
+        Map.of(),
+        Map.of(),
+        HttpPolicy.OPEN,
+        () -> true,
+        HttpReply.plain(404, reason),
+        Optional.empty());
   }
 
   /** Sets up the pipeline of a new HTTP/1.1 connection. */
@@ -100,15 +113,19 @@ public final class HttpRoutes {
     if (!mayName(host, head) && !FOR_EVERYBODY.contains(head.path())) {
       return new Whole(exchange, () -> exchange.reply(wrongHost(host)));
     }
-    if (policy.refusesOrigin(head.headers())) {
-      return new Whole(exchange, () -> exchange.reply(RequestPolicy.originRefusal()));
+    var parent = parentOf(head.path());
+    var service = services.get(parent);
+    var refusal = policy.originRefusal(head, service != null);
+    if (refusal.isPresent()) {
+      return new Whole(exchange, () -> exchange.reply(refusal.get()));
     }
-    var answers = new CrossOriginExchange(exchange, policy.crossOriginHeaders(head.headers()));
+    if (console.isPresent() && ConsoleFiles.covers(head.path())) {
+      return new Whole(exchange, () -> console.get().serve(head, exchange));
+    }
+    var answers = new CrossOriginExchange(exchange, policy.crossOriginHeaders(head));
     if (head.method().equals("OPTIONS")) {
       return new Whole(answers, () -> answers.reply(HttpReply.text(200, "")));
     }
-    var parent = parentOf(head.path());
-    var service = services.get(parent);
     if (service != null) {
       return service.open(head, answers, account);
     }
@@ -120,7 +137,7 @@ public final class HttpRoutes {
    */
   Optional<HttpService> socketService(HttpHead head) {
     return mayName(RequestPolicy.hostOf(head.headers()), head)
-            && !policy.refusesOrigin(head.headers())
+            && policy.originRefusal(head, true).isEmpty()
         ? Optional.ofNullable(services.get(parentOf(head.path())))
         : Optional.empty();
   }

@@ -12,6 +12,7 @@ import dev.keelson.server.api.call.SlowCalls;
 import dev.keelson.server.api.call.UnknownMethods;
 import dev.keelson.server.api.gateway.JsonGateway;
 import dev.keelson.server.api.grpc.GrpcMethods;
+import dev.keelson.server.api.http.ConsoleFiles;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.ServiceDependencies;
 import java.io.IOException;
@@ -112,7 +113,7 @@ public final class ClientPort implements AutoCloseable {
     dependencies.monitoring().calls().waitingIn(lanes::depth);
     dependencies.monitoring().calls().budgetIs(environment.admission());
     var gateway = new JsonGateway(api.methods(), services, unknown, lanes, environment);
-    var routes = new PortRoutes(config, dependencies, gateway);
+    var routes = new PortRoutes(config, dependencies, gateway, new ConsoleFiles());
     var tls =
         config
             .security()
@@ -121,14 +122,14 @@ public final class ClientPort implements AutoCloseable {
     return new PortServers(
         config.connections(),
         loops,
-        serves ->
+        listener ->
             new ClientProtocols(
                 config,
                 dependencies,
                 lanes,
                 environment,
-                serves.hasGrpc() ? grpc : GrpcMethods.none(),
-                routes.of(serves),
+                listener.serves().hasGrpc() ? grpc : GrpcMethods.none(),
+                routes.of(listener),
                 tls));
   }
 

@@ -8,6 +8,11 @@ import java.util.List;
 
 /** One listening socket, which accepts plaintext connections, TLS connections, or both. */
 record Listener(SocketAddress socket, boolean plaintext, boolean tls, Serves serves) {
+  /** Whether only this machine can connect. */
+  boolean isLocal() {
+    return !(socket instanceof InetSocketAddress inet) || inet.getAddress().isLoopbackAddress();
+  }
+
   /** Merges the addresses that differ only in their scheme, and keeps the order. */
   static List<Listener> of(List<ListenAddress> addresses) {
     var listeners = new ArrayList<Listener>();

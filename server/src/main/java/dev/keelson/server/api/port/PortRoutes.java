@@ -1,26 +1,35 @@
 package dev.keelson.server.api.port;
 
 import dev.keelson.server.api.http.ApiVersions;
+import dev.keelson.server.api.http.ConsoleFiles;
+import dev.keelson.server.api.http.ConsoleRoute;
 import dev.keelson.server.api.http.HealthEndpoint;
 import dev.keelson.server.api.http.HealthReads;
 import dev.keelson.server.api.http.HttpEndpoint;
 import dev.keelson.server.api.http.HttpRoutes;
 import dev.keelson.server.api.http.HttpService;
 import dev.keelson.server.api.http.ProbeEndpoint;
-import dev.keelson.server.api.port.ListenAddress.Serves;
 import dev.keelson.server.api.service.ServiceDependencies;
 import dev.keelson.server.config.HttpPolicy;
 import java.util.HashMap;
 import java.util.Map;
 
 /** What each kind of listener serves over HTTP. */
-record PortRoutes(ClientPortConfig config, ServiceDependencies dependencies, HttpService gateway) {
+record PortRoutes(
+    ClientPortConfig config,
+    ServiceDependencies dependencies,
+    HttpService gateway,
+    ConsoleFiles console) {
   private static final String GRPC_ALONE =
       "This port serves only gRPC. HTTP is served on --listen-client-http-urls.\n";
 
-  HttpRoutes of(Serves serves) {
-    return switch (serves) {
-      case EVERYTHING, HTTP -> everything();
+  HttpRoutes of(Listener listener) {
+    return switch (listener.serves()) {
+      case EVERYTHING, HTTP ->
+          everything()
+              .with(
+                  new ConsoleRoute(
+                      console, config.http(), listener.isLocal(), this::isAuthEnabled));
       case GRPC -> HttpRoutes.none(GRPC_ALONE);
       case MONITORING ->
           new HttpRoutes(monitoring(), Map.of(), HttpPolicy.OPEN, dependencies.joined());
@@ -50,6 +59,10 @@ record PortRoutes(ClientPortConfig config, ServiceDependencies dependencies, Htt
         new HealthEndpoint(reads, dependencies.monitoring().health(), this::hasCertificateProblem));
     endpoints.put("/metrics", dependencies.monitoring().endpoint());
     return endpoints;
+  }
+
+  private boolean isAuthEnabled() {
+    return dependencies.auth().published().current().enabled();
   }
 
   private boolean hasCertificateProblem() {

@@ -48,7 +48,7 @@ final class PortServers {
 
   private final ServerConfig.Connections settings;
   private final EventLoops loops;
-  private final Function<ListenAddress.Serves, ClientProtocols> protocols;
+  private final Function<Listener, ClientProtocols> protocols;
   private final List<SocketAddress> addresses = new ArrayList<>();
 
   /** Listening sockets and connections. Once closed, it also closes what is added later. */
@@ -61,12 +61,12 @@ final class PortServers {
   /**
    * Servers that do not listen yet.
    *
-   * @param protocols makes what one kind of listener speaks
+   * @param protocols makes what a listener speaks
    */
   PortServers(
       ServerConfig.Connections settings,
       EventLoops loops,
-      Function<ListenAddress.Serves, ClientProtocols> protocols) {
+      Function<Listener, ClientProtocols> protocols) {
     this.settings = settings;
     this.loops = loops;
     this.protocols = protocols;
@@ -94,7 +94,7 @@ final class PortServers {
   }
 
   private ServerBootstrap bootstrap(Listener listener) {
-    var served = protocols.apply(listener.serves());
+    var served = protocols.apply(listener);
     var bootstrap =
         new ServerBootstrap()
             .group(loops.group())

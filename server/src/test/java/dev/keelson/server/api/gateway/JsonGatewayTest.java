@@ -193,12 +193,12 @@ class JsonGatewayTest {
 
   @Tag("GW13")
   @Test
-  void pagesOfOtherOriginsMayNotRead() throws Exception {
+  void pagesOfOtherOriginsAreRefused() throws Exception {
     var policy = new HttpPolicy(Set.of("http://a.example:80"), Set.of(HttpPolicy.ANY));
     try (var picky = TestPort.start(policy)) {
       var allowed = ask(picky, "OPTIONS", "http://a.example:80");
       var refused = ask(picky, "OPTIONS", "http://b.example:80");
-      var executed = ask(picky, "POST", "http://b.example:80");
+      var posted = ask(picky, "POST", "http://b.example:80");
 
       assertThat(allowed.headers().firstValue("Access-Control-Allow-Origin"))
           .contains("http://a.example:80");
@@ -206,9 +206,9 @@ class JsonGatewayTest {
           .contains("POST, GET, OPTIONS, PUT, DELETE");
       assertThat(refused.statusCode()).isEqualTo(200);
       assertThat(refused.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
-      assertThat(executed.statusCode()).isEqualTo(200);
-      assertThat(executed.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
-      assertThat(executed.headers().firstValue("Vary")).contains("Origin");
+      assertThat(refused.headers().firstValue("Vary")).contains("Origin");
+      assertThat(posted.statusCode()).isEqualTo(403);
+      assertThat(posted.headers().firstValue("Access-Control-Allow-Origin")).isEmpty();
     }
   }
 

@@ -154,6 +154,20 @@ class CertificateUserTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(HttpClient.Version.class)
+  @Tag("GW11")
+  void ownPageUsesTheCertificateOfItsReader(HttpClient.Version version) throws Exception {
+    var tls = certificates.http(Optional.of(certificates.client("alice")));
+    String own = "://127.0.0.1:" + port.address().getPort();
+    try (var http = HttpClient.newBuilder().version(version).sslContext(tls).build()) {
+      assertThat(post(http, "alice", "Origin", "https" + own)).isEqualTo(200);
+      assertThat(post(http, "bob", "Origin", "https" + own)).isEqualTo(403);
+      assertThat(post(http, "alice", "Origin", "http" + own)).isEqualTo(400);
+      assertThat(post(http, "alice", "Origin", "https://127.0.0.1:1")).isEqualTo(400);
+    }
+  }
+
   private int post(HttpClient http, String key, String... headers) throws Exception {
     var body = "{\"key\":\"" + Base64.getEncoder().encodeToString(key.getBytes(UTF_8)) + "\"}";
     var uri = URI.create("https://127.0.0.1:" + port.address().getPort() + "/v3/kv/range");
