@@ -16,18 +16,17 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.WebSocket;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -196,48 +195,13 @@ final class ResumingWatcher implements AutoCloseable {
     }
 
     void overWebSocket(long start) {
-      var text = new StringBuilder();
-      var listener =
-          new WebSocket.Listener() {
-            @Override
-            public @Nullable CompletionStage<?> onText(
-                WebSocket socket, CharSequence part, boolean last) {
-              text.append(part);
-              if (last) {
-                receive(text.toString());
-                text.setLength(0);
-              }
-              socket.request(1);
-              return null;
-            }
-
-            @Override
-            public @Nullable CompletionStage<?> onClose(WebSocket socket, int code, String why) {
-              end("closed " + code);
-              return null;
-            }
-
-            @Override
-            public void onError(WebSocket socket, Throwable failure) {
-              end("closed " + failure);
-            }
-          };
-      var builder = http().newWebSocketBuilder();
-      metadata.forEach((name, value) -> builder.header("Grpc-Metadata-" + name, value));
-      var sent =
-          builder
-              .buildAsync(uri("ws"), listener)
-              .thenCompose(open -> open.sendText(json(start), true));
-      for (var later : laterTexts) {
-        sent = sent.thenCompose(socket -> socket.sendText(later, true));
-      }
-      var _ =
-          sent.whenComplete(
-              (_, failure) -> {
-                if (failure != null) {
-                  end("not opened " + failure);
-                }
-              });
+      var texts = new ArrayList<>(List.of(json(start)));
+      texts.addAll(laterTexts);
+      var headers = new DefaultHttpHeaders();
+      metadata.forEach((name, value) -> headers.add("Grpc-Metadata-" + name, value));
+      var socket = new NettyWebSocket(texts, this::receive, this::end);
+      disconnect = socket::close;
+      socket.connect(uri("ws"), headers);
     }
 
     private HttpClient http() {
