@@ -25,6 +25,7 @@ import java.util.function.LongSupplier;
  * are given something else in its place, such as a disk in memory; a simulation models all of it.
  *
  * @param epochSeconds the wall clock, for names alone
+ * @param epochMillis the same clock, for the journal and the audit log
  * @param space of the disk
  * @param peers between the member and the network
  */
@@ -32,12 +33,37 @@ public record Machine(
     MemberTuning tuning,
     Clock clock,
     LongSupplier epochSeconds,
+    LongSupplier epochMillis,
     RandomSource random,
     Workers workers,
     Disk disk,
     EngineFactory engines,
     DiskSpace space,
     PeerFilter peers) {
+
+  /** With a wall clock that counts only seconds. */
+  public Machine(
+      MemberTuning tuning,
+      Clock clock,
+      LongSupplier epochSeconds,
+      RandomSource random,
+      Workers workers,
+      Disk disk,
+      EngineFactory engines,
+      DiskSpace space,
+      PeerFilter peers) {
+    this(
+        tuning,
+        clock,
+        epochSeconds,
+        () -> epochSeconds.getAsLong() * 1_000,
+        random,
+        workers,
+        disk,
+        engines,
+        space,
+        peers);
+  }
 
   /** With the time and the chance of the JVM. */
   public Machine(
@@ -51,6 +77,7 @@ public record Machine(
         tuning,
         new SystemClock(),
         SystemClock::epochSeconds,
+        SystemClock::epochMillis,
         new MachineRandom(),
         workers,
         disk,
@@ -84,6 +111,7 @@ public record Machine(
 
   /** The same machine with other workers. */
   Machine with(Workers others) {
-    return new Machine(tuning, clock, epochSeconds, random, others, disk, engines, space, peers);
+    return new Machine(
+        tuning, clock, epochSeconds, epochMillis, random, others, disk, engines, space, peers);
   }
 }

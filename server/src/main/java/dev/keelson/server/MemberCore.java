@@ -48,6 +48,7 @@ import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.observability.metrics.MetricSources;
 import dev.keelson.server.replication.FeatureGate;
 import dev.keelson.server.replication.PeerSurvey;
+import dev.keelson.server.replication.TimestampingReplica;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.replica.DurabilityGate;
 import dev.keelson.server.replication.replica.LogRetention;
@@ -98,6 +99,7 @@ public final class MemberCore implements AutoCloseable {
   private final IncomingSnapshots incoming;
   private final WatchHub watch;
   private final ReplicaInbox inbox;
+  private final TimestampingReplica writes;
   private final LeaseLoop leases;
   private final SpaceGuard space;
   private final SpaceReclaimer reclaimer;
@@ -164,6 +166,8 @@ public final class MemberCore implements AutoCloseable {
             gate,
             machine.clock(),
             machine.random().nextLong());
+    this.writes =
+        new TimestampingReplica(inbox, machine.epochMillis(), store().members()::table, transport);
     var errands = new Errands(machine.workers(), around.events);
     closeStack.add(errands);
     this.departure =
@@ -308,7 +312,7 @@ public final class MemberCore implements AutoCloseable {
     long electionNanos = limits.tickNanos() * limits.electionTicks();
     return new LeaseLoop(
         store().current(),
-        inbox,
+        writes,
         transport,
         new LeaseLoop.Timing(
             machine.clock(),
@@ -507,7 +511,7 @@ public final class MemberCore implements AutoCloseable {
   public ServiceDependencies services(Monitoring monitoring) {
     return new ServiceDependencies(
         identity(),
-        new FeatureGate(inbox, this::usableCapabilities),
+        new FeatureGate(writes, this::usableCapabilities),
         store()::openView,
         () -> store().current().revision(),
         store().members()::table,

@@ -34,6 +34,7 @@ public final class FaultyMachine implements PeerFilter {
   public volatile String failingReader = "";
 
   public volatile long clockAheadNanos;
+  public volatile long wallClockAheadMillis;
 
   public Machine create(ServerConfig config, int maxWatchers) {
     var real = Machine.own(config);
@@ -42,6 +43,7 @@ public final class FaultyMachine implements PeerFilter {
         limited(real.tuning(), maxWatchers),
         () -> clock.nanoTime() + clockAheadNanos,
         real.epochSeconds(),
+        () -> real.epochMillis().getAsLong() + wallClockAheadMillis,
         real.random(),
         workers,
         real.disk(),

@@ -13,9 +13,11 @@ import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * The directed links between the members of this JVM. Messages over a cut link are lost; a snapshot
@@ -148,6 +150,16 @@ final class Links implements PeerFilter {
     @Override
     public boolean isConnected(long peer, Duration atLeast) {
       return !isCut(self, peer) && !isCut(peer, self) && transport.isConnected(peer, Duration.ZERO);
+    }
+
+    @Override
+    public void reportTime(LongSupplier epochMillis) {
+      transport.reportTime(epochMillis);
+    }
+
+    @Override
+    public OptionalLong epochMillisOf(long peer) {
+      return transport.epochMillisOf(peer);
     }
 
     @Override

@@ -11,6 +11,7 @@ import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
+import dev.keelson.server.state.journal.CommandWriter;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -43,7 +44,7 @@ public final class FeatureGate implements Replica {
 
   @Override
   public void propose(Command command, Completion<ApplyResult> completion) {
-    int bytes = command.getSerializedSize();
+    int bytes = CommandWriter.sizeWithout(command);
     if (bytes > ALWAYS_FITS_BYTES && bytes > Features.maxCommandBytes(usable.get())) {
       completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_EXCEEDS_HEAP));
     } else if (bytes > Features.BASE_COMMAND_BYTES

@@ -11,4 +11,9 @@ public final class SystemClock implements Clock {
   public static long epochSeconds() {
     return System.currentTimeMillis() / 1_000;
   }
+
+  /** The same in milliseconds. */
+  public static long epochMillis() {
+    return System.currentTimeMillis();
+  }
 }

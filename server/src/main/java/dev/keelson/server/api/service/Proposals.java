@@ -9,6 +9,7 @@ import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.AlarmGate;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.server.state.journal.CommandWriter;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -57,7 +58,7 @@ record Proposals(
       CallContext call,
       Answer<?> answer,
       Consumer<ApplyResult> result) {
-    var command = Access.sign(unsigned, session).build();
+    var command = CommandWriter.set(Access.sign(unsigned, session), call.client()).build();
     var tooLarge = limit.refusal(command);
     if (tooLarge.isPresent()) {
       answer.fail(tooLarge.get());

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.cluster.version.Features;
+import dev.keelson.server.state.journal.CommandWriter;
 import java.util.Optional;
 
 /** How large a client's command may be, as it stands in the log (Z10). */
@@ -13,7 +14,7 @@ record RequestLimit(int maxBytes) {
       CodedOutputStream.computeFixed64Size(Command.REQUEST_ID_FIELD_NUMBER, 1);
 
   Optional<EtcdError> refusal(Command command) {
-    if (command.getSerializedSize() + REQUEST_ID_BYTES <= maxBytes) {
+    if (CommandWriter.sizeWithout(command) + REQUEST_ID_BYTES <= maxBytes) {
       return Optional.empty();
     }
     boolean limitedByHeap = maxBytes >= Features.OWN.getMaxCommandBytes();

@@ -111,9 +111,8 @@ final class InboundPeer implements FrameHandler {
       }
       case State.Peer(var peer, var counters) -> {
         if (kind == FrameKind.PING) {
-          var ping = Frames.parse(body, Ping::parseFrom).toBuilder();
-          connection.send(
-              FrameKind.PONG, ping.setCondition(context.presence().condition()).build());
+          var ping = Frames.parse(body, Ping::parseFrom);
+          connection.send(FrameKind.PONG, context.presence().pong(ping));
         } else {
           counters.received(1, Frames.HEADER_BYTES + Frames.KIND_BYTES + body.readableBytes());
           onPeerFrame(peer, kind, body);

@@ -8,6 +8,8 @@ import dev.keelson.machine.work.Workers;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /** All ways to the other members. Thread-safe; no method blocks. */
 public interface MemberTransport extends PeerTransport, LeaseMessages {
@@ -37,6 +39,14 @@ public interface MemberTransport extends PeerTransport, LeaseMessages {
 
   /** The table of members is another one: its addresses count from now on. */
   void membersChanged();
+
+  /** Sets the wall clock that this member reports to its peers. */
+  default void reportTime(LongSupplier epochMillis) {}
+
+  /** The peer's wall clock now; empty without a connection, or if the peer does not report it. */
+  default OptionalLong epochMillisOf(long peer) {
+    return OptionalLong.empty();
+  }
 
   /** How this member is, for peers that ask. */
   default void conditionIs(Ping.Condition condition) {}

@@ -30,11 +30,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -211,6 +213,20 @@ public final class NettyPeerTransport implements MemberTransport {
         .filter(link -> link.peer() == peer)
         .findFirst()
         .flatMap(PeerLink::capabilities);
+  }
+
+  @Override
+  public void reportTime(LongSupplier epochMillis) {
+    context.presence().reportTime(epochMillis);
+  }
+
+  @Override
+  public OptionalLong epochMillisOf(long peer) {
+    return Arrays.stream(links)
+        .filter(link -> link.peer() == peer)
+        .map(PeerLink::epochMillis)
+        .findFirst()
+        .orElse(OptionalLong.empty());
   }
 
   @Override

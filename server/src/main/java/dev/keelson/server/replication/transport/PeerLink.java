@@ -17,6 +17,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,6 +51,8 @@ final class PeerLink implements FrameHandler {
   private volatile long readySinceNanos;
 
   /** What the peer last told of itself on this connection. */
+  private final PeerClock peerClock = new PeerClock();
+
   private volatile Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
 
   /** The newest version that the peer speaks, once it is connected. */
@@ -144,6 +147,11 @@ final class PeerLink implements FrameHandler {
   /** How long the connection has stood without a break; negative if there is none. */
   long readyNanos() {
     return ready ? context.clock().nanoTime() - readySinceNanos : -1;
+  }
+
+  /** The peer's wall clock now; empty without a connection. */
+  OptionalLong epochMillis() {
+    return ready ? peerClock.at(context.clock().nanoTime()) : OptionalLong.empty();
   }
 
   /** How the peer is; unspecified without a connection. */
@@ -325,6 +333,7 @@ final class PeerLink implements FrameHandler {
   private void onPong(Ping pong) {
     counters.roundTrip(context.clock().nanoTime() - pong.getStamp());
     condition = pong.getCondition();
+    peerClock.update(pong, context.clock().nanoTime());
   }
 
   private void onWelcome(FrameConnection connection, Welcome welcome) {
@@ -338,6 +347,7 @@ final class PeerLink implements FrameHandler {
     become(new State.Ready(connection));
     readySinceNanos = context.clock().nanoTime();
     condition = Ping.Condition.CONDITION_UNSPECIFIED;
+    peerClock.reset();
     spoken = Handshake.spokenBy(welcome.getSpeaks());
     capabilities = welcome.getCapabilities();
     acceptsQueries = welcome.getAcceptsQueries();

@@ -1,15 +1,21 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.api.peer.Ping;
+import java.util.function.LongSupplier;
 
 /** How this member is there for its peers. Any thread sets it, the event loop reads it. */
 final class Presence {
   private volatile Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
   private volatile boolean aside;
+  private volatile LongSupplier epochMillis = () -> 0;
 
-  /** What pings are answered with. */
-  Ping.Condition condition() {
-    return condition;
+  /** The response to a ping. */
+  Ping pong(Ping ping) {
+    return ping.toBuilder().setCondition(condition).setEpochMillis(epochMillis.getAsLong()).build();
+  }
+
+  void reportTime(LongSupplier wallClock) {
+    epochMillis = wallClock;
   }
 
   void conditionIs(Ping.Condition now) {

@@ -10,11 +10,13 @@ import dev.keelson.raft.Entry;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.RaftConfig;
+import dev.keelson.server.state.journal.JournalWriter;
 import dev.keelson.storage.mvcc.StateHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +45,7 @@ public final class ApplyLoop implements AutoCloseable {
   private final long slowNanos;
   private volatile boolean open = true;
   private final ApplyMeasures measures = new ApplyMeasures();
+  private @Nullable JournalWriter journal;
 
   /** Receives the results of applying. Called on the apply thread; must not block. */
   public interface Listener {
@@ -172,6 +175,15 @@ public final class ApplyLoop implements AutoCloseable {
     }
   }
 
+  /** The journal of the current store. Apply thread only. */
+  private JournalWriter journal() {
+    if (journal == null || !journal.writesTo(store.current())) {
+      journal =
+          new JournalWriter(store.current(), JournalWriter.maxBytesFor(quota.reportedBytes()));
+    }
+    return journal;
+  }
+
   private void process(List<Work> gathered) {
     var batch = new Batch();
     for (var work : gathered) {
@@ -214,7 +226,9 @@ public final class ApplyLoop implements AutoCloseable {
             listener.claimed(command.getStateClaim());
           }
           boolean awaited = listener.isAwaited(command.getRequestId());
+          long before = store.current().pendingRevision();
           var result = applier.apply(command, entry.position(), awaited);
+          journal().applied(command, before);
           if (awaited) {
             answers.add(new Answer.Result(command.getRequestId(), judged(command, entry, result)));
           }
@@ -269,6 +283,7 @@ public final class ApplyLoop implements AutoCloseable {
           bytes +=
               store.current().pendingBytes(); // flushed soon, so that a restart need not repeat it
         }
+        journal().seal();
         var changes = store.current().commitBatch(last);
         store.auth().publish(); // nor readers of the old state against the new permissions (I21)
         measures.committed(clock.nanoTime() - commitNanos);

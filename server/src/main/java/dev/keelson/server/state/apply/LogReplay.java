@@ -2,6 +2,7 @@ package dev.keelson.server.state.apply;
 
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogReader;
+import dev.keelson.server.state.journal.JournalWriter;
 import dev.keelson.storage.mvcc.MvccStore;
 
 /** Applies a member's log to a store that no running member uses. */
@@ -20,11 +21,15 @@ public final class LogReplay {
             AuthRegister.load(store),
             VersionRegister.load(store),
             PendingAnswers.fittingTheHeap());
+    var journal = new JournalWriter(store, JournalWriter.MAX_BYTES);
     for (long next = store.applied().index() + 1; next <= last; ) {
       for (Entry entry : log.read(next, last + 1, BATCH_BYTES)) {
         switch (entry.type()) {
           case COMMAND -> {
-            var _ = applier.apply(CommandCodec.decode(entry.payload()), entry.position(), false);
+            var command = CommandCodec.decode(entry.payload());
+            long before = store.pendingRevision();
+            var _ = applier.apply(command, entry.position(), false);
+            journal.applied(command, before);
           }
           case CONFIGURATION -> {
             var _ = applier.configure(entry.payload());
@@ -33,6 +38,7 @@ public final class LogReplay {
         }
         if (entry.index() == last || store.pendingBytes() > BATCH_BYTES) {
           var _ = applier.takeLeaseChanges();
+          journal.seal();
           store.commitBatch(entry.position());
         }
         next++;

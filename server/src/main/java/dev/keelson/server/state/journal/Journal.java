@@ -72,11 +72,7 @@ public final class Journal {
     }
     long number = JournalPage.numberFor(wanted);
     if (cached.number() != number) {
-      cached =
-          stored
-              .get(JournalPage.nameOf(number))
-              .map(bytes -> JournalPage.decode(number, bytes))
-              .orElseGet(() -> new JournalPage(number));
+      cached = JournalPage.read(stored, number);
     }
     for (var entry : cached.entries()) {
       if (entry.revision() == wanted) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import dev.keelson.raft.Bytes;
+import dev.keelson.storage.mvcc.StoredNotes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,14 @@ final class JournalPage {
 
   static long numberOf(String name) {
     return HexFormat.fromHexDigitsToLong(name, PREFIX.length(), name.length());
+  }
+
+  /** The stored page with this number, or an empty one. */
+  static JournalPage read(StoredNotes stored, long number) {
+    return stored
+        .get(nameOf(number))
+        .map(bytes -> decode(number, bytes))
+        .orElseGet(() -> new JournalPage(number));
   }
 
   static JournalPage decode(long number, Bytes stored) {
