@@ -1,0 +1,125 @@
+package dev.keelson.server.state.quota;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.raft.Bytes;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An immutable set of quota rules. Quotas do not nest: a key belongs only to the most specific rule
+ * that matches it. Every change of the rules publishes a new instance.
+ */
+public final class QuotaRules {
+  public static final QuotaRules NONE = new QuotaRules(List.of());
+
+  /** Longer prefixes are cut, so that a client's keys cannot make the counters large. */
+  public static final int MAX_PREFIX_BYTES = 512;
+
+  private final List<QuotaRule> rules;
+  private final Node root = new Node();
+
+  /**
+   * The quota of a key.
+   *
+   * @param prefix the part of the key that the pattern matched. It shares the key's array, so copy
+   *     it before you keep it
+   */
+  public record Match(QuotaRule rule, Bytes prefix) {}
+
+  /** Indexes rules whose patterns are valid and distinct. */
+  public QuotaRules(Collection<QuotaRule> rules) {
+    this.rules = rules.stream().sorted(Comparator.comparing(QuotaRule::getPattern)).toList();
+    var ranked = rules.stream().map(RulePattern::of).sorted().toList();
+    for (int rank = 0; rank < ranked.size(); rank++) {
+      var rule = ranked.get(rank).rule();
+      var node = root;
+      for (byte next : rule.getPattern().getBytes(UTF_8)) {
+        node = node.add(next);
+      }
+      node.rule = rule;
+      node.rank = rank;
+    }
+  }
+
+  /** The rules, ordered by pattern. */
+  public List<QuotaRule> all() {
+    return rules;
+  }
+
+  public boolean isEmpty() {
+    return rules.isEmpty();
+  }
+
+  /** The quota of a key. Visits only the patterns that match so far, not every rule. */
+  public Optional<Match> find(Bytes key) {
+    var best = search(root, key, 0, null);
+    return best == null
+        ? Optional.empty()
+        : Optional.of(new Match(best.rule, key.slice(0, Math.min(best.end, MAX_PREFIX_BYTES))));
+  }
+
+  private record Found(QuotaRule rule, int rank, int end) {}
+
+  private static @Nullable Found search(Node start, Bytes key, int from, @Nullable Found before) {
+    var best = before;
+    int at = from;
+    for (var node = start; node != null; at++) {
+      if (node.rule != null && (best == null || node.rank > best.rank)) {
+        best = new Found(node.rule, node.rank, at);
+      }
+      if (node.wildcard != null) {
+        int end = at;
+        while (end < key.length() && key.at(end) != '/') {
+          end++;
+        }
+        best = search(node.wildcard, key, end, best);
+      }
+      node = at < key.length() ? node.child(key.at(at)) : null;
+    }
+    return best;
+  }
+
+  /** A node of a trie over the bytes of the patterns. */
+  private static final class Node {
+    private static final byte[] NO_LABELS = {};
+    private static final Node[] NO_CHILDREN = {};
+
+    private byte[] labels = NO_LABELS;
+    private Node[] children = NO_CHILDREN;
+    private @Nullable Node wildcard;
+    private @Nullable QuotaRule rule;
+    private int rank;
+
+    @Nullable Node child(byte label) {
+      for (int i = 0; i < labels.length; i++) {
+        if (labels[i] == label) {
+          return children[i];
+        }
+      }
+      return null;
+    }
+
+    Node add(byte label) {
+      var known = label == '*' ? wildcard : child(label);
+      if (known != null) {
+        return known;
+      }
+      var added = new Node();
+      if (label == '*') {
+        wildcard = added;
+      } else {
+        labels = Arrays.copyOf(labels, labels.length + 1);
+        children = Arrays.copyOf(children, labels.length);
+        labels[labels.length - 1] = label;
+        children[labels.length - 1] = added;
+      }
+      return added;
+    }
+  }
+}
