@@ -7,6 +7,7 @@ import dev.keelson.server.maintenance.scrub.Scrub;
 import dev.keelson.server.maintenance.space.DiskWatch;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.replication.ClusterVersionUpdater;
+import dev.keelson.server.replication.QuotaCountProposer;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.transport.NettyPeerTransport;
 import dev.keelson.server.support.CloseStack;
@@ -34,6 +35,9 @@ record BackgroundTasks(
             cause -> failure.memberFailed("keelson-autocompact", cause),
             machine.workers()));
     agreeOnVersion(transport, closeStack);
+    closeStack.add(
+        QuotaCountProposer.start(
+            core.store().quotas(), core.replica(), failure, machine.workers()));
   }
 
   /** Creates the scrub, which starts once the member serves. */

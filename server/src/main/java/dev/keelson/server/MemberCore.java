@@ -47,6 +47,7 @@ import dev.keelson.server.maintenance.space.SpaceGuard;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.observability.metrics.MetricSources;
 import dev.keelson.server.replication.FeatureGate;
+import dev.keelson.server.replication.LevelObstacles;
 import dev.keelson.server.replication.PeerSurvey;
 import dev.keelson.server.replication.TimestampingReplica;
 import dev.keelson.server.replication.replica.ApplyStage;
@@ -511,7 +512,10 @@ public final class MemberCore implements AutoCloseable {
   public ServiceDependencies services(Monitoring monitoring) {
     return new ServiceDependencies(
         identity(),
-        new FeatureGate(writes, this::usableCapabilities),
+        new FeatureGate(
+            writes,
+            this::usableCapabilities,
+            new LevelObstacles(identity().memberId(), store(), transport)),
         store()::openView,
         () -> store().current().revision(),
         store().members()::table,
@@ -521,6 +525,7 @@ public final class MemberCore implements AutoCloseable {
         space,
         store().alarms()::raised,
         store().version()::current,
+        store().quotas()::rules,
         new JoinProgress(identity(), store(), inbox::status),
         around.events,
         new Reconfiguration(rules, inbox, machine.epochSeconds()),

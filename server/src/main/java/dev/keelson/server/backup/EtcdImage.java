@@ -11,6 +11,7 @@ import dev.keelson.etcd.store.StoreState;
 import dev.keelson.server.state.apply.AlarmRegister;
 import dev.keelson.server.state.apply.AuthRegister;
 import dev.keelson.server.state.auth.AuthCodec;
+import dev.keelson.server.state.quota.QuotaRecords;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -66,7 +67,8 @@ public final class EtcdImage {
         auth.revision(),
         auth.users().values().stream().map(AuthCodec::wireOf).toList(),
         auth.roles().values().stream().map(AuthCodec::wireOf).toList(),
-        AlarmRegister.of(content));
+        AlarmRegister.of(content),
+        QuotaRecords.rules(content));
   }
 
   /** The size of what {@link #write} writes. */

@@ -3,23 +3,26 @@ package dev.keelson.server.backup;
 import dev.keelson.api.backup.SavedLease;
 import dev.keelson.api.backup.SavedState;
 import dev.keelson.api.backup.StateChange;
+import dev.keelson.api.quota.QuotaRule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Leases, users, roles and alarms while changes are replayed. */
+/** Leases, users, roles, alarms and quotas while changes are replayed. */
 final class ReplayedState {
   static final String LEASES = "leases";
 
   private final Map<Long, SavedLease> leases = new LinkedHashMap<>();
   private SavedState auth;
   private SavedState alarms;
+  private List<QuotaRule> quotas;
 
   ReplayedState(SavedState state) {
     state.getLeasesList().forEach(lease -> leases.put(lease.getId(), lease));
-    this.auth = state.toBuilder().clearLeases().clearAlarms().build();
+    this.auth = state.toBuilder().clearLeases().clearAlarms().clearQuotas().build();
+    this.quotas = state.getQuotasList();
     this.alarms = SavedState.newBuilder().addAllAlarms(state.getAlarmsList()).build();
   }
 
@@ -29,6 +32,7 @@ final class ReplayedState {
       case REVOKED -> leases.remove(change.getRevoked());
       case AUTH -> auth = change.getAuth();
       case ALARMS -> alarms = change.getAlarms();
+      case QUOTAS -> quotas = change.getQuotas().getRulesList();
       case CHANGE_NOT_SET -> {}
     }
   }
@@ -47,6 +51,9 @@ final class ReplayedState {
     if (!Set.copyOf(alarms.getAlarmsList()).equals(Set.copyOf(other.alarms.getAlarmsList()))) {
       kinds.add("alarms");
     }
+    if (!Set.copyOf(quotas).equals(Set.copyOf(other.quotas))) {
+      kinds.add("quotas");
+    }
     if (!leases.equals(other.leases)) {
       kinds.add(LEASES);
     }
@@ -56,6 +63,7 @@ final class ReplayedState {
   SavedState saved() {
     return auth.toBuilder()
         .addAllAlarms(alarms.getAlarmsList())
+        .addAllQuotas(quotas)
         .addAllLeases(leases.values())
         .build();
   }

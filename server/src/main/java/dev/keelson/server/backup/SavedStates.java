@@ -16,7 +16,8 @@ final class SavedStates {
             .setAuthRevision(state.authRevision())
             .addAllUsers(state.users())
             .addAllRoles(state.roles())
-            .addAllAlarms(state.alarms());
+            .addAllAlarms(state.alarms())
+            .addAllQuotas(state.quotas());
     for (var lease : state.leases()) {
       saved.addLeases(
           SavedLease.newBuilder()
@@ -40,7 +41,8 @@ final class SavedStates {
         saved.getAuthRevision(),
         saved.getUsersList(),
         saved.getRolesList(),
-        saved.getAlarmsList());
+        saved.getAlarmsList(),
+        saved.getQuotasList());
   }
 
   private static EtcdLease decode(SavedLease lease) {

@@ -127,7 +127,8 @@ public final class SavedStore implements Closeable {
         known.authRevision(),
         known.users(),
         known.roles(),
-        known.alarms());
+        known.alarms(),
+        known.quotas());
   }
 
   @Override

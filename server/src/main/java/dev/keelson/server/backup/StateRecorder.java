@@ -12,6 +12,7 @@ import dev.keelson.server.state.apply.AlarmRegister;
 import dev.keelson.server.state.apply.AuthRegister;
 import dev.keelson.server.state.auth.AuthCodec;
 import dev.keelson.server.state.auth.AuthState;
+import dev.keelson.server.state.quota.QuotaRecords;
 import dev.keelson.storage.mvcc.StateJournal;
 import dev.keelson.storage.mvcc.StateJournal.Item;
 import dev.keelson.storage.mvcc.StoreContent;
@@ -139,7 +140,8 @@ final class StateRecorder {
             () ->
                 AlarmRegister.ofMeta(key, value)
                     .map(alarms -> SavedState.newBuilder().addAllAlarms(alarms))
-                    .map(alarms -> StateChange.newBuilder().setAlarms(alarms)));
+                    .map(alarms -> StateChange.newBuilder().setAlarms(alarms)))
+        .or(() -> QuotaRecords.ofMeta(key, value).map(StateChange.newBuilder()::setQuotas));
   }
 
   private static SavedState ofAuth(AuthState auth) {

@@ -4,6 +4,7 @@ import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.server.cluster.version.Features;
@@ -12,6 +13,8 @@ import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.journal.CommandWriter;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -28,6 +31,7 @@ public final class FeatureGate implements Replica {
 
   private final Replica replica;
   private final Supplier<Capabilities> usable;
+  private final Function<FeatureLevel, Optional<String>> obstacle;
 
   /** The lease of the last command that needed a second attempt; 0 if it had none. */
   private volatile long largeLease;
@@ -36,22 +40,40 @@ public final class FeatureGate implements Replica {
    * Wraps a replica.
    *
    * @param usable what all members support at the moment
+   * @param obstacle why a level cannot be used at the moment; empty if it can
    */
-  public FeatureGate(Replica replica, Supplier<Capabilities> usable) {
+  public FeatureGate(
+      Replica replica,
+      Supplier<Capabilities> usable,
+      Function<FeatureLevel, Optional<String>> obstacle) {
     this.replica = replica;
     this.usable = usable;
+    this.obstacle = obstacle;
   }
 
   @Override
   public void propose(Command command, Completion<ApplyResult> completion) {
     int bytes = CommandWriter.sizeWithout(command);
-    if (bytes > ALWAYS_FITS_BYTES && bytes > Features.maxCommandBytes(usable.get())) {
+    if (command.hasQuota()) {
+      proposeQuota(command, completion);
+    } else if (bytes > ALWAYS_FITS_BYTES && bytes > Features.maxCommandBytes(usable.get())) {
       completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_EXCEEDS_HEAP));
     } else if (bytes > Features.BASE_COMMAND_BYTES
         || (largeLease != 0 && leaseOf(command) == largeLease && hasLevel())) {
       replica.propose(LARGE.mark(command), completion);
     } else {
       replica.propose(command, new FirstAttempt(command, completion));
+    }
+  }
+
+  private void proposeQuota(Command command, Completion<ApplyResult> completion) {
+    var reason = obstacle.apply(FeatureLevel.QUOTAS);
+    if (reason.isEmpty()) {
+      replica.propose(FeatureLevel.QUOTAS.mark(command), completion);
+    } else {
+      var message = "etcdserver: quotas need feature level 2 on every member, but " + reason.get();
+      completion.complete(
+          new Outcome.Success<>(new ApplyResult.Rejected(StatusCode.FAILED_PRECONDITION, message)));
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -160,6 +161,22 @@ public final class MvccStore implements AutoCloseable {
   /** Stores data of the server's beside the keys, in the same batch. Apply thread only. */
   public void putMeta(Bytes key, Bytes value) {
     batch.putMeta(key, value);
+  }
+
+  /**
+   * As {@link #putMeta}, for a record that is derived from the keys and so is left out of the
+   * {@link #journal}. An empty optional removes the record. Apply thread only.
+   */
+  public void putDerived(Bytes key, Optional<Bytes> value) {
+    batch.replaceMeta(key, value);
+  }
+
+  /**
+   * Reports every later change of a key to the listener; null ends that. Earlier releases refuse to
+   * open a store that was last committed with a listener. Apply thread only.
+   */
+  public void trackSizes(@Nullable SizeListener listener) {
+    batch.trackSizes(listener);
   }
 
   /**

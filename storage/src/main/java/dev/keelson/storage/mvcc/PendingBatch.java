@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of the apply thread since the last engine write: as records to write, and in a form
@@ -38,7 +39,7 @@ final class PendingBatch {
   /** The same lists, for commands that name one key: a tree compares it with many others. */
   private Map<Bytes, List<Version>> changedByKey = new HashMap<>();
 
-  private final Map<Bytes, Bytes> meta = new HashMap<>();
+  private final Map<Bytes, Optional<Bytes>> meta = new HashMap<>();
   private final Map<Bytes, Optional<Bytes>> notes = new HashMap<>();
   private final PendingLeases leases;
   private final StateJournal journal;
@@ -56,6 +57,8 @@ final class PendingBatch {
   private int heldChanges;
   private long heldBeforeCommand;
   private long spilledBytes;
+  private boolean tracked;
+  private @Nullable SizeListener sizes;
 
   /** A version that is not in the engine yet. */
   sealed interface Version {
@@ -83,6 +86,7 @@ final class PendingBatch {
     this.compactRevision = committed.compactRevision();
     this.writtenBytes = committed.writtenBytes();
     this.totals = committed.totals();
+    this.tracked = committed.tracked();
     this.windowSince = committed.window().sinceIndex();
     this.windowHash = committed.window().hash();
   }
@@ -158,19 +162,27 @@ final class PendingBatch {
   }
 
   void putMeta(Bytes key, Bytes value) {
-    var stored = meta(key);
-    long before = stored.map(old -> ContentHash.of(key, old)).orElse(0L);
-    journal.meta(key, stored, value);
+    journal.meta(key, meta(key), value);
     stampJournal();
+    replaceMeta(key, Optional.of(value));
+  }
+
+  void replaceMeta(Bytes key, Optional<Bytes> value) {
+    long before = meta(key).map(old -> ContentHash.of(key, old)).orElse(0L);
     meta.put(key, value);
-    hashed(totals.plusHash(ContentHash.of(key, value) - before));
+    hashed(totals.plusHash(value.map(next -> ContentHash.of(key, next)).orElse(0L) - before));
+  }
+
+  void trackSizes(@Nullable SizeListener listener) {
+    sizes = listener;
+    tracked = listener != null;
   }
 
   Optional<Bytes> meta(Bytes key) {
     var changed = meta.get(key);
     return changed == null
         ? engine.get(Family.META, MetaKeys.opaque(key)).map(Bytes::wrap)
-        : Optional.of(changed);
+        : changed;
   }
 
   void putNote(String name, Bytes value) {
@@ -329,6 +341,10 @@ final class PendingBatch {
     report(new Change.Put(new Revision(main, sub), kv), previous.isPresent());
     previous.ifPresent(old -> totals = totals.minus(old));
     hashed(totals.plus(head));
+    if (sizes != null) {
+      long before = previous.isPresent() ? previous.get().size(key) : SizeListener.ABSENT;
+      sizes.changed(key, before, head.size(key));
+    }
     writtenBytes += Footprint.of(key.length(), wireBytes);
     leases.move(key, previous.isPresent() ? previous.get().lease() : 0, kv.lease());
     remember(key, new Version.Put(head, kv.value()));
@@ -360,7 +376,7 @@ final class PendingBatch {
 
   void delete(Bytes key, VersionHead previous, int sub) {
     report(new Change.Delete(new Revision(revision + 1, sub), key), true);
-    hashed(totals.minus(previous));
+    subtract(key, previous);
     leases.move(key, previous.lease(), 0);
     putTombstone(key, sub);
   }
@@ -370,13 +386,20 @@ final class PendingBatch {
    * Only for a run of distinct keys that starts after a spill and ends with one.
    */
   void deleteBetweenSpills(Bytes key, VersionHead previous, int sub) {
-    hashed(totals.minus(previous));
+    subtract(key, previous);
     writeTombstone(key, sub);
     reserveHistory(key, revision + 1, sub, 0);
     records.delete(Family.LATEST, key.toArray());
     leases.detach(key, previous.lease(), records);
     cache.remove(key); // readers cannot add it again, since the spill has begun an update
     heldChanges++;
+  }
+
+  private void subtract(Bytes key, VersionHead deleted) {
+    hashed(totals.minus(deleted));
+    if (sizes != null) {
+      sizes.changed(key, deleted.size(key), SizeListener.ABSENT);
+    }
   }
 
   /**
@@ -414,7 +437,7 @@ final class PendingBatch {
     Invariant.check(!inCommand, "a batch ended inside a command");
     writeIndexes();
     leases.writeRecordsTo(records);
-    meta.forEach((key, value) -> records.put(Family.META, MetaKeys.opaque(key), value.toArray()));
+    meta.forEach(this::writeMeta);
     notes.forEach(
         (key, note) ->
             note.ifPresentOrElse(
@@ -422,6 +445,14 @@ final class PendingBatch {
                 () -> records.delete(Family.META, key.toArray())));
     records.put(Family.META, MetaKeys.STATE.toArray(), state(applied).encode());
     return records;
+  }
+
+  private void writeMeta(Bytes key, Optional<Bytes> value) {
+    if (value.isPresent()) {
+      records.put(Family.META, MetaKeys.opaque(key), value.get().toArray());
+    } else {
+      records.delete(Family.META, MetaKeys.opaque(key));
+    }
   }
 
   /** The changes of keys so far, with the last committed state marked as unfinished. */
@@ -496,7 +527,8 @@ final class PendingBatch {
 
   StoreState state(LogPosition applied) {
     var window = new StoreState.Window(windowSince, windowHash);
-    return new StoreState(applied, revision, compactRevision, writtenBytes, totals, window);
+    return new StoreState(
+        applied, revision, compactRevision, writtenBytes, totals, window, tracked);
   }
 
   /** All changes of the batch, in order; none if it has spilled. The caller owns the list. */

@@ -90,6 +90,23 @@ final class PendingTxn implements WriteTxn {
     }
   }
 
+  @Override
+  public long sizeOf(Bytes key) {
+    return batch.head(key).map(head -> head.size(key)).orElse(SizeListener.ABSENT);
+  }
+
+  @Override
+  public void walkSizes(KeyRange range, SizeVisitor visitor) {
+    if (ScanBounds.isEmpty(range)) {
+      return;
+    }
+    try (var keys = visibleKeys(range, 0)) {
+      while (keys.next() && visitor.visit(keys.key(), keys.head().size(keys.key()))) {
+        batch.step();
+      }
+    }
+  }
+
   /** The visible keys of a range: from history, or the newest ones merged with the batch. */
   private VisibleKeys visibleKeys(KeyRange range, long revision) {
     // Changes of this command are visible at the latest revision only (T8, T20).

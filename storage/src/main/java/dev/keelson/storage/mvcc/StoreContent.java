@@ -6,6 +6,7 @@ import dev.keelson.storage.mvcc.engine.Family;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -138,6 +139,15 @@ public final class StoreContent {
   /** The notes of this view. */
   public StoredNotes notes() {
     return new StoredNotes(reader);
+  }
+
+  /** Visits the records of {@link #meta} whose names are in {@code [from, to)}, in order. */
+  public void forEachMeta(Bytes from, Bytes to, BiConsumer<Bytes, Bytes> visitor) {
+    try (var entries = reader.scan(Family.META, MetaKeys.opaque(from), MetaKeys.opaque(to))) {
+      while (entries.next()) {
+        visitor.accept(MetaKeys.keyOf(entries.key()), Bytes.wrap(entries.value()));
+      }
+    }
   }
 
   /** Sizes that were read while an iterator was open. */

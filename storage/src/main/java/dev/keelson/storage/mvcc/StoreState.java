@@ -12,6 +12,7 @@ import dev.keelson.raft.LogPosition;
  * @param compactRevision the compacted one, or {@link #NEVER_COMPACTED}
  * @param writtenBytes {@link Footprint} of all versions ever written, including removed ones
  * @param window the changes since the members' states were last compared
+ * @param tracked whether the store has records that must change with its keys
  */
 record StoreState(
     LogPosition applied,
@@ -19,7 +20,8 @@ record StoreState(
     long compactRevision,
     long writtenBytes,
     Totals totals,
-    Window window) {
+    Window window,
+    boolean tracked) {
   /** The compacted revision of a store that was never compacted (M1). */
   static final long NEVER_COMPACTED = -1;
 
@@ -36,11 +38,19 @@ record StoreState(
    */
   private static final byte FORMAT_UNFINISHED = 4;
 
+  /**
+   * Formats 3 and 4 of a store that is {@link #tracked}. A release that would change keys without
+   * updating the records that depend on them refuses to open the store.
+   */
+  private static final byte FORMAT_TRACKED = 5;
+
+  private static final byte FORMAT_TRACKED_UNFINISHED = 6;
+
   private static final int ENCODED_BYTES = 1 + 10 * Long.BYTES;
 
   /** The state of a new store: revision 1, never compacted (M1). */
   static final StoreState FRESH =
-      new StoreState(LogPosition.ZERO, 1, NEVER_COMPACTED, 0, Totals.ZERO, new Window(0, 0));
+      new StoreState(LogPosition.ZERO, 1, NEVER_COMPACTED, 0, Totals.ZERO, new Window(0, 0), false);
 
   /**
    * A chain over all changes after an entry, in their order: it tells apart histories that led to
@@ -85,7 +95,7 @@ record StoreState(
   /** Adds the hashes of what the server keeps beside the keys, which an older format left out. */
   StoreState plusMetaHash(long hash) {
     return new StoreState(
-        applied, revision, compactRevision, writtenBytes, totals.plusHash(hash), window);
+        applied, revision, compactRevision, writtenBytes, totals.plusHash(hash), window, tracked);
   }
 
   /** The hash of the whole state. */
@@ -98,7 +108,7 @@ record StoreState(
 
   byte[] encode() {
     byte[] encoded = new byte[ENCODED_BYTES];
-    encoded[0] = FORMAT;
+    encoded[0] = tracked ? FORMAT_TRACKED : FORMAT;
     long[] fields = {
       applied.term(),
       applied.index(),
@@ -122,12 +132,12 @@ record StoreState(
   /** The record to write with spilled changes, which this state does not include. */
   byte[] encodeUnfinished() {
     byte[] encoded = encode();
-    encoded[0] = FORMAT_UNFINISHED;
+    encoded[0] = tracked ? FORMAT_TRACKED_UNFINISHED : FORMAT_UNFINISHED;
     return encoded;
   }
 
   static boolean isUnfinished(byte[] encoded) {
-    return encoded[0] == FORMAT_UNFINISHED;
+    return encoded[0] == FORMAT_UNFINISHED || encoded[0] == FORMAT_TRACKED_UNFINISHED;
   }
 
   /** Whether the record is in the older format, which {@link #plusMetaHash} completes. */
@@ -139,7 +149,7 @@ record StoreState(
     var cursor = new ByteCursor(encoded, 0, encoded.length);
     byte format = cursor.next();
     Invariant.check(
-        format == FORMAT || format == FORMAT_UNFINISHED || format == FORMAT_WITHOUT_WINDOW,
+        format >= FORMAT_WITHOUT_WINDOW && format <= FORMAT_TRACKED_UNFINISHED,
         "the store has format %d, but this version reads format %d",
         format,
         FORMAT);
@@ -151,6 +161,7 @@ record StoreState(
         new Totals(cursor.fixed64(), cursor.fixed64(), cursor.fixed64()),
         format != FORMAT_WITHOUT_WINDOW
             ? new Window(cursor.fixed64(), cursor.fixed64())
-            : new Window(Window.UNKNOWN, 0));
+            : new Window(Window.UNKNOWN, 0),
+        format >= FORMAT_TRACKED);
   }
 }

@@ -62,6 +62,20 @@ record VersionHead(
         cursor.fixed32());
   }
 
+  /** The length of the key plus that of its value, derived from {@link #wireBytes}. */
+  long size(Bytes key) {
+    int field = wireBytes - KeyValueCodec.size(with(key, Bytes.EMPTY));
+    if (field == 0) {
+      return key.length();
+    }
+    // The field is a tag, the value's length and the value.
+    int lengthBytes = 1;
+    while (Varint.size(field - 1 - lengthBytes) > lengthBytes) {
+      lengthBytes++;
+    }
+    return (long) key.length() + field - 1 - lengthBytes;
+  }
+
   KeyValue with(Bytes key, Bytes value) {
     return new KeyValue(key, createRevision, main, version, value, lease);
   }

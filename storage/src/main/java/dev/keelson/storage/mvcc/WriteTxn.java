@@ -32,6 +32,19 @@ public interface WriteTxn {
   /** As {@link ReadView#walk}, with changes of this command. */
   void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn);
 
+  /** The length of the key plus that of its value, or {@link SizeListener#ABSENT}. */
+  long sizeOf(Bytes key);
+
+  /** Visits the {@link #sizeOf sizes} of a range in key order, without reading values. */
+  void walkSizes(KeyRange range, SizeVisitor visitor);
+
+  /** Receives the keys of {@link #walkSizes}. */
+  @FunctionalInterface
+  interface SizeVisitor {
+    /** Returns whether to continue. */
+    boolean visit(Bytes key, long size);
+  }
+
   /** Stores a version and returns it with its version, create and mod revision (U1). */
   KeyValue put(Bytes key, Bytes value, long lease);
 

@@ -61,7 +61,8 @@ class StoreMutantsTest {
               state.compactRevision(),
               state.writtenBytes(),
               state.totals(),
-              state.window());
+              state.window(),
+              state.tracked());
       var batch = new EngineBatch();
       batch.put(Family.META, MetaKeys.STATE.toArray(), counted.encode());
       sound.write(batch);

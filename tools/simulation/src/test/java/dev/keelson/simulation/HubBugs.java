@@ -52,6 +52,7 @@ final class HubBugs {
         sound.quota(),
         sound.alarms(),
         sound.version(),
+        sound.quotas(),
         sound.joined(),
         sound.failure(),
         sound.reconfiguration(),

@@ -34,6 +34,7 @@ final class ReadBugs {
         sound.quota(),
         sound.alarms(),
         sound.version(),
+        sound.quotas(),
         sound.joined(),
         sound.failure(),
         sound.reconfiguration(),

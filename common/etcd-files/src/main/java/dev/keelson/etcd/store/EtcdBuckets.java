@@ -10,6 +10,7 @@ import dev.keelson.etcd.bolt.ItemConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -30,6 +31,9 @@ public final class EtcdBuckets {
   static final String AUTH_USERS = "authUsers";
   static final String LEASE = "lease";
   static final String META = "meta";
+
+  /** A Keelson extension, written only if there are quotas. etcd ignores unknown buckets. */
+  static final String QUOTAS = "prefixQuotas";
 
   static final String AUTH_ENABLED = "authEnabled";
   static final String AUTH_REVISION = "authRevision";
@@ -53,14 +57,26 @@ public final class EtcdBuckets {
     if (!changes.name().equals(KEY)) {
       throw new IllegalArgumentException("changes must be written to bucket " + KEY);
     }
-    return List.of(
-        alarms(state),
-        auth(state),
-        roles(state),
-        users(state),
-        changes,
-        leases(state),
-        meta(state));
+    var buckets =
+        new ArrayList<>(
+            List.of(
+                alarms(state),
+                auth(state),
+                roles(state),
+                users(state),
+                changes,
+                leases(state),
+                meta(state)));
+    if (!state.quotas().isEmpty()) {
+      buckets.add(quotas(state));
+    }
+    return List.copyOf(buckets);
+  }
+
+  private static BucketContent quotas(StoreState state) {
+    var bucket = new SmallBucket(QUOTAS);
+    state.quotas().forEach(rule -> bucket.put(rule.getPattern(), rule.toByteArray()));
+    return bucket;
   }
 
   private static BucketContent alarms(StoreState state) {

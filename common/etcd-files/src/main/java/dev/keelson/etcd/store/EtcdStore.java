@@ -7,6 +7,7 @@ import dev.keelson.api.authpb.Role;
 import dev.keelson.api.authpb.User;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.bolt.BoltFile;
 import java.io.Closeable;
@@ -177,7 +178,14 @@ public final class EtcdStore implements ChangeSource, Closeable {
   /** All but the keys. */
   public StoreState state() throws IOException {
     return new StoreState(
-        compactedRevision(), leases(), authEnabled(), authRevision(), users(), roles(), alarms());
+        compactedRevision(),
+        leases(),
+        authEnabled(),
+        authRevision(),
+        users(),
+        roles(),
+        alarms(),
+        messages(EtcdBuckets.QUOTAS, QuotaRule.parser()));
   }
 
   /** The index of the last entry of etcd's log that the database holds; 0 if it tells none. */

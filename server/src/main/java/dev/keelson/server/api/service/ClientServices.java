@@ -87,6 +87,7 @@ public final class ClientServices implements AutoCloseable {
         kv.methods(),
         leases.methods(),
         new MigrationService(kv).methods(),
+        new QuotaService(proposals, reads, member.quotas(), headers).methods(),
         new LockService(kv, sessions, queues).methods(),
         new ElectionService(kv, sessions, queues, reads, headers, access).methods(),
         new ClusterService(replica, member.members(), member.reconfiguration(), headers, access)
@@ -99,7 +100,7 @@ public final class ClientServices implements AutoCloseable {
                 member.leadership(),
                 member.quota(),
                 member.alarms(),
-                member.version(),
+                new Downgrade(replica, proposals, member.version(), member.quotas(), headers),
                 headers,
                 new SnapshotStream(
                     new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())))

@@ -10,7 +10,9 @@ import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
+import dev.keelson.server.state.apply.QuotaCommands;
 import dev.keelson.server.state.apply.VersionRegister;
+import dev.keelson.server.state.quota.QuotaRules;
 import java.util.OptionalInt;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -25,6 +27,7 @@ record Downgrade(
     Replica replica,
     Proposals proposals,
     Supplier<ClusterVersion> version,
+    Supplier<QuotaRules> quotas,
     ResponseHeaders headers) {
   /** A semantic version, of which the last number may be left out; it does not count. */
   private static final Pattern VERSION =
@@ -68,6 +71,8 @@ record Downgrade(
     var refusal = now.refusal(wanted);
     if (refusal.isPresent()) {
       answer.fail(refusal.get());
+    } else if (!quotas.get().isEmpty()) {
+      answer.fail(StatusCode.FAILED_PRECONDITION, QuotaCommands.NO_DOWNGRADE);
     } else if (request.getAction() == DowngradeRequest.DowngradeAction.VALIDATE) {
       answer.success(response(now));
     } else {

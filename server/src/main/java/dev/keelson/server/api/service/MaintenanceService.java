@@ -69,7 +69,7 @@ final class MaintenanceService {
       LeadershipTransfer leadership,
       Quota quota,
       Supplier<List<AlarmMember>> alarms,
-      Supplier<ClusterVersion> version,
+      Downgrade downgrade,
       ResponseHeaders headers,
       SnapshotStream snapshots) {
     this.replica = replica;
@@ -80,9 +80,9 @@ final class MaintenanceService {
     this.quota = quota;
     this.alarms = alarms;
     this.headers = headers;
-    this.version = version;
+    this.version = downgrade.version();
     this.snapshots = snapshots;
-    this.downgrade = new Downgrade(replica, proposals, version, headers);
+    this.downgrade = downgrade;
   }
 
   List<ApiMethod<?, ?>> methods() {

@@ -40,6 +40,8 @@ record Proposals(
         result -> {
           if (result instanceof ApplyResult.Refused(var error)) {
             space.refuse(error, call, answer);
+          } else if (result instanceof ApplyResult.Rejected(var code, var message)) {
+            answer.fail(code, message);
           } else {
             applied.accept(expect(kind, result));
           }

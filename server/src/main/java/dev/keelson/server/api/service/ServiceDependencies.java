@@ -9,6 +9,7 @@ import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.Quota;
+import dev.keelson.server.state.quota.QuotaRules;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.function.Supplier;
  * @param members as of the last applied entry
  * @param alarms as of the last applied entry
  * @param version that the cluster speaks, as of the last applied entry
+ * @param quotas the quota rules, as of the last applied entry
  * @param joined whether the store may be read yet; from then on it stays so
  * @param failure is told of damage that a read has found
  */
@@ -39,6 +41,7 @@ public record ServiceDependencies(
     Quota quota,
     Supplier<List<AlarmMember>> alarms,
     Supplier<ClusterVersion> version,
+    Supplier<QuotaRules> quotas,
     BooleanSupplier joined,
     MemberFailure failure,
     Reconfiguration reconfiguration,

@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap.restore;
 
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.raft.Bytes;
@@ -8,11 +9,13 @@ import dev.keelson.server.backup.HistoryOrder;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.state.apply.StateImport;
 import dev.keelson.server.state.auth.AuthImport;
+import dev.keelson.server.state.quota.QuotaRules;
 import dev.keelson.storage.mvcc.HistoryImport;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /** Copies a store into a new one: all revisions that it still has, and what is beside the keys. */
 final class EtcdImport {
@@ -59,7 +62,18 @@ final class EtcdImport {
                     new StoredLease(
                         lease.id(), lease.ttl(), lease.remainingTtl(), StateImport.INDEX))
             .toList();
-    return StateImport.begin(into, members, auth, state.alarms(), leases);
+    return StateImport.begin(
+        into, members, auth, state.alarms(), leases, validQuotas(name, state.quotas()));
+  }
+
+  private static List<QuotaRule> validQuotas(String name, List<QuotaRule> rules)
+      throws IOException {
+    try {
+      rules.forEach(QuotaRules::validate);
+      return rules;
+    } catch (IllegalArgumentException e) {
+      throw new IOException(name + " has a corrupt quota rule: " + e.getMessage(), e);
+    }
   }
 
   private void copyHistory() throws IOException {

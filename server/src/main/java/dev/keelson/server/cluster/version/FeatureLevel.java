@@ -11,10 +11,13 @@ public enum FeatureLevel {
   BASE(0),
 
   /** No limit on the keys that a request or lease deletes, and commands above 32 MiB. */
-  LARGE_REQUESTS(1);
+  LARGE_REQUESTS(1),
+
+  /** Commands that change quotas by prefix. */
+  QUOTAS(2);
 
   /** The highest level that this build supports. */
-  public static final FeatureLevel NEWEST = LARGE_REQUESTS;
+  public static final FeatureLevel NEWEST = QUOTAS;
 
   private final int number;
 

@@ -37,6 +37,7 @@ public final class AlarmGate {
           MEMBER_ATTRIBUTES,
           ALARM,
           AUTH,
+          QUOTA,
           MEMBER_CHANGE,
           STATE_CLAIM,
           OPERATION_NOT_SET ->

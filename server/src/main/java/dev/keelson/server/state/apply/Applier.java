@@ -11,6 +11,7 @@ import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.membership.ConfigurationCodec;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.version.FeatureLevel;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.CompactOutcome;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
@@ -28,6 +29,8 @@ final class Applier {
   private final AlarmRegister alarms;
   private final AuthRegister auth;
   private final VersionRegister version;
+  private final QuotaRegister quotas;
+  private final QuotaCommands quotaCommands;
   private final LeaseCommands leases;
   private final PendingAnswers answers;
 
@@ -37,6 +40,7 @@ final class Applier {
       AlarmRegister alarms,
       AuthRegister auth,
       VersionRegister version,
+      QuotaRegister quotas,
       PendingAnswers answers) {
     this.answers = answers;
     this.store = store;
@@ -44,6 +48,8 @@ final class Applier {
     this.alarms = alarms;
     this.auth = auth;
     this.version = version;
+    this.quotas = quotas;
+    this.quotaCommands = new QuotaCommands(store, quotas, version);
     this.leases = new LeaseCommands(store);
   }
 
@@ -65,9 +71,12 @@ final class Applier {
     Optional<EtcdError> refusal =
         AlarmGate.refusal(command, alarms.raised()) // alarms (P6) come before permissions (AU40)
             .or(() -> CommandAccess.refusal(command, auth.state(), store::attachedKeys));
-    return refusal.isPresent()
-        ? new ApplyResult.Refused(refusal.get())
-        : answers.judged(execute(command, entry, answered));
+    if (refusal.isPresent()) {
+      return new ApplyResult.Refused(refusal.get());
+    }
+    var result = execute(command, entry, answered);
+    quotas.endCommand(store);
+    return answers.judged(result);
   }
 
   private ApplyResult execute(Command command, LogPosition entry, boolean answered) {
@@ -77,7 +86,7 @@ final class Applier {
       case DELETE_RANGE -> delete(command.getDeleteRange(), unlimited, answered);
       case TXN ->
           TxnEvaluator.evaluate(
-              store.begin(), command.getTxn(), leases, unlimited, answered, answers);
+              store.begin(), command.getTxn(), leases, quotas, unlimited, answered, answers);
       case COMPACTION -> compact(command.getCompaction());
       case MEMBER_ATTRIBUTES -> publish(command.getMemberAttributes());
       case ALARM -> alarms.apply(store, command.getAlarm(), currentRevision());
@@ -87,9 +96,10 @@ final class Applier {
       case LEASE_GRANT -> leases.grant(command.getLeaseGrant(), entry);
       case LEASE_REVOCATION -> leases.revoke(command.getLeaseRevocation(), entry);
       case LEASE_CHECKPOINTS -> leases.checkpoint(command.getLeaseCheckpoints(), entry);
+      case QUOTA -> quotaCommands.apply(command, entry);
       case STATE_CLAIM ->
           command.hasVersionChange()
-              ? version.apply(store, command.getVersionChange(), entry.index(), currentRevision())
+              ? quotaCommands.changeVersion(command.getVersionChange(), entry)
               : new ApplyResult.ClaimNoted();
       case MEMBER_CHANGE, OPERATION_NOT_SET ->
           throw new IllegalStateException(
@@ -116,6 +126,11 @@ final class Applier {
     if (error.isPresent()) {
       txn.commit();
       return new ApplyResult.Refused(error.get());
+    }
+    var overQuota = quotas.check(txn, request);
+    if (overQuota.isPresent()) {
+      txn.commit();
+      return QuotaCommands.rejection(overQuota.get());
     }
     boolean needsBefore =
         (answered && request.getPrevKv()) || request.getIgnoreValue() || request.getIgnoreLease();

@@ -266,7 +266,9 @@ public final class ApplyLoop implements AutoCloseable {
      * NOSPACE alarm (Q6).
      */
     private ApplyResult judged(Command command, Entry entry, ApplyResult result) {
-      if (result instanceof ApplyResult.Refused || quota.admits(Charge.of(command))) {
+      if (result instanceof ApplyResult.Refused
+          || result instanceof ApplyResult.Rejected
+          || quota.admits(Charge.of(command))) {
         return result;
       }
       log.warn("returned NOSPACE for a write that was applied index={}", entry.index());

@@ -3,6 +3,7 @@ package dev.keelson.server.state.apply;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.storage.mvcc.KeyValue;
@@ -73,6 +74,16 @@ public sealed interface ApplyResult {
 
   /** Users or roles were changed, or needed no change. */
   record AuthDone(long revision) implements ApplyResult {}
+
+  /**
+   * A quota was set or deleted, or more keys were counted.
+   *
+   * @param counting whether existing keys remain to be counted
+   */
+  record QuotaDone(long revision, boolean counting) implements ApplyResult {}
+
+  /** The command changed nothing, for a reason that has no fixed message. */
+  record Rejected(StatusCode code, String message) implements ApplyResult {}
 
   /** A login has created a token. */
   record LoggedIn(long revision, String token) implements ApplyResult {}

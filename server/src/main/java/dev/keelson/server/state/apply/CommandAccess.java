@@ -66,7 +66,7 @@ public final class CommandAccess {
       case PUT -> ofPut(command.getPut());
       case DELETE_RANGE -> ofDelete(command.getDeleteRange());
       case TXN -> ofTxn(command.getTxn());
-      case COMPACTION -> state.adminRefusal(caller);
+      case COMPACTION, QUOTA -> state.adminRefusal(caller);
       case LEASE_GRANT -> state.anonymousRefusal(caller);
       case LEASE_REVOCATION ->
           command.getLeaseRevocation().hasExpiry()

@@ -1,6 +1,7 @@
 package dev.keelson.server.state.apply;
 
 import dev.keelson.machine.work.Workers;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.ForwardingView;
 import dev.keelson.storage.mvcc.MvccStore;
@@ -20,6 +21,7 @@ public final class LiveStore implements AutoCloseable {
   private final AlarmRegister alarms;
   private final AuthRegister auth;
   private final VersionRegister version;
+  private final QuotaRegister quotas;
   private final Workers workers;
   private final Consumer<Throwable> failed;
   private final boolean journaled;
@@ -58,6 +60,7 @@ public final class LiveStore implements AutoCloseable {
     this.alarms = AlarmRegister.load(store);
     this.auth = AuthRegister.load(store);
     this.version = VersionRegister.load(store);
+    this.quotas = QuotaRegister.load(store);
   }
 
   /** For the apply thread, and for reads of single numbers; a range needs {@link #openView}. */
@@ -81,9 +84,13 @@ public final class LiveStore implements AutoCloseable {
     return version;
   }
 
+  public QuotaRegister quotas() {
+    return quotas;
+  }
+
   /** Creates the applier of the next batch. Apply thread only. */
   Applier applier(PendingAnswers answers) {
-    return new Applier(current(), members, alarms, auth, version, answers);
+    return new Applier(current(), members, alarms, auth, version, quotas, answers);
   }
 
   /** Sets the listener for all later changes. */
@@ -138,6 +145,7 @@ public final class LiveStore implements AutoCloseable {
     alarms.reload(installed);
     auth.reload(installed);
     version.reload(installed);
+    quotas.reload(installed);
     generation = generation(installed);
     // Last: a new member that finds itself in the table may read the store at once.
     members.reload(installed);

@@ -3,6 +3,7 @@ package dev.keelson.server.state.apply;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogReader;
 import dev.keelson.server.state.journal.JournalWriter;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.MvccStore;
 
 /** Applies a member's log to a store that no running member uses. */
@@ -20,6 +21,7 @@ public final class LogReplay {
             AlarmRegister.load(store),
             AuthRegister.load(store),
             VersionRegister.load(store),
+            QuotaRegister.load(store),
             PendingAnswers.fittingTheHeap());
     var journal = new JournalWriter(store, JournalWriter.MAX_BYTES);
     for (long next = store.applied().index() + 1; next <= last; ) {

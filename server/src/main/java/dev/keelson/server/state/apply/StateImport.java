@@ -2,11 +2,13 @@ package dev.keelson.server.state.apply;
 
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.AlarmMember;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.server.state.auth.AuthState;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.util.List;
@@ -25,10 +27,12 @@ public final class StateImport {
 
   private final MvccStore store;
   private final Applier applier;
+  private final List<QuotaRule> quotas;
 
-  private StateImport(MvccStore store, Applier applier) {
+  private StateImport(MvccStore store, Applier applier, List<QuotaRule> quotas) {
     this.store = store;
     this.applier = applier;
+    this.quotas = List.copyOf(quotas);
   }
 
   /** Writes what a store of etcd's has beside its keys. */
@@ -37,7 +41,8 @@ public final class StateImport {
       MemberTable members,
       AuthState auth,
       List<AlarmMember> alarms,
-      List<StoredLease> leases) {
+      List<StoredLease> leases,
+      List<QuotaRule> quotas) {
     var register = MemberRegister.create(store, members);
     AuthRegister.write(store, auth);
     AlarmRegister.write(store, alarms);
@@ -50,8 +55,9 @@ public final class StateImport {
             AlarmRegister.load(store),
             AuthRegister.load(store),
             VersionRegister.load(store),
+            QuotaRegister.load(store),
             PendingAnswers.fittingTheHeap());
-    return new StateImport(store, applier);
+    return new StateImport(store, applier, quotas);
   }
 
   /** Runs a command of the other log, in its order. What is refused here, etcd has refused too. */
@@ -85,6 +91,8 @@ public final class StateImport {
    */
   public LogPosition finish() {
     store.commitBatch(store.applied());
+    // Last, so that no write that the other log accepted is rejected here.
+    QuotaCommands.restore(store, quotas);
     var position = new LogPosition(1, store.revision());
     var _ = store.takeStateHash(position); // members compare what they change from here on
     store.commitBatch(position);

@@ -12,6 +12,7 @@ import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeQuery;
@@ -68,6 +69,7 @@ public final class TxnEvaluator {
       WriteTxn txn,
       TxnRequest request,
       LeaseDirectory leases,
+      QuotaRegister quotas,
       boolean unlimited,
       boolean answered,
       PendingAnswers answers) {
@@ -79,6 +81,11 @@ public final class TxnEvaluator {
     if (error.isPresent()) {
       txn.commit();
       return new ApplyResult.Refused(error.get());
+    }
+    var overQuota = quotas.check(txn, path::flattened);
+    if (overQuota.isPresent()) {
+      txn.commit();
+      return QuotaCommands.rejection(overQuota.get());
     }
     var response = new Execution(txn, state, answered, answers).run(path);
     return new ApplyResult.TxnDone(txn.commit(), response.build());

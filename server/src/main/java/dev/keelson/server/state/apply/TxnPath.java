@@ -28,4 +28,17 @@ record TxnPath(boolean succeeded, List<RequestOp> operations, List<TxnPath> nest
     }
     return new TxnPath(succeeded, operations, nested);
   }
+
+  /** The operations in order of execution, with those of nested transactions in their place. */
+  List<RequestOp> flattened() {
+    if (nested.isEmpty()) {
+      return operations;
+    }
+    var all = new ArrayList<RequestOp>();
+    var children = nested.iterator();
+    for (var operation : operations) {
+      all.addAll(operation.hasRequestTxn() ? children.next().flattened() : List.of(operation));
+    }
+    return all;
+  }
 }

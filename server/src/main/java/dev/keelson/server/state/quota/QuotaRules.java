@@ -2,6 +2,7 @@ package dev.keelson.server.state.quota;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.keelson.api.keys.QuotaPatterns;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.raft.Bytes;
 import java.util.Arrays;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,6 +46,26 @@ public final class QuotaRules {
       }
       node.rule = rule;
       node.rank = rank;
+    }
+  }
+
+  /**
+   * Checks a rule before it is stored.
+   *
+   * @throws IllegalArgumentException with the reason and an example
+   */
+  public static void validate(QuotaRule rule) {
+    var _ = QuotaPatterns.parse(rule.getPattern());
+    var limits =
+        LongStream.of(
+                rule.getMaxBytes(),
+                rule.getMaxKeys(),
+                rule.getWritesPerSecond(),
+                rule.getReadBytesPerSecond())
+            .summaryStatistics();
+    if (limits.getMin() < 0 || limits.getMax() == 0) {
+      throw new IllegalArgumentException(
+          "invalid quota: set at least one limit and no negative one, such as max_keys=500000");
     }
   }
 

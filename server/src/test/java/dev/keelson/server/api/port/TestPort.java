@@ -30,6 +30,7 @@ import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.apply.Quota;
+import dev.keelson.server.state.quota.QuotaRules;
 import dev.keelson.server.state.watch.WatchHistory;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.state.watch.WatchLimits;
@@ -232,6 +233,7 @@ public final class TestPort implements AutoCloseable {
         quota,
         replica::alarms,
         () -> new ClusterVersion(ClusterVersion.NEWEST, 0, 0),
+        () -> QuotaRules.NONE,
         () -> joined,
         (thread, cause) -> failures.add(cause),
         new Reconfiguration(

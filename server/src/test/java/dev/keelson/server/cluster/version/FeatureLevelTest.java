@@ -159,7 +159,8 @@ class FeatureLevelTest {
 
     void delete(Completion<ApplyResult> completion) {
       if (up) {
-        (isNew ? new FeatureGate(this, this::usable) : this).propose(LARGE_DELETE, completion);
+        (isNew ? new FeatureGate(this, this::usable, _ -> Optional.empty()) : this)
+            .propose(LARGE_DELETE, completion);
       }
     }
 
@@ -313,7 +314,8 @@ class FeatureLevelTest {
     var outcomes = new ArrayList<Outcome<ApplyResult>>();
 
     for (var usable : List.of(Features.BASE, Features.forHeap(256 << 20), NEW)) {
-      new FeatureGate(cluster.members.getFirst(), () -> usable).propose(put, outcomes::add);
+      new FeatureGate(cluster.members.getFirst(), () -> usable, _ -> Optional.empty())
+          .propose(put, outcomes::add);
     }
 
     var refused = new Outcome.Failure<ApplyResult>(EtcdError.REQUEST_EXCEEDS_HEAP);

@@ -15,6 +15,7 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.version.FeatureLevel;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +34,7 @@ class LeaseCommandsTest {
           AlarmRegister.load(test.store),
           AuthRegister.load(test.store),
           VersionRegister.load(test.store),
+          QuotaRegister.load(test.store),
           test.answers);
   private long index = 10;
 

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.MvccConfig;
@@ -32,7 +33,9 @@ final class TestStore {
     answers.beginCommand();
     var leases = new LeaseCommands(store);
     var result =
-        answers.judged(TxnEvaluator.evaluate(store.begin(), request, leases, false, true, answers));
+        answers.judged(
+            TxnEvaluator.evaluate(
+                store.begin(), request, leases, QuotaRegister.load(store), false, true, answers));
     store.commitBatch(new LogPosition(1, ++index));
     return result;
   }

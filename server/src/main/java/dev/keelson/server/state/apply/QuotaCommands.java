@@ -1,0 +1,108 @@
+package dev.keelson.server.state.apply;
+
+import com.google.protobuf.TextFormat;
+import dev.keelson.api.command.Command;
+import dev.keelson.api.command.VersionChange;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.api.status.StatusCode;
+import dev.keelson.raft.LogPosition;
+import dev.keelson.server.cluster.version.FeatureLevel;
+import dev.keelson.server.state.quota.QuotaRegister;
+import dev.keelson.storage.mvcc.MvccStore;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies changes of quotas. Quotas and a downgrade exclude each other, because a downgrade admits
+ * members that would accept the writes that the other members reject.
+ */
+public final class QuotaCommands {
+  public static final String NO_DOWNGRADE =
+      "etcdserver: cannot downgrade while quotas are set, because older releases do not enforce"
+          + " them; run `keelson quota list` and delete each quota first";
+
+  private static final Logger log = LoggerFactory.getLogger(QuotaCommands.class);
+
+  private final MvccStore store;
+  private final QuotaRegister quotas;
+  private final VersionRegister version;
+
+  QuotaCommands(MvccStore store, QuotaRegister quotas, VersionRegister version) {
+    this.store = store;
+    this.quotas = quotas;
+    this.version = version;
+  }
+
+  /** Sets the rules of a backup in a committed store, and counts all keys. */
+  static void restore(MvccStore store, List<QuotaRule> rules) {
+    if (rules.isEmpty()) {
+      return;
+    }
+    VersionRegister.load(store)
+        .recordUse(store, FeatureLevel.QUOTAS.mark(Command.getDefaultInstance()));
+    var quotas = QuotaRegister.load(store);
+    for (var rule : rules) {
+      var _ = quotas.set(store, rule);
+    }
+    while (quotas.isCounting()) {
+      quotas.countStep(store);
+    }
+    store.commitBatch(store.applied());
+  }
+
+  static ApplyResult rejection(String violation) {
+    return new ApplyResult.Rejected(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: " + violation);
+  }
+
+  /** The result of deleting a rule that does not exist. */
+  public static ApplyResult.Rejected notFound(String pattern) {
+    return new ApplyResult.Rejected(
+        StatusCode.NOT_FOUND, "etcdserver: no quota has the pattern \"" + pattern + "\"");
+  }
+
+  ApplyResult apply(Command command, LogPosition entry) {
+    var change = command.getQuota();
+    switch (change.getChangeCase()) {
+      case SET -> {
+        if (!quotas.set(store, change.getSet())) {
+          return new ApplyResult.Rejected(
+              StatusCode.FAILED_PRECONDITION,
+              "etcdserver: too many quotas, the limit is "
+                  + QuotaRegister.MAX_RULES
+                  + "; a pattern such as /tenants/*/ covers many prefixes");
+        }
+        cancelDowngrade(command, entry);
+        log.info(
+            "quota set {}",
+            TextFormat.printer().emittingSingleLine(true).printToString(change.getSet()).strip());
+      }
+      case DELETE -> {
+        if (!quotas.delete(store, change.getDelete())) {
+          return notFound(change.getDelete());
+        }
+        log.info("quota deleted pattern={}", change.getDelete());
+      }
+      case COUNT, CHANGE_NOT_SET -> quotas.countStep(store);
+    }
+    return new ApplyResult.QuotaDone(store.begin().commit(), quotas.isCounting());
+  }
+
+  /**
+   * A downgrade can overtake a rule that is already proposed. The rule wins, because the version
+   * record may differ between members and so must not decide what a command does.
+   */
+  private void cancelDowngrade(Command command, LogPosition entry) {
+    if (version.current().isDowngrading()) {
+      log.warn("cancelled the downgrade, because a quota was set at the same time");
+      var _ = changeVersion(VersionChange.newBuilder().setEndDowngrade(true).build(), entry);
+      version.recordUse(store, command);
+    }
+  }
+
+  ApplyResult changeVersion(VersionChange change, LogPosition entry) {
+    return change.hasDowngradeTo() && !quotas.rules().isEmpty()
+        ? new ApplyResult.Rejected(StatusCode.FAILED_PRECONDITION, NO_DOWNGRADE)
+        : version.apply(store, change, entry.index(), store.begin().commit());
+  }
+}

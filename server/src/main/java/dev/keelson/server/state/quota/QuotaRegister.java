@@ -1,0 +1,299 @@
+package dev.keelson.server.state.quota;
+
+import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.RequestOp;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.raft.Bytes;
+import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.SizeListener;
+import dev.keelson.storage.mvcc.WriteTxn;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The quota rules and their counters, as part of the replicated state (ADR 19). The limits in this
+ * class decide what a command does, so they can change only with a new feature level. Confined to
+ * the apply thread, except where a method says otherwise.
+ */
+public final class QuotaRegister {
+  public static final int MAX_RULES = 1_000;
+
+  private static final Logger log = LoggerFactory.getLogger(QuotaRegister.class);
+
+  private final Limits limits;
+  private final List<Counter> dirty = new ArrayList<>();
+  private final AtomicLong rejected = new AtomicLong();
+  private final AtomicLong warned = new AtomicLong();
+  private SortedMap<String, Ledger> ledgers = new TreeMap<>();
+  private int counters;
+  private volatile QuotaRules rules = QuotaRules.NONE;
+  private volatile boolean counting;
+
+  /**
+   * Limits that tests make smaller.
+   *
+   * @param counters further prefixes of a pattern share one counter
+   * @param stepKeys the most keys that one command counts
+   * @param stepKeyBytes the most bytes of keys that one command counts
+   */
+  public record Limits(int counters, int stepKeys, int stepKeyBytes) {
+    static final Limits STANDARD = new Limits(10_000, 10_000, 4 << 20);
+  }
+
+  private QuotaRegister(Limits limits) {
+    this.limits = limits;
+  }
+
+  /** Loads the committed quotas of a store, and follows its changes from now on. */
+  public static QuotaRegister load(MvccStore store) {
+    return load(store, Limits.STANDARD);
+  }
+
+  /** As {@link #load(MvccStore)}, with other limits. */
+  public static QuotaRegister load(MvccStore store, Limits limits) {
+    var register = new QuotaRegister(limits);
+    register.reload(store);
+    return register;
+  }
+
+  /** Switches to the store of a newly installed snapshot. */
+  public void reload(MvccStore store) {
+    try (var view = store.openView()) {
+      ledgers = QuotaRecords.read(view.content());
+    }
+    counters = ledgers.values().stream().mapToInt(ledger -> ledger.counters.size()).sum();
+    counting = ledgers.values().stream().anyMatch(Ledger::isCounting);
+    publish(store);
+  }
+
+  /** The rules as of the last applied entry. Thread-safe. */
+  public QuotaRules rules() {
+    return rules;
+  }
+
+  /** Whether some rule still has existing keys to count. Thread-safe. */
+  public boolean isCounting() {
+    return counting;
+  }
+
+  /** The writes that a size limit has rejected since this member started. Thread-safe. */
+  public long rejectedWrites() {
+    return rejected.get();
+  }
+
+  /** The writes that only passed because their rule is warn-only. Thread-safe. */
+  public long warnedWrites() {
+    return warned.get();
+  }
+
+  /** Creates or replaces a rule. Returns false if there are too many rules. */
+  public boolean set(MvccStore store, QuotaRule rule) {
+    var ledger = ledgers.get(rule.getPattern());
+    if (ledger == null) {
+      if (ledgers.size() >= MAX_RULES) {
+        return false;
+      }
+      ledger = new Ledger(rule);
+      ledgers.put(rule.getPattern(), ledger);
+      recount(store, ledger);
+      recountOverriddenBy(store, rule);
+    } else if (ledger.counters.containsKey(Counter.SHARED)) {
+      recount(store, ledger); // counters may have become free
+    }
+    ledger.rule = rule;
+    ledger.counters.values().forEach(counter -> counter.logged = false);
+    rulesChanged(store);
+    return true;
+  }
+
+  /** Deletes a rule. Returns false if there is none with this pattern. */
+  public boolean delete(MvccStore store, String pattern) {
+    var ledger = ledgers.remove(pattern);
+    if (ledger == null) {
+      return false;
+    }
+    reset(store, ledger, null);
+    recountOverriddenBy(store, ledger.rule);
+    rulesChanged(store);
+    return true;
+  }
+
+  /** These rules lose keys to a new rule, or get back the keys of a deleted one. */
+  private void recountOverriddenBy(MvccStore store, QuotaRule rule) {
+    var pattern = RulePattern.of(rule);
+    for (var other : ledgers.values()) {
+      if (pattern.overrides(RulePattern.of(other.rule))) {
+        recount(store, other);
+      }
+    }
+  }
+
+  private void recount(MvccStore store, Ledger ledger) {
+    reset(store, ledger, ledger.literalPrefix());
+  }
+
+  private void reset(MvccStore store, Ledger ledger, @Nullable Bytes cursor) {
+    // Sorted, because the state hash depends on the order of changes.
+    for (var counter : new TreeMap<>(ledger.counters).values()) {
+      counter.keys = 0;
+      QuotaRecords.write(store, counter);
+    }
+    counters -= ledger.counters.size();
+    ledger.counters.clear();
+    ledger.cursor = cursor;
+    QuotaRecords.writeCursor(store, ledger);
+  }
+
+  private void rulesChanged(MvccStore store) {
+    publish(store);
+    QuotaRecords.writeRules(store, rules.all());
+    countStep(store);
+  }
+
+  private void publish(MvccStore store) {
+    rules = new QuotaRules(ledgers.values().stream().map(ledger -> ledger.rule).toList());
+    store.trackSizes(ledgers.isEmpty() ? null : this::changed);
+  }
+
+  /** Counts the next existing keys of the rules that are counting. */
+  public void countStep(MvccStore store) {
+    var step = new Step();
+    var txn = store.begin();
+    for (var ledger : ledgers.values()) {
+      var from = ledger.cursor;
+      if (from != null && !step.isSpent()) {
+        ledger.cursor = null;
+        txn.walkSizes(
+            Ledger.range(ledger.literalPrefix(), from),
+            (key, size) -> step.count(ledger, key, size));
+        QuotaRecords.writeCursor(store, ledger);
+      }
+    }
+    txn.commit();
+    counting = ledgers.values().stream().anyMatch(Ledger::isCounting);
+    endCommand(store);
+  }
+
+  private final class Step {
+    private int keys;
+    private long keyBytes;
+
+    boolean isSpent() {
+      return keys >= limits.stepKeys || keyBytes >= limits.stepKeyBytes;
+    }
+
+    boolean count(Ledger ledger, Bytes key, long size) {
+      if (isSpent()) {
+        ledger.cursor = Bytes.wrap(key.toArray());
+        return false;
+      }
+      keys++;
+      keyBytes += key.length();
+      rules
+          .find(key)
+          .filter(match -> ledgerOf(match) == ledger)
+          .ifPresent(match -> add(ledger, match.prefix(), SizeListener.ABSENT, size));
+      return true;
+    }
+  }
+
+  private void changed(Bytes key, long before, long after) {
+    var match = before == after ? Optional.<QuotaRules.Match>empty() : rules.find(key);
+    if (match.isPresent()) {
+      var ledger = ledgerOf(match.get());
+      if (ledger.hasCounted(key)) {
+        add(ledger, match.get().prefix(), before, after);
+      }
+    }
+  }
+
+  private void add(Ledger ledger, Bytes matched, long before, long after) {
+    var prefix = ledger.counterPrefix(matched, freeCounters() <= 0);
+    var counter = ledger.counters.get(prefix);
+    if (counter == null) {
+      counter = new Counter(ledger, Bytes.wrap(prefix.toArray()));
+      ledger.counters.put(counter.prefix, counter);
+      counters++;
+    }
+    counter.add(before, after);
+    if (counter.keys == 0) {
+      ledger.counters.remove(prefix);
+      counters--;
+    }
+    if (!counter.dirty) {
+      counter.dirty = true;
+      dirty.add(counter);
+    }
+  }
+
+  /**
+   * Stores the counters that the command has changed. This happens for each command, because
+   * members form different batches and the state hash covers every change.
+   */
+  public void endCommand(MvccStore store) {
+    if (dirty.isEmpty()) {
+      return;
+    }
+    for (var counter : dirty) {
+      counter.dirty = false;
+      QuotaRecords.write(store, counter);
+    }
+    dirty.clear();
+  }
+
+  Ledger ledgerOf(QuotaRules.Match match) {
+    return Objects.requireNonNull(ledgers.get(match.rule().getPattern()));
+  }
+
+  int freeCounters() {
+    return limits.counters - counters;
+  }
+
+  /** The error message if the put would exceed a quota. Call it before the put. */
+  public Optional<String> check(WriteTxn txn, PutRequest put) {
+    if (ledgers.isEmpty()) {
+      return Optional.empty();
+    }
+    var check = new WriteCheck(this, txn);
+    check.put(put);
+    return verdict(check.violations());
+  }
+
+  /** As for a put, for the operations that a transaction will execute, in their order. */
+  public Optional<String> check(WriteTxn txn, Supplier<List<RequestOp>> operations) {
+    if (ledgers.isEmpty()) {
+      return Optional.empty();
+    }
+    var check = new WriteCheck(this, txn);
+    for (var operation : operations.get()) {
+      if (operation.hasRequestPut()) {
+        check.put(operation.getRequestPut());
+      } else if (operation.hasRequestDeleteRange()) {
+        check.delete(operation.getRequestDeleteRange());
+      }
+    }
+    return verdict(check.violations());
+  }
+
+  private Optional<String> verdict(List<Growth> violations) {
+    if (violations.isEmpty()) {
+      return Optional.empty();
+    }
+    var enforced = violations.stream().filter(growth -> !growth.isWarnOnly()).findFirst();
+    (enforced.isPresent() ? rejected : warned).incrementAndGet();
+    var reported = enforced.orElse(violations.getFirst());
+    if (reported.markLogged()) {
+      log.warn("{}{}", reported.message(), enforced.isPresent() ? "" : " (warn-only)");
+    }
+    return enforced.map(Growth::message);
+  }
+}
