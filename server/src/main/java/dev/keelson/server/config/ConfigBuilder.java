@@ -175,7 +175,8 @@ final class ConfigBuilder {
         // etcd's own default, 2^32 - 1, means no limit.
         (int)
             Math.min(typed.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xFFFF_FFFFL), Integer.MAX_VALUE),
-        typed.bytes(Flag.SNAPSHOT_SAVE_RATE_BYTES, 0, Long.MAX_VALUE));
+        typed.bytes(Flag.SNAPSHOT_SAVE_RATE_BYTES, 0, Long.MAX_VALUE),
+        typed.list(Flag.UI_MASK));
   }
 
   private ServerConfig.Connections connections() throws ConfigException {

@@ -241,6 +241,12 @@ public enum Flag {
       "false",
       "serve the web console at /ui/ on all listeners; if unset, it requires a loopback listener,"
           + " authentication or client certificates; an explicit 'false' disables it"),
+  UI_MASK(
+      Section.LIMITS,
+      "ui-mask",
+      "",
+      "key prefixes, separated by commas, whose values the console, history, diff and get --decode"
+          + " mask like Kubernetes Secrets"),
 
   CERT_FILE(
       Section.TLS,

@@ -175,13 +175,15 @@ public record ServerConfig(
    * @param quotaBackendBytes 0 to derive it from the disk's size, negative for no quota
    * @param maxConcurrentStreams HTTP/2 streams of one client connection
    * @param snapshotSaveBytesPerSecond read for all snapshots that clients save; 0 for no bound
+   * @param maskedPrefixes of the keys whose values the Inspect service returns only on request
    */
   public record Limits(
       long quotaBackendBytes,
       int maxRequestBytes,
       int maxTxnOps,
       int maxConcurrentStreams,
-      long snapshotSaveBytesPerSecond) {}
+      long snapshotSaveBytesPerSecond,
+      List<String> maskedPrefixes) {}
 
   /**
    * Listeners and connections.

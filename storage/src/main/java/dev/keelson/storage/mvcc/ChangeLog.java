@@ -25,17 +25,15 @@ public final class ChangeLog implements AutoCloseable {
 
   /** The next change; empty at the end. */
   public Optional<Change> next() {
-    if (!entries.next()) {
-      return Optional.empty();
-    }
-    byte[] entry = entries.key();
-    byte[] stored = entries.value();
+    return entries.next() ? Optional.of(decode(entries.key(), entries.value())) : Optional.empty();
+  }
+
+  static Change decode(byte[] entry, byte[] stored) {
     var revision = new Revision(KeyCodec.changeMain(entry), KeyCodec.changeSub(entry));
     var kv = ChangeCodec.keyValue(stored);
-    return Optional.of(
-        ChangeCodec.isDelete(stored)
-            ? new Change.Delete(revision, kv.key())
-            : new Change.Put(revision, kv));
+    return ChangeCodec.isDelete(stored)
+        ? new Change.Delete(revision, kv.key())
+        : new Change.Put(revision, kv);
   }
 
   @Override

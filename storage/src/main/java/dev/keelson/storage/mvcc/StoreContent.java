@@ -33,6 +33,11 @@ public final class StoreContent {
     return journal;
   }
 
+  /** Reads parts of the content in small steps. */
+  public StoreBrowser browser() {
+    return new StoreBrowser(reader, state);
+  }
+
   /** Takes changes as they are stored. */
   @FunctionalInterface
   public interface ChangeVisitor<E extends Exception> {

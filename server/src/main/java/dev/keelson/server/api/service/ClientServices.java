@@ -8,6 +8,7 @@ import dev.keelson.server.api.call.StreamMethod;
 import dev.keelson.server.api.call.UnaryHandler;
 import dev.keelson.server.api.call.UnaryMethod;
 import dev.keelson.server.api.inspect.InspectCalls;
+import dev.keelson.server.api.inspect.InspectService;
 import dev.keelson.server.backup.ReadRate;
 import dev.keelson.server.config.ServerConfig;
 import io.grpc.MethodDescriptor;
@@ -42,7 +43,7 @@ public final class ClientServices implements AutoCloseable {
     this.inspect =
         new InspectCalls(reads, member.views(), headers::at, member.clock(), member.failure());
     var byName = new LinkedHashMap<String, ApiMethod<?, ?>>();
-    Stream.concat(services(member, limits, admission, headers, reads), inspectServices())
+    Stream.concat(services(member, limits, admission, headers, reads), inspectServices(limits))
         .flatMap(List::stream)
         .forEach(method -> byName.put(method.name(), method));
     new ReflectionService(byName.values())
@@ -52,8 +53,8 @@ public final class ClientServices implements AutoCloseable {
   }
 
   /** The classes that declare methods of the Inspect service. */
-  private Stream<List<ApiMethod<?, ?>>> inspectServices() {
-    return Stream.of();
+  private Stream<List<ApiMethod<?, ?>>> inspectServices(ServerConfig.Limits limits) {
+    return Stream.of(new InspectService(inspect, limits.maskedPrefixes()).methods());
   }
 
   private static Stream<List<ApiMethod<?, ?>>> services(

@@ -45,7 +45,27 @@ public final class ValueDecoder {
     return candidate && decode(key, value, false).masked();
   }
 
+  /** How a value is shown. JSON and YAML apply only to structured values. */
+  public enum Syntax {
+    AUTO,
+    JSON,
+    YAML,
+    HEX
+  }
+
   public DecodedValue decode(ByteString key, ByteString value, boolean reveal) {
+    return decode(key, value, reveal, Syntax.AUTO);
+  }
+
+  /** A masked value is never shown as hex. */
+  public DecodedValue decode(ByteString key, ByteString value, boolean reveal, Syntax syntax) {
+    var decoded = asText(key, value, reveal, syntax);
+    return syntax == Syntax.HEX && !decoded.masked()
+        ? hex(decoded.format(), decoded.description(), value, "")
+        : decoded;
+  }
+
+  private DecodedValue asText(ByteString key, ByteString value, boolean reveal, Syntax syntax) {
     if (!reveal && isUnder(key, maskedPrefixes)) {
       return hidden("The values under this prefix are masked.");
     }
@@ -63,7 +83,7 @@ public final class ValueDecoder {
       if (format != Format.BINARY) {
         var tree = parse(format, value);
         if (reveal || isSecret(tree) || !isUnder(key, SECRET_PREFIXES)) {
-          return structured(format, tree, !reveal && isSecret(tree));
+          return structured(format, tree, !reveal && isSecret(tree), syntax);
         }
       }
     } catch (UndecodableException e) {
@@ -99,13 +119,14 @@ public final class ValueDecoder {
     };
   }
 
-  private static DecodedValue structured(Format format, JsonElement tree, boolean mask)
-      throws UndecodableException {
+  private static DecodedValue structured(
+      Format format, JsonElement tree, boolean mask, Syntax syntax) throws UndecodableException {
     boolean protobuf = format == Format.KUBERNETES_PROTOBUF;
     String apiVersion = string(tree, "apiVersion");
     String kind = string(tree, "kind");
     if (!protobuf && (apiVersion.isEmpty() || kind.isEmpty())) {
-      return new DecodedValue(format, format.name(), Rendering.json(tree), false, "");
+      String text = syntax == Syntax.YAML ? Rendering.yaml(tree) : Rendering.json(tree);
+      return new DecodedValue(format, format.name(), text, false, "");
     }
     var metadata = child(tree, "metadata");
     if (mask) {
@@ -118,7 +139,8 @@ public final class ValueDecoder {
       note = "managedFields is omitted, as in kubectl.";
     }
     String description = "%s %s (%s)".formatted(apiVersion, kind, protobuf ? "protobuf" : format);
-    return new DecodedValue(format, description, Rendering.yaml(tree), mask, note);
+    String text = syntax == Syntax.JSON ? Rendering.json(tree) : Rendering.yaml(tree);
+    return new DecodedValue(format, description, text, mask, note);
   }
 
   private static boolean isSecret(JsonElement tree) {
@@ -144,9 +166,14 @@ public final class ValueDecoder {
         return new DecodedValue(Format.TEXT, "text", text, false, note.strip());
       }
     }
+    return hex(Format.BINARY, "binary", value, note);
+  }
+
+  private static DecodedValue hex(
+      Format format, String description, ByteString value, String note) {
     String cut = value.size() > MAX_HEX_BYTES ? "Only the first 256 KiB are shown." : "";
     String dump = Rendering.hex(head(value, MAX_HEX_BYTES));
-    return new DecodedValue(Format.BINARY, "binary", dump, false, (note + cut).strip());
+    return new DecodedValue(format, description, dump, false, (note + cut).strip());
   }
 
   private static DecodedValue hidden(String note) {

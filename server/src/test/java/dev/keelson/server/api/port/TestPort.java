@@ -117,7 +117,8 @@ public final class TestPort implements AutoCloseable {
             security,
             1,
             2,
-            new ServerConfig.Limits(2L << 30, MAX_REQUEST_BYTES, 128, Integer.MAX_VALUE, 0),
+            new ServerConfig.Limits(
+                2L << 30, MAX_REQUEST_BYTES, 128, Integer.MAX_VALUE, 0, List.of()),
             connections,
             Long.MAX_VALUE,
             budget,

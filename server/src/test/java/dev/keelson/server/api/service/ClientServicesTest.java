@@ -8,7 +8,9 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
+import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.migration.MigrationGrpc;
+import dev.keelson.api.quota.QuotaGrpc;
 import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3lockpb.LockGrpc;
 import dev.keelson.server.api.call.ApiMethod;
@@ -36,9 +38,7 @@ class ClientServicesTest {
 
   private static Collection<ApiMethod<?, ?>> declared() {
     try (var port = TestPort.start()) {
-      return port.services().methods().stream()
-          .filter(method -> !method.name().startsWith("keelson.inspect."))
-          .toList();
+      return port.services().methods();
     }
   }
 
@@ -52,7 +52,12 @@ class ClientServicesTest {
   /** And with it the right that it takes: without one it could not be declared. */
   @Test
   void everyMethodOfTheApiIsDeclaredAndNothingElse() {
-    var own = Stream.of(HealthGrpc.getServiceDescriptor(), MigrationGrpc.getServiceDescriptor());
+    var own =
+        Stream.of(
+            HealthGrpc.getServiceDescriptor(),
+            MigrationGrpc.getServiceDescriptor(),
+            InspectGrpc.getServiceDescriptor(),
+            QuotaGrpc.getServiceDescriptor());
     var api = Stream.concat(ETCD.stream(), own);
 
     var untyped =
@@ -69,7 +74,9 @@ class ClientServicesTest {
   @Test
   @Tag("GW1")
   void everyMethodOfEtcdHasAPathButRangeStream() {
-    var withPath = declared().stream().filter(method -> !method.paths().isEmpty());
+    var withPath =
+        declared().stream()
+            .filter(method -> !method.paths().isEmpty() && !method.name().startsWith("keelson."));
 
     assertThat(withPath.map(ApiMethod::name))
         .containsExactlyInAnyOrderElementsOf(

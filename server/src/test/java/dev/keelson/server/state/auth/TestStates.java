@@ -23,6 +23,15 @@ public final class TestStates {
     return new AuthState(true, version, version, byName, new TreeMap<>(Names.ORDER));
   }
 
+  /** The session of a user that has these permissions. */
+  public static AuthSession sessionWith(List<Permission> permissions) {
+    var users = new TreeMap<String, User>(Names.ORDER);
+    var roles = new TreeMap<String, Role>(Names.ORDER);
+    users.put("user", new User("user", "", true, List.of("role")));
+    roles.put("role", new Role("role", permissions));
+    return new AuthSession(new AuthState(true, 1, 1, users, roles), new Caller.User("user", 1));
+  }
+
   /** Authentication is enabled, and each of these users may read the key of its name. */
   public static AuthState whereEachReadsItsKey(long version, String... names) {
     var users = new TreeMap<String, User>(Names.ORDER);

@@ -14,6 +14,14 @@ public interface EngineReader {
    */
   EngineIterator iterate(Family family, byte[] from, byte[] to);
 
+  /**
+   * As {@link #iterate}, but a move that crosses thousands of deleted entries returns false early.
+   * See {@link EngineIterator#stoppedAt}.
+   */
+  default EngineIterator iterateInSteps(Family family, byte[] from, byte[] to) {
+    return iterate(family, from, to);
+  }
+
   /** As {@link #iterate}, for a large scan: it does not displace cached data. */
   default EngineIterator scan(Family family, byte[] from, byte[] to) {
     return iterate(family, from, to);

@@ -1,10 +1,12 @@
 package dev.keelson.storage.mvcc.engine;
 
 import java.util.Arrays;
+import java.util.Optional;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
+import org.rocksdb.Status;
 
 /** A RocksDB iterator with its bounds. */
 final class RocksCursor implements EngineIterator {
@@ -20,6 +22,7 @@ final class RocksCursor implements EngineIterator {
   private final byte[] scratch = new byte[128];
 
   private boolean started;
+  private boolean stopped;
 
   RocksCursor(RocksEngine engine, Family family, ReadOptions base, byte[] from, byte[] to) {
     this.engine = engine;
@@ -52,12 +55,29 @@ final class RocksCursor implements EngineIterator {
     if (iterator.isValid()) {
       return true;
     }
+    stopped = false;
     try {
       iterator.status();
       return false;
     } catch (RocksDBException e) {
-      throw engine.failure("scan", e);
+      stopped =
+          options.maxSkippableInternalKeys() > 0
+              && e.getStatus() != null
+              && e.getStatus().getCode() == Status.Code.Incomplete;
+      if (!stopped) {
+        throw engine.failure("scan", e);
+      }
+      return false;
     }
+  }
+
+  /**
+   * RocksDB documents this position as the property rocksdb.iterator.internal-key, which its Java
+   * API lacks. The key of the iterator is the same field. KeyCursorTest checks that.
+   */
+  @Override
+  public Optional<byte[]> stoppedAt() {
+    return stopped ? Optional.of(key()) : Optional.empty();
   }
 
   @Override

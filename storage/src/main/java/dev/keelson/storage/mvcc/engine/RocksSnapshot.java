@@ -6,6 +6,9 @@ import org.rocksdb.Snapshot;
 
 /** A snapshot with its read options, shared by all its readers. */
 final class RocksSnapshot implements EngineSnapshot {
+  /** Tombstones that one step may cross, which takes about a millisecond. */
+  private static final long MAX_SKIPPED = 4_000;
+
   private final RocksEngine engine;
   private final Snapshot snapshot;
   private final ReadOptions options;
@@ -25,6 +28,13 @@ final class RocksSnapshot implements EngineSnapshot {
   @Override
   public EngineIterator iterate(Family family, byte[] from, byte[] to) {
     return new RocksCursor(engine, family, options, from, to);
+  }
+
+  @Override
+  public EngineIterator iterateInSteps(Family family, byte[] from, byte[] to) {
+    try (var limited = new ReadOptions(options).setMaxSkippableInternalKeys(MAX_SKIPPED)) {
+      return new RocksCursor(engine, family, limited, from, to);
+    }
   }
 
   @Override
