@@ -59,6 +59,7 @@ enum Load {
   QUORUM_LOST("two members lose their disks"),
   DISK_FULL("the leader runs out of space"),
   UNPAGED_RANGE("one range of all keys"),
+  FLOODS("a light client during floods"),
   SNAPSHOTS("snapshot save and restore"),
   SNAPSHOTS_PACED("snapshots limited to 50 MB/s"),
   COMMANDS("client commands"),

@@ -52,6 +52,7 @@ final class Scenarios {
         case QUORUM_LOST -> outages.loseQuorum();
         case DISK_FULL -> outages.runOutOfSpace();
         case UNPAGED_RANGE -> new UnpagedRange(run).measure();
+        case FLOODS -> new Floods(run, plan.seconds()).measure();
         case SNAPSHOTS -> snapshots("snapshot");
         case SNAPSHOTS_PACED -> snapshots("paced snapshot", "--snapshot-save-rate-bytes=50000000");
         case COMMANDS -> commands();
