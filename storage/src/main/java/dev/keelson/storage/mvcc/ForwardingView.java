@@ -39,6 +39,11 @@ public abstract class ForwardingView implements ReadView {
   }
 
   @Override
+  public void observeScans(Runnable observer) {
+    view.observeScans(observer);
+  }
+
+  @Override
   public boolean isReplaced() {
     return view.isReplaced();
   }

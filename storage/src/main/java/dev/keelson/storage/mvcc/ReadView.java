@@ -44,6 +44,12 @@ public interface ReadView extends AutoCloseable {
    */
   RangeScan scan(RangeQuery query, RangeScan.Limits limits);
 
+  /**
+   * From now on, runs the observer for each key that a read of several keys passes, whether or not
+   * it returns the key. An exception from the observer ends the read.
+   */
+  default void observeScans(Runnable observer) {}
+
   /** Whether a snapshot has replaced the store, which stays open for this view. Thread-safe. */
   default boolean isReplaced() {
     return false;

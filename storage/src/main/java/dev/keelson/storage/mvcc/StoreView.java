@@ -17,6 +17,7 @@ public final class StoreView implements ReadView {
   private final OperationCounts operations;
   private final PageCounts pageCounts;
   private final StateJournal journal;
+  private Runnable observer = () -> {};
   private boolean closed;
 
   /** Takes over one use of the published state. */
@@ -120,7 +121,7 @@ public final class StoreView implements ReadView {
   public void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn) {
     operations.ranged(1);
     if (!ScanBounds.isEmpty(range)) {
-      try (var visibleKeys = new LatestVisibleKeys(reader(), cache, range)) {
+      try (var visibleKeys = visibleKeys(range, true, revision())) {
         RangeReader.walk(visibleKeys, withValues, goOn);
       }
     }
@@ -175,9 +176,16 @@ public final class StoreView implements ReadView {
   }
 
   private VisibleKeys visibleKeys(KeyRange range, boolean latest, long revision) {
-    return latest
-        ? new LatestVisibleKeys(reader(), cache, range)
-        : new VisibleKeysAtRevision(reader(), cache, range, revision);
+    return new ObservedKeys(
+        latest
+            ? new LatestVisibleKeys(reader(), cache, range)
+            : new VisibleKeysAtRevision(reader(), cache, range, revision),
+        observer);
+  }
+
+  @Override
+  public void observeScans(Runnable newObserver) {
+    observer = newObserver;
   }
 
   @Override

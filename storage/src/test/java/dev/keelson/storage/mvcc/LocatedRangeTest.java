@@ -50,6 +50,26 @@ class LocatedRangeTest {
   }
 
   @Test
+  void everyKindOfScanReportsTheKeysThatItPasses() {
+    var store = store(0);
+    var random = new SplittableRandom(seed);
+    IntStream.range(0, 100).forEach(_ -> change(store, random));
+    var scanned = new AtomicLong();
+    try (var view = store.openView()) {
+      view.observeScans(scanned::incrementAndGet);
+      var count = ALL.withProjection(RangeQuery.Projection.COUNT_ONLY);
+      long keys = ((RangeOutcome.Found) view.range(count)).count();
+      assertThat(scanned.getAndSet(0)).isEqualTo(keys);
+
+      view.locate(ALL, ReadMemory.UNBOUNDED);
+      view.page(ALL, Long.MAX_VALUE);
+      view.walk(ALL.range(), false, _ -> true);
+      view.scan(ALL, new RangeScan.Limits(Long.MAX_VALUE, Long.MAX_VALUE, ReadMemory.UNBOUNDED));
+      assertThat(scanned.get()).isEqualTo(4 * keys);
+    }
+  }
+
+  @Test
   void valuesAreWholeWhileTheCacheIsOverwritten() {
     var store = store(8 << 10);
     var writer =

@@ -1,8 +1,11 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.server.api.fair.Flow;
+import dev.keelson.server.api.fair.WriteQueue;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The client memory budget (MEM-bound, OV-shed). Each connection charges everything that it holds
@@ -51,6 +54,8 @@ public final class Admission {
 
   /** Whether a response found no room since the last tick. */
   private volatile boolean outboundWanted;
+
+  private volatile @Nullable WriteQueue writes;
 
   public Admission(CallBudget budget) {
     this.budget = budget;
@@ -156,6 +161,24 @@ public final class Admission {
       return false;
     }
     return true;
+  }
+
+  /** Whether requests in progress take half of their share. */
+  public boolean isHalfFull() {
+    long load = inbound.get();
+    return load >>> BYTE_BITS > budget.maxCalls() / 2
+        || (load & BYTE_MASK) > budget.maxInboundBytes() / 2;
+  }
+
+  /** Names the queue that knows which flows fill the share of requests. */
+  public void writesWaitIn(WriteQueue queue) {
+    writes = queue;
+  }
+
+  /** Whether a request may use the reserve although its connection is busy. */
+  boolean isLight(Flow flow, long requestBytes) {
+    var queue = writes;
+    return queue != null && queue.isLight(flow, requestBytes);
   }
 
   void releaseCall(long requestBytes) {

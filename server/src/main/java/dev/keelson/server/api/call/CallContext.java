@@ -1,14 +1,16 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** A call under way, as its handler sees it. Thread-safe. */
-public interface CallContext {
+public interface CallContext extends Flow.Source {
   /** How much a read may look at. */
   enum Extent {
     /** A few keys by name: read at once, on the connection's thread. */
@@ -70,6 +72,17 @@ public interface CallContext {
   /** As {@link #resume}, some time later. */
   void resumeAfter(long millis, Runnable work);
 
+  /** As {@link #resumeAfter}, for work that refers to the request. */
+  default void delay(long millis, Runnable work) {
+    resumeAfter(millis, work);
+  }
+
+  /**
+   * From now on, reports what the call's reads cost: the bytes that it sends, and some more for
+   * each key that it scans.
+   */
+  default void chargeReadsTo(LongConsumer bytes) {}
+
   /**
    * Runs once the call has ended, however it did, on its connection's thread; at once if it has.
    * For a handler that waits indefinitely and must take something back. Called on that thread, at
@@ -87,7 +100,8 @@ public interface CallContext {
    * Reads the newest state, on a thread that fits. Does nothing for a cancelled call; where reads
    * have piled up, ends it with "too many requests".
    *
-   * @param read uses the view only until it returns
+   * @param read uses the view only until it returns. For a {@link Extent#RANGE}, it may be
+   *     interrupted by an exception from the view and run again.
    */
   void read(Extent extent, Consumer<ReadView> read);
 
@@ -110,6 +124,11 @@ public interface CallContext {
   /** The origin of the call. Costs a field read while authentication is off. */
   default Client client() {
     return Client.LOCAL;
+  }
+
+  @Override
+  default Flow flow() {
+    return Flow.NONE;
   }
 
   /** The caller's token was verified, which {@link #client} therefore need not repeat. */

@@ -1,6 +1,7 @@
 package dev.keelson.server.api.call;
 
 import dev.keelson.machine.time.Clock;
+import dev.keelson.server.api.fair.RateMeasures;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -13,6 +14,8 @@ public final class CallMeasures {
       new ConcurrentSkipListMap<>();
   private final LongAdder receivedBytes = new LongAdder();
   private final LongAdder sentBytes = new LongAdder();
+
+  private final RateMeasures rates = new RateMeasures();
 
   private final Optional<Clock> clock;
   private volatile IntSupplier waiting = () -> 0;
@@ -54,6 +57,10 @@ public final class CallMeasures {
   /** Empty until the port is open. */
   public Optional<Admission> budget() {
     return budget;
+  }
+
+  public RateMeasures rates() {
+    return rates;
   }
 
   void received(int bytes) {

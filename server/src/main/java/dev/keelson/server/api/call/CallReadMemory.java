@@ -36,6 +36,9 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
   @Override
   public void take(long bytes) {
     used += bytes;
+    if (used <= ClientAccount.SMALL_BYTES) {
+      return; // like a point read, it is charged when it is sent
+    }
     while (used > admitted) {
       long wanted = admitted + STEP_BYTES;
       if (wanted > admission.maxOutboundBytes()) {

@@ -7,6 +7,7 @@ import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,9 @@ final class CallReads {
   private final ClientAccount account;
 
   private boolean readsPoints;
+
+  /** Set before the first read is handed to a thread. */
+  private LongConsumer cost = _ -> {};
 
   /** The memory of the latest range read, which its response takes over. */
   private volatile @Nullable CallReadMemory reading;
@@ -37,6 +41,14 @@ final class CallReads {
   /** Whether the call reads a few keys, whose values are charged only once they are sent. */
   boolean readsPoints() {
     return readsPoints;
+  }
+
+  void chargeTo(LongConsumer bytes) {
+    cost = bytes;
+  }
+
+  void charge(long bytes) {
+    cost.accept(bytes);
   }
 
   /** The response takes over the memory of the read. */
@@ -115,7 +127,7 @@ final class CallReads {
 
   private void stream(AnswerSource.Opener opener) {
     if (!call.isOver()) {
-      streamed = new StreamedAnswer(opener, call.parts(), environment, lane, account);
+      streamed = new StreamedAnswer(opener, call.parts(), environment, lane, account, call.flow());
       streamed.start();
     }
   }
@@ -160,7 +172,9 @@ final class CallReads {
               }
             });
     call.retainRequest();
-    if (!call.hasAnswerMemory() || !environment.readPool().offer(extent, bounded)) {
+    // A range may turn out to be small, and then needs no share of the memory for responses.
+    boolean mayTry = (extent == Extent.RANGE && reading == null) || call.hasAnswerMemory();
+    if (!mayTry || !environment.readPool().offer(extent, call, bounded)) {
       call.releaseRequest();
       refused.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
@@ -180,6 +194,11 @@ final class CallReads {
         read.accept(view);
       }
       call.releaseRequest(); // after an exception, failed() does
+    }
+
+    @Override
+    public void scanned(long bytes) {
+      charge(bytes);
     }
 
     @Override

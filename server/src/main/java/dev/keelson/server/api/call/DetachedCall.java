@@ -1,6 +1,7 @@
 package dev.keelson.server.api.call;
 
 import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
@@ -26,6 +27,17 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext 
           if (!call.isOver()) {
             call.run(work);
           }
+        });
+  }
+
+  @Override
+  public void delay(long millis, Runnable work) {
+    call.retainRequest();
+    lane.schedule(
+        millis,
+        () -> {
+          call.run(work);
+          call.releaseRequest();
         });
   }
 
@@ -62,6 +74,11 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext 
   @Override
   public Client client() {
     return call.client();
+  }
+
+  @Override
+  public Flow flow() {
+    return call.flow();
   }
 
   @Override

@@ -1,7 +1,10 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.machine.time.SystemClock;
 import dev.keelson.machine.work.LowPriority;
 import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.RangeThreads.Length;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.storage.mvcc.ReadView;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.List;
@@ -11,6 +14,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -30,13 +34,21 @@ public final class ReadPool implements AutoCloseable {
   private final ThreadPoolExecutor threads;
   private final ThreadPoolExecutor everything;
   private final ThreadPoolExecutor copies;
+  private final RangeThreads ranges;
   private final Supplier<ReadView> views;
 
+  /**
+   * Threads start on first use.
+   *
+   * @param threadCount for long range reads; there is one more, for short ones
+   */
   public ReadPool(
       int threadCount, int maxQueued, Supplier<ReadView> views, UncaughtExceptionHandler bugs) {
     this.views = views;
     var named = Thread.ofPlatform().daemon().uncaughtExceptionHandler(bugs);
-    this.threads = threads(threadCount, maxQueued, named.name("keelson-read-", 1).factory());
+    this.threads =
+        threads(threadCount + 1, threadCount + 1, named.name("keelson-read-", 1).factory());
+    this.ranges = new RangeThreads(threads, threadCount, maxQueued, new SystemClock());
     this.everything = threads(1, MAX_QUEUED_OF_EVERYTHING, named.name("keelson-hash").factory());
     this.copies =
         new ThreadPoolExecutor(
@@ -62,19 +74,34 @@ public final class ReadPool implements AutoCloseable {
    * Runs a read where those of its extent are done; false if too many wait already, or the pool is
    * closed.
    */
-  boolean offer(Extent extent, ViewRead read) {
-    var pool =
-        switch (extent) {
-          case POINT, RANGE -> threads;
-          case EVERYTHING -> everything;
-          case COPY -> copies;
-        };
-    return offer(pool, () -> ViewRead.runAll(List.of(read), views));
+  boolean offer(Extent extent, Flow.Source call, ViewRead read) {
+    return switch (extent) {
+      case POINT, RANGE -> offer(call.flow(), Length.UNKNOWN, turn -> run(read, turn));
+      case EVERYTHING -> offer(everything, () -> ViewRead.runAll(List.of(read), views));
+      case COPY -> offer(copies, () -> ViewRead.runAll(List.of(read), views));
+    };
   }
 
   /** Runs one step of a read that keeps its own view; false as above. */
-  boolean offer(Runnable step) {
-    return offer(threads, step);
+  boolean offer(Flow flow, Length length, Consumer<ReadTurn> step) {
+    return ranges.offer(flow, length, step);
+  }
+
+  private void run(ViewRead read, ReadTurn turn) {
+    try (var view = views.get()) {
+      view.observeScans(turn::keyScanned);
+      read.run(new BoundedView(view, turn));
+      read.scanned(turn.scanBytes());
+    } catch (ReadTurn.PostponedException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      read.failed(e);
+    }
+  }
+
+  /** The number of range reads that wait for a thread. */
+  public int queued() {
+    return ranges.queued();
   }
 
   /** A view for a read in several steps, which closes it. */
@@ -94,6 +121,7 @@ public final class ReadPool implements AutoCloseable {
   /** Ends the reads under way, so that the store may be closed after. */
   @Override
   public void close() {
+    ranges.close();
     var pools = List.of(threads, everything, copies);
     pools.forEach(ThreadPoolExecutor::shutdownNow);
     try {

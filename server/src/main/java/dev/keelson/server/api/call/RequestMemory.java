@@ -33,6 +33,13 @@ final class RequestMemory {
     return inShare && holding.set(CALL_BYTES + bytes);
   }
 
+  /** After {@link #admit} has failed, tries the reserve for light clients. */
+  synchronized boolean admitLight() {
+    leaveShare();
+    inShare = account.admission().admitCall(bytes, true);
+    return inShare && holding.set(CALL_BYTES + bytes);
+  }
+
   /**
    * The call may wait indefinitely, for a lock or a password check. It leaves the share of
    * requests, where it would keep the requests of other clients out, but still counts in the total.

@@ -1,10 +1,12 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ServiceBinder.StreamCalls;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
@@ -18,6 +20,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,6 +61,12 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   private boolean headersSent;
   private boolean closed;
   private volatile boolean ended;
+
+  /** The request that determines the flow of the reads. */
+  private volatile Object subject = "";
+
+  /** Set before the first read is handed to a thread. */
+  private @Nullable LongConsumer readCost;
 
   /** Set on first use; threads that race compute equal values. */
   private @Nullable Client client;
@@ -162,7 +171,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     long size = REQUEST_BYTES + bytes.length + objectBytes;
     requestSizes.add(size);
     if (requests.add(size)) {
-      receiver.message(method.reader().parse(bytes));
+      var request = method.reader().parse(bytes);
+      subject = request instanceof RangeRequest ? request : subject;
+      receiver.message(request);
     } else {
       close(environment.admission().exhausted());
     }
@@ -230,9 +241,18 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   @Override
   public <T> void read(
       Extent extent, Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
-    if (!environment.readPool().offer(extent, new StreamRead<>(read, then, failed))) {
+    if (!environment.readPool().offer(extent, this::flow, new StreamRead<>(read, then, failed))) {
       execute(() -> failed.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS));
     }
+  }
+
+  @Override
+  public void chargeReadsTo(LongConsumer bytes) {
+    readCost = bytes;
+  }
+
+  private Flow flow() {
+    return Flow.of(client(), subject, account);
   }
 
   @Override
@@ -265,6 +285,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
       call.sendHeaders(new Metadata());
     }
     method.measures().messageSent(message);
+    if (readCost != null) {
+      readCost.accept(EncodedAnswer.sizeOf(message));
+    }
     call.sendMessage(message);
   }
 
@@ -369,6 +392,13 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
       if (!ended && !account.isClosed()) {
         var found = read.apply(view);
         execute(() -> then.accept(found));
+      }
+    }
+
+    @Override
+    public void scanned(long bytes) {
+      if (readCost != null) {
+        readCost.accept(bytes);
       }
     }
 

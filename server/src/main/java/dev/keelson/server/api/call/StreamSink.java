@@ -7,6 +7,7 @@ import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 
 /**
  * Where the answers of one streaming call go. All methods but {@link #execute} are for the
@@ -70,6 +71,9 @@ public interface StreamSink<R> {
   default <T> void read(Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
     read(Extent.RANGE, read, then, failed);
   }
+
+  /** See {@link CallContext#chargeReadsTo}. */
+  default void chargeReadsTo(LongConsumer bytes) {}
 
   /** What the client is known by. */
   Credentials credentials();

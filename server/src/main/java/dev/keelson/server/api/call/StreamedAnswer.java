@@ -1,7 +1,11 @@
 package dev.keelson.server.api.call;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.server.api.call.RangeThreads.Length;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
@@ -38,6 +42,7 @@ final class StreamedAnswer {
   private final ClientAccount account;
   private final StreamingLimits limits;
   private final Reader reader;
+  private final Flow flow;
   private long patienceMillis;
   private boolean waitsForClient;
   private int stalledChecks;
@@ -51,6 +56,9 @@ final class StreamedAnswer {
     /** Sends a part, and ends the call after the last one. */
     void send(AnswerPart part);
 
+    /** See {@link ReadTurn#scanBytes}. Thread-safe. */
+    void scanned(long bytes);
+
     void close(Status status);
 
     /** Thread-safe. */
@@ -62,7 +70,9 @@ final class StreamedAnswer {
       Target target,
       CallEnvironment environment,
       CallLane lane,
-      ClientAccount account) {
+      ClientAccount account,
+      Flow flow) {
+    this.flow = flow;
     this.target = target;
     this.environment = environment;
     this.lane = lane;
@@ -93,7 +103,7 @@ final class StreamedAnswer {
   }
 
   private void readNext() {
-    if (!closed && !environment.readPool().offer(reader::read)) {
+    if (!closed && !environment.readPool().offer(flow, reader.nextLength, reader::read)) {
       lane.schedule(Admission.ROOM_LOOK_MILLIS, this::readNext);
     }
   }
@@ -161,6 +171,10 @@ final class StreamedAnswer {
     private volatile @Nullable ReadView view;
     private @Nullable AnswerSource source;
     private boolean begun;
+
+    /** The first step measures the whole range. Later ones are short unless they sort or filter. */
+    private volatile Length nextLength = Length.LONG;
+
     private long usedBytes;
     private long reservedBytes;
 
@@ -171,14 +185,18 @@ final class StreamedAnswer {
       this.opener = opener;
     }
 
-    void read() {
+    void read(ReadTurn turn) {
       if (!enter()) {
         return;
       }
       Runnable next = StreamedAnswer.this::close;
       try {
-        var part = nextPart();
+        var part = nextPart(turn);
+        target.scanned(turn.scanBytes());
         if (part.isPresent()) {
+          if (!begun || turn.wasLong()) {
+            nextLength = begun ? Length.LONG : Length.SHORT;
+          }
           begun = true;
           next = () -> send(part.get());
         }
@@ -196,11 +214,14 @@ final class StreamedAnswer {
       lane.execute(next);
     }
 
-    private Optional<AnswerPart> nextPart() {
-      if (source == null) {
+    private Optional<AnswerPart> nextPart(ReadTurn turn) {
+      if (source != null) {
+        requireNonNull(view).observeScans(turn::keyScanned);
+      } else {
         take(limits.partBytes()); // the encoded part
         var opened = environment.readPool().openView();
         view = opened;
+        opened.observeScans(turn::keyScanned);
         long sortBytes = account.admission().maxOutboundBytes() / SORT_FRACTION;
         source =
             opener.open(new AnswerSource.Resources(opened, this, sortBytes, limits)).orElse(null);

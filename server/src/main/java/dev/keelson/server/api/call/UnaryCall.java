@@ -4,6 +4,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ServiceBinder.UnaryCalls;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.Client;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,9 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     implements CallContext, Answer<R> {
   /** What a stored value is assumed to take while its size is not known. */
   private static final int LARGE_VALUE_BYTES = 2 << 20;
+
+  /** A larger request that finds no memory is rejected without being parsed. */
+  private static final int MAX_LIGHT_BYTES = 256 << 10;
 
   private static final byte[] NO_MESSAGE = {};
 
@@ -141,11 +146,23 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
         fail(EtcdError.REQUEST_TOO_LARGE);
       } else if (requestMemory.admit(bytes.length + objectBytes)) {
         start(all.reader().parse(bytes));
+      } else if (bytes.length + objectBytes <= MAX_LIGHT_BYTES) {
+        startIfLight(all.reader().parse(bytes), bytes.length + objectBytes);
       } else {
         refuseForMemory();
       }
     } catch (IOException e) {
       failUnreadable();
+    }
+  }
+
+  /** A connection that floods one prefix may also carry the requests for others. */
+  private void startIfLight(Q request, long requestBytes) {
+    asked = request;
+    if (environment.admission().isLight(flow(), requestBytes) && requestMemory.admitLight()) {
+      start(request);
+    } else {
+      refuseForMemory();
     }
   }
 
@@ -239,6 +256,16 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   @Override
+  public void delay(long millis, Runnable work) {
+    detached().delay(millis, () -> runUnlessCancelled(work));
+  }
+
+  @Override
+  public void chargeReadsTo(LongConsumer bytes) {
+    reads.chargeTo(bytes);
+  }
+
+  @Override
   public void whenOver(Runnable work) {
     if (over) {
       work.run();
@@ -271,6 +298,11 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       client = known;
     }
     return known;
+  }
+
+  @Override
+  public Flow flow() {
+    return Flow.of(client(), asked, account);
   }
 
   @Override
@@ -323,6 +355,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       return;
     }
     reads.releaseMemory();
+    reads.charge(size);
     if ((large && !holdResult(size)) || !settle(Status.Code.OK)) {
       return;
     }
@@ -411,10 +444,16 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
         call.sendHeaders(new Metadata());
       }
       all.measures().messageSent(part);
+      reads.charge(part.size());
       ((ServerCall<InputStream, Object>) call).sendMessage(part);
       if (part.isLast()) {
         close(Status.OK);
       }
+    }
+
+    @Override
+    public void scanned(long bytes) {
+      reads.charge(bytes);
     }
 
     @Override

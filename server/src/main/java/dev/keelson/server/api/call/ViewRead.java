@@ -4,9 +4,15 @@ import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** A read that a call waits for. Exactly one of its methods is called, once. */
+/**
+ * A read that a call waits for. It ends when {@link #run} returns or {@link #failed} is called. A
+ * range read may be interrupted by an exception from its view and run again.
+ */
 interface ViewRead {
   void run(ReadView view);
+
+  /** After {@link #run} on a read thread: see {@link ReadTurn#scanBytes}. */
+  default void scanned(long bytes) {}
 
   /** The store could not be read. */
   void failed(RuntimeException cause);

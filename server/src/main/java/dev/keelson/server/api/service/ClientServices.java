@@ -7,6 +7,8 @@ import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.call.StreamMethod;
 import dev.keelson.server.api.call.UnaryHandler;
 import dev.keelson.server.api.call.UnaryMethod;
+import dev.keelson.server.api.fair.RateLimits;
+import dev.keelson.server.api.fair.WriteQueue;
 import dev.keelson.server.api.inspect.InspectCalls;
 import dev.keelson.server.api.inspect.InspectService;
 import dev.keelson.server.backup.ReadRate;
@@ -68,7 +70,13 @@ public final class ClientServices implements AutoCloseable {
     var auth = member.auth();
     var space = new OutOfSpace(member.quota());
     var limit = new RequestLimit(limits.maxRequestBytes());
-    var proposals = new Proposals(replica, access, limit, member.alarms(), space);
+    var writes = new WriteQueue(replica, member.clock());
+    admission.writesWaitIn(writes);
+    var rates =
+        new RateGate(
+            new RateLimits(member.quotas(), member.clock(), member.monitoring().calls().rates()),
+            admission);
+    var proposals = new Proposals(replica, writes, rates, access, limit, member.alarms(), space);
     var kv =
         new KvService(
             proposals,
@@ -78,7 +86,7 @@ public final class ClientServices implements AutoCloseable {
             member.compaction(),
             headers,
             new TxnValidator(limits.maxTxnOps()),
-            new RangeStream(replica, headers, access, admission));
+            new RangeStream(replica, headers, access, admission, rates));
     var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
     var sessions = new SessionLeases(leases);
     var queues = member.leases().watch();

@@ -145,8 +145,7 @@ final class KvService {
     }
     var extent = request.getRangeEnd().isEmpty() ? Extent.POINT : Extent.RANGE;
     read(
-        request.getSerializable(),
-        extent,
+        new ReadRequest(request, request.getSerializable(), extent),
         session -> mayRead(request, session),
         call,
         answer,
@@ -173,14 +172,16 @@ final class KvService {
     }
   }
 
+  /** A range or a read-only transaction. */
+  private record ReadRequest(Object message, boolean serializable, Extent extent) {}
+
   /**
    * R16, R17; P4: the caller's rights are checked last.
    *
    * @param streamed makes the response instead of {@code read} if it is large
    */
   private void read(
-      boolean serializable,
-      Extent extent,
+      ReadRequest request,
       Function<AuthSession, Optional<EtcdError>> check,
       CallContext call,
       Answer<?> answer,
@@ -192,14 +193,22 @@ final class KvService {
                 check,
                 call,
                 answer,
-                guard -> {
-                  if (streamed.isPresent()) {
-                    call.readOrStream(extent, guard.of(read), guard.ofSource(streamed.get()));
-                  } else {
-                    call.read(extent, guard.of(read));
-                  }
-                });
-    if (serializable) {
+                guard ->
+                    proposals
+                        .rates()
+                        .read(
+                            request.message,
+                            call,
+                            answer,
+                            () -> {
+                              if (streamed.isPresent()) {
+                                call.readOrStream(
+                                    request.extent, guard.of(read), guard.ofSource(streamed.get()));
+                              } else {
+                                call.read(request.extent, guard.of(read));
+                              }
+                            }));
+    if (request.serializable) {
       begin.run();
     } else {
       reads.begin(call, answer, begin);
@@ -276,8 +285,7 @@ final class KvService {
       answer.fail(error.get());
     } else if (TxnShape.isReadOnly(request)) {
       read(
-          TxnShape.isSerializable(request),
-          TxnShape.extentOf(request),
+          new ReadRequest(request, TxnShape.isSerializable(request), TxnShape.extentOf(request)),
           session -> CommandAccess.ofReadOnly(request, session.state(), session.caller()),
           call,
           answer,

@@ -5,6 +5,7 @@ import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.fair.WriteQueue;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.AlarmGate;
 import dev.keelson.server.state.apply.ApplyResult;
@@ -22,6 +23,8 @@ import java.util.function.Supplier;
  */
 record Proposals(
     Replica replica,
+    WriteQueue writes,
+    RateGate rates,
     Access access,
     RequestLimit limit,
     Supplier<List<AlarmMember>> alarms,
@@ -67,7 +70,12 @@ record Proposals(
     } else if (AlarmGate.refusal(command, alarms.get()).isPresent()) {
       replica.awaitReadIndex(call.then(answer, _ -> confirmAlarm(command, call, answer, result)));
     } else {
-      replica.propose(command, call.then(answer, result));
+      rates.write(
+          command,
+          session,
+          call,
+          answer,
+          () -> writes.propose(command, call, call.then(answer, result)));
     }
   }
 
@@ -80,7 +88,7 @@ record Proposals(
     AlarmGate.refusal(command, alarms.get())
         .ifPresentOrElse(
             error -> result.accept(new ApplyResult.Refused(error)),
-            () -> replica.propose(command, call.then(answer, result)));
+            () -> writes.propose(command, call, call.then(answer, result)));
   }
 
   static <T extends ApplyResult> T expect(Class<T> kind, ApplyResult result) {

@@ -50,8 +50,15 @@ final class RangeStream {
   private final ResponseHeaders headers;
   private final Access access;
   private final Admission admission;
+  private final RateGate rates;
 
-  RangeStream(Replica replica, ResponseHeaders headers, Access access, Admission admission) {
+  RangeStream(
+      Replica replica,
+      ResponseHeaders headers,
+      Access access,
+      Admission admission,
+      RateGate rates) {
+    this.rates = rates;
     this.replica = replica;
     this.headers = headers;
     this.access = access;
@@ -265,7 +272,7 @@ final class RangeStream {
       judged
           .keyPermissions()
           .mayRead(WireBytes.of(request.getKey()), WireBytes.of(request.getRangeEnd()))
-          .ifPresentOrElse(sink::fail, this::readOn);
+          .ifPresentOrElse(sink::fail, () -> rates.read(request, sink, this::readOn));
     }
 
     /** I21 for the first piece, R27 for the last; in between the revision is the same. */

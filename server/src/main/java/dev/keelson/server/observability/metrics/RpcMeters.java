@@ -3,7 +3,9 @@ package dev.keelson.server.observability.metrics;
 import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.call.MethodMeasures;
+import dev.keelson.server.api.fair.RateMeasures;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.ToDoubleFunction;
 
@@ -35,6 +37,7 @@ record RpcMeters(CallMeasures calls) {
   void register(MetricFamilies families) {
     registerDurations(families);
     registerBudget(families);
+    registerRates(families);
     families.counters(
         "grpc_server_started_total",
         "Number of RPCs started.",
@@ -83,6 +86,23 @@ record RpcMeters(CallMeasures calls) {
         "keelson_client_memory_evictions_total",
         "Number of client connections closed to free memory.",
         () -> calls.budget().map(Admission::evictions).orElse(0L));
+  }
+
+  private void registerRates(MetricFamilies families) {
+    families.counters(
+        "keelson_quota_rate_limited_total",
+        "Number of requests that exceeded a rate quota: delayed, rejected, or only warned about.",
+        List.of("rate", "action"),
+        sink -> {
+          for (var rate : RateMeasures.Rate.values()) {
+            for (var action : RateMeasures.Action.values()) {
+              sink.value(
+                  (double) calls.rates().calls(rate, action),
+                  rate.name().toLowerCase(Locale.ROOT),
+                  action.name().toLowerCase(Locale.ROOT));
+            }
+          }
+        });
   }
 
   /** Those of a member with {@code --metrics=extensive}. */

@@ -105,7 +105,8 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
       completion.complete(new Outcome.Failure<>(EtcdError.STOPPED));
       return;
     }
-    if (status.commitIndex() - applied.get() > limits.maxApplyBacklog()) {
+    // A lease renewal can depend on a command of the leader, so clients must not crowd those out.
+    if (forwardable && status.commitIndex() - applied.get() > limits.maxApplyBacklog()) {
       completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_TOO_MANY_REQUESTS));
       return;
     }

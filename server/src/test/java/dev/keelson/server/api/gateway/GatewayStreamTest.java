@@ -17,10 +17,13 @@ import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.http.JsonStream;
 import dev.keelson.server.api.service.FakeReplica;
 import dev.keelson.server.api.service.WatchAnswer;
+import dev.keelson.server.state.auth.Client;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -43,6 +46,24 @@ class GatewayStreamTest {
   private static long number(JsonStream client) throws IOException {
     var result = client.result();
     return result.has("watch_id") ? Long.parseLong(result.get("watch_id").getAsString()) : 0;
+  }
+
+  @Test
+  void aCallKnowsTheAddressOfItsClient() throws Exception {
+    var found = new CompletableFuture<Client>();
+    var echo = calls.handler(StreamCalls.Manner.ECHO);
+    try (var port =
+            GatewayPort.serving(
+                sink -> {
+                  found.complete(sink.client());
+                  return echo.open(sink);
+                });
+        var client = port.open()) {
+      client.send(request(1));
+
+      assertThat(found.get().address())
+          .isEqualTo(InetAddress.getLoopbackAddress().getHostAddress());
+    }
   }
 
   @Test

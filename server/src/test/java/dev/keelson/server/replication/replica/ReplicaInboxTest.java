@@ -71,6 +71,17 @@ class ReplicaInboxTest {
 
   @Test
   @Tag("OV-shed")
+  void aBacklogDoesNotRejectTheLeaseCommandsOfTheLeader() {
+    inbox.publish(committed(APPLIED + 5_001));
+
+    inbox.proposeAsLeader(Command.getDefaultInstance(), outcomes::add);
+
+    assertThat(outcomes).isEmpty();
+    assertThat(inbox.depth().proposals()).isEqualTo(1);
+  }
+
+  @Test
+  @Tag("OV-shed")
   void readsPastTheirBoundAreRefusedToo() {
     var refused = new ArrayList<Outcome<Long>>();
     for (int i = 0; i < LIMITS.maxQueuedReads() + 3; i++) {

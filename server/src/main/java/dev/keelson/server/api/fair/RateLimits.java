@@ -1,0 +1,202 @@
+package dev.keelson.server.api.fair;
+
+import dev.keelson.api.keys.KeyText;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.machine.time.Clock;
+import dev.keelson.raft.Bytes;
+import dev.keelson.server.api.fair.RateMeasures.Action;
+import dev.keelson.server.api.fair.RateMeasures.Rate;
+import dev.keelson.server.state.auth.Client;
+import dev.keelson.server.state.quota.QuotaRules;
+import dev.keelson.server.support.log.LogLimiter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The token buckets of the rate quotas on one member, one for each prefix and rate. Thread-safe.
+ */
+public final class RateLimits {
+  /** A call that would have to wait longer is rejected. */
+  public static final long MAX_WAIT_NANOS = TokenBucket.SECOND_NANOS;
+
+  /** Further prefixes of a pattern share one bucket. */
+  static final int MAX_BUCKETS = 10_000;
+
+  private static final Logger log = LoggerFactory.getLogger(RateLimits.class);
+
+  private final Supplier<QuotaRules> rules;
+  private final Clock clock;
+  private final RateMeasures measures;
+  private final LogLimiter limiter;
+  private volatile Known known = new Known(QuotaRules.NONE, false, false);
+
+  // Guarded by this.
+  private final Map<Limit, TokenBucket> buckets = new HashMap<>();
+  private long nextSweepNanos;
+
+  private record Known(QuotaRules rules, boolean limitsWrites, boolean limitsReads) {}
+
+  /**
+   * One rate of one prefix. A changed rule makes a different limit, which starts with a full
+   * bucket.
+   *
+   * @param prefix empty for the bucket that further prefixes share
+   */
+  public record Limit(Rate rate, long perSecond, boolean warnOnly, String pattern, Bytes prefix) {
+    private Limit withPrefix(Bytes other) {
+      return new Limit(rate, perSecond, warnOnly, pattern, other);
+    }
+  }
+
+  public RateLimits(Supplier<QuotaRules> rules, Clock clock, RateMeasures measures) {
+    this.rules = rules;
+    this.clock = clock;
+    this.measures = measures;
+    this.limiter = new LogLimiter(clock);
+    this.nextSweepNanos = clock.nanoTime();
+  }
+
+  /** Whether any quota has this rate. Takes no lock. */
+  public boolean hasAny(Rate rate) {
+    var current = rules.get();
+    var seen = known;
+    if (!seen.rules.equals(current)) {
+      seen = new Known(current, hasAny(current, Rate.WRITE), hasAny(current, Rate.READ));
+      known = seen;
+    }
+    return rate == Rate.WRITE ? seen.limitsWrites : seen.limitsReads;
+  }
+
+  private static boolean hasAny(QuotaRules rules, Rate rate) {
+    return rules.all().stream().anyMatch(rule -> perSecond(rule, rate) > 0);
+  }
+
+  private static long perSecond(QuotaRule rule, Rate rate) {
+    return rate == Rate.WRITE ? rule.getWritesPerSecond() : rule.getReadBytesPerSecond();
+  }
+
+  /** The distinct limits that apply to these keys. */
+  public List<Limit> limitsOf(Rate rate, List<Bytes> keys) {
+    var current = rules.get();
+    return keys.stream()
+        .map(current::find)
+        .flatMap(Optional::stream)
+        .filter(match -> perSecond(match.rule(), rate) > 0)
+        .map(
+            match ->
+                new Limit(
+                    rate,
+                    perSecond(match.rule(), rate),
+                    match.rule().getWarnOnly(),
+                    match.rule().getPattern(),
+                    Bytes.wrap(match.prefix().toArray())))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Decides about a call. A write takes one token from each bucket unless it is rejected. A read
+   * only waits until earlier reads are paid for.
+   *
+   * @param maxWaitNanos at most {@link #MAX_WAIT_NANOS}
+   * @return how long the call must wait; empty if it is rejected
+   */
+  public OptionalLong admit(List<Limit> limits, long maxWaitNanos, Client client) {
+    var exceeded = new ArrayList<Limit>(0);
+    long wait = reserve(limits, maxWaitNanos, exceeded);
+    boolean rejected = wait > maxWaitNanos;
+    var enforced = exceeded.stream().filter(limit -> !limit.warnOnly).findFirst();
+    enforced.ifPresent(limit -> report(limit, rejected ? Action.REJECTED : Action.DELAYED, client));
+    if (enforced.isEmpty() && !exceeded.isEmpty()) {
+      report(exceeded.getFirst(), Action.WARNED, client);
+    }
+    return rejected ? OptionalLong.empty() : OptionalLong.of(wait);
+  }
+
+  /** Returns the longest enforced wait, and puts its limit first in {@code exceeded}. */
+  private synchronized long reserve(List<Limit> limits, long maxWaitNanos, List<Limit> exceeded) {
+    long now = clock.nanoTime();
+    long longest = 0;
+    for (var limit : limits) {
+      long wait = bucket(limit, now).nanosUntil(limit.rate == Rate.WRITE ? 1 : 0, now);
+      if (wait > longest && !limit.warnOnly) {
+        longest = wait;
+        exceeded.addFirst(limit);
+      } else if (wait > 0) {
+        exceeded.add(limit);
+      }
+    }
+    for (var limit : limits) {
+      if (longest <= maxWaitNanos && limit.rate == Rate.WRITE) {
+        take(limit, 1, now);
+      }
+    }
+    return longest;
+  }
+
+  /** Charges what a read has cost, in equal parts to its limits. */
+  public synchronized void chargeRead(List<Limit> limits, long bytes) {
+    long now = clock.nanoTime();
+    limits.forEach(limit -> take(limit, Math.ceilDiv(bytes, limits.size()), now));
+  }
+
+  private void take(Limit limit, long tokens, long nowNanos) {
+    var bucket = bucket(limit, nowNanos);
+    bucket.take(tokens, nowNanos);
+    if (limit.warnOnly) {
+      bucket.forgive(nowNanos); // the warnings end soon after the excess does
+    }
+  }
+
+  private TokenBucket bucket(Limit limit, long nowNanos) {
+    var bucket = buckets.get(limit);
+    if (bucket != null) {
+      return bucket;
+    }
+    if (buckets.size() >= MAX_BUCKETS && nowNanos - nextSweepNanos >= 0) {
+      buckets.values().removeIf(idle -> idle.isFull(nowNanos));
+      nextSweepNanos = nowNanos + TokenBucket.SECOND_NANOS / 10;
+    }
+    return buckets.computeIfAbsent(
+        buckets.size() < MAX_BUCKETS ? limit : limit.withPrefix(Bytes.EMPTY),
+        _ -> new TokenBucket(limit.perSecond, nowNanos));
+  }
+
+  synchronized int buckets() {
+    return buckets.size();
+  }
+
+  /** The client's error must be etcd's exact string, so the log has the details. */
+  private void report(Limit limit, Action action, Client client) {
+    measures.count(limit.rate, action);
+    var rate = limit.rate == Rate.WRITE ? "write" : "read";
+    limiter
+        .admit(rate + action)
+        .ifPresent(
+            suppressed ->
+                log.warn(
+                    "{} rate quota exceeded prefix=\"{}\" pattern=\"{}\" limit={}{} action={}"
+                        + " client=\"{}\" suppressed={}",
+                    rate,
+                    KeyText.of(limit.prefix.toArray()),
+                    text(limit.pattern),
+                    limit.perSecond,
+                    limit.rate == Rate.WRITE ? "/s" : "B/s",
+                    action.name().toLowerCase(Locale.ROOT),
+                    text(client.toString()),
+                    suppressed));
+  }
+
+  private static String text(String unescaped) {
+    return KeyText.of(unescaped.getBytes(StandardCharsets.UTF_8));
+  }
+}

@@ -1,0 +1,75 @@
+package dev.keelson.server.api.fair;
+
+/**
+ * How much a member proposes at once (ADR 17). Everything in the Raft log delays the next write, so
+ * the window grows only while latency stays near its value at the minimum size. Not thread-safe.
+ */
+final class WriteWindow {
+  /** About 350 small puts. */
+  static final long MIN = 3 << 19;
+
+  /** About 3,800 small puts, which is below the apply backlog at which writes are rejected. */
+  static final long MAX = 16 << 20;
+
+  // The accepted latency, relative to that at the minimum size.
+  private static final double SHARED_SLOWDOWN = 1.5;
+  private static final double EXCLUSIVE_SLOWDOWN = 4;
+
+  private static final double MAX_GROWTH = 2;
+
+  /** The base latency is measured again after this many rounds, because the load changes. */
+  private static final int PROBE_ROUNDS = 64;
+
+  /** Limits what one pause during a probe adds to the base latency. */
+  private static final double MAX_BASE_GROWTH = 1.5;
+
+  private long size = MIN;
+  private double baseNanos = Double.MAX_VALUE;
+  private int rounds;
+
+  // A round ends when writes of one window's cost, all sent during the round, have completed.
+  private int round;
+  private long roundCost;
+  private long roundNanos;
+  private int roundWrites;
+
+  long size() {
+    return size;
+  }
+
+  /** Identifies the round in which a write is sent. */
+  int round() {
+    return round;
+  }
+
+  /**
+   * Records the latency of a write.
+   *
+   * @param shared whether several clients or prefixes have been writing
+   */
+  void completed(int sentInRound, long cost, long nanos, boolean shared) {
+    if (sentInRound != round) {
+      return;
+    }
+    roundCost += cost;
+    roundNanos += nanos;
+    roundWrites++;
+    if (roundCost >= size) {
+      resize(Math.max(1, (double) roundNanos / roundWrites), shared);
+      round++;
+      roundCost = 0;
+      roundNanos = 0;
+      roundWrites = 0;
+    }
+  }
+
+  private void resize(double meanNanos, boolean shared) {
+    if (size == MIN) {
+      baseNanos = Math.min(meanNanos, baseNanos * MAX_BASE_GROWTH);
+      rounds = 0;
+    }
+    double accepted = baseNanos * (shared ? SHARED_SLOWDOWN : EXCLUSIVE_SLOWDOWN);
+    double factor = Math.min(accepted / meanNanos, MAX_GROWTH);
+    size = ++rounds > PROBE_ROUNDS ? MIN : Math.clamp((long) (size * factor), MIN, MAX);
+  }
+}
