@@ -66,6 +66,7 @@
     <errorprone.version>2.50.0</errorprone.version>
     <google-java-format.version>1.37.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
+    <jagged.version>1.0.0</jagged.version>
     <grpc-generator.version>1.83.0</grpc-generator.version>
     <gson.version>2.14.0</gson.version>
     <guava.version>33.6.0-jre</guava.version>
@@ -272,6 +273,16 @@
         <groupId>at.favre.lib</groupId>
         <artifactId>bcrypt</artifactId>
         <version>${bcrypt.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-framework</artifactId>
+        <version>${jagged.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.exceptionfactory.jagged</groupId>
+        <artifactId>jagged-x25519</artifactId>
+        <version>${jagged.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>

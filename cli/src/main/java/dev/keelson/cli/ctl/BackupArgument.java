@@ -6,6 +6,7 @@ import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.BackupPlaces;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.BackupLocation.Bucket;
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,23 @@ import java.util.Optional;
 
 /** An argument that may name the backups of members instead of a snapshot file. */
 final class BackupArgument {
+  static final Flag IDENTITY =
+      Flag.list(
+          "identity", "", "file with the age private key for encrypted backups; can be repeated");
+
   private BackupArgument() {}
+
+  static Identities identities(Arguments arguments) throws CtlException {
+    try {
+      return Identities.read(
+          arguments.list(IDENTITY.name()).stream()
+              .filter(name -> !name.isEmpty())
+              .map(RawText::path)
+              .toList());
+    } catch (IOException e) {
+      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
 
   /** The error for a directory in which no member has written a full backup. */
   static String noBackups(String directory) {
@@ -23,7 +40,8 @@ final class BackupArgument {
   }
 
   /** Opens a bucket, or a directory in which members have written backups. */
-  static Optional<BackupPlace> open(String text) throws CtlException, IOException {
+  static Optional<BackupPlace> open(String text, Identities identities)
+      throws CtlException, IOException {
     var disk = new PosixDisk();
     if (Bucket.isMeant(text)) {
       var bucket =
@@ -35,13 +53,13 @@ final class BackupArgument {
                           text
                               + ": must be s3://BUCKET/PREFIX, with a bucket name of 3 to 63"
                               + " lower-case letters, digits, dots or hyphens"));
-      return Optional.of(BackupPlaces.open(bucket, disk));
+      return Optional.of(BackupPlaces.open(bucket, disk, identities));
     }
     Path path = RawText.path(text);
     if (!Files.isDirectory(path)) {
       return Optional.empty();
     }
-    var place = BackupPlaces.open(new BackupLocation.Directory(path), disk);
+    var place = BackupPlaces.open(new BackupLocation.Directory(path), disk, identities);
     return BackupPlaces.hasBackups(place) ? Optional.of(place) : Optional.empty();
   }
 }

@@ -3,6 +3,7 @@ package dev.keelson.cli.ctl;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.server.Machine;
+import dev.keelson.server.backup.PlainSnapshot;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
 import dev.keelson.server.bootstrap.recovery.DirectoryRestore;
@@ -88,6 +89,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     flags.addAll(OF_MEMBER);
     flags.addAll(
         List.of(REVISION, TIME, HISTORY, ALLOW_STALE_STATE, SOURCE_WAL_DIR, INCLUDE_UNCOMMITTED));
+    flags.add(BackupArgument.IDENTITY);
     flags.addAll(List.of(SKIP_HASH_CHECK, BUMP_REVISION, MARK_COMPACTED, MEMORY_MAP));
     return flags;
   }
@@ -178,7 +180,8 @@ final class SnapshotRestoreCommand implements LocalCommand {
                 .formatted(flag.name()));
       }
     }
-    var backups = BackupArgument.open(from);
+    var identities = BackupArgument.identities(arguments);
+    var backups = BackupArgument.open(from, identities);
     if (backups.isPresent()) {
       try (var place = backups.get()) {
         return SnapshotRestore.run(tools, place, request, bump, config);
@@ -192,8 +195,10 @@ final class SnapshotRestoreCommand implements LocalCommand {
               + " snapshot file");
     }
     boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
-    var source = new SnapshotRestore.Source(RawText.path(from), skipHashCheck, bump);
-    return SnapshotRestore.run(tools, source, config);
+    try (var plain = PlainSnapshot.open(RawText.path(from), identities)) {
+      var source = new SnapshotRestore.Source(plain.path(), skipHashCheck, bump);
+      return SnapshotRestore.run(tools, source, config);
+    }
   }
 
   private static Optional<String> text(Arguments arguments, Flag flag) {

@@ -8,6 +8,8 @@ import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.store.DamagedSnapshotException;
 import dev.keelson.etcd.store.SnapshotStatus;
 import dev.keelson.server.backup.Coverage;
+import dev.keelson.server.backup.PlainSnapshot;
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +37,9 @@ final class SnapshotStatusCommand implements LocalCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(Flag.duration("timeout", "10s", "ignored; the file is read without a lock"));
+    return List.of(
+        Flag.duration("timeout", "10s", "ignored; the file is read without a lock"),
+        BackupArgument.IDENTITY);
   }
 
   @Override
@@ -50,7 +54,8 @@ final class SnapshotStatusCommand implements LocalCommand {
           CtlException.BAD_ARGS, "snapshot status requires exactly one argument");
     }
     String name = arguments.words().getFirst();
-    if (!name.isEmpty() && printCoverage(name, session)) {
+    var identities = BackupArgument.identities(arguments);
+    if (!name.isEmpty() && printCoverage(name, identities, session)) {
       return 0;
     }
     Path file = RawText.path(name);
@@ -64,8 +69,8 @@ final class SnapshotStatusCommand implements LocalCommand {
               ? BackupArgument.noBackups(name)
               : "invalid database: " + name + " is a directory");
     }
-    try {
-      session.printer().answer(new SnapshotAnswer(SnapshotStatus.read(file)));
+    try (var plain = PlainSnapshot.open(file, identities)) {
+      session.printer().answer(new SnapshotAnswer(SnapshotStatus.read(plain.path())));
       return 0;
     } catch (DamagedSnapshotException e) {
       throw new CtlException(
@@ -80,9 +85,10 @@ final class SnapshotStatusCommand implements LocalCommand {
   }
 
   /** Tells what can be restored from backups of members; false if it is something else. */
-  private static boolean printCoverage(String name, Session session) throws CtlException {
+  private static boolean printCoverage(String name, Identities identities, Session session)
+      throws CtlException {
     try {
-      var found = BackupArgument.open(name);
+      var found = BackupArgument.open(name, identities);
       if (found.isEmpty()) {
         return false;
       }

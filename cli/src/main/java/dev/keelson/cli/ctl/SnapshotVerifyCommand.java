@@ -4,8 +4,10 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.ctl.print.VerifyAnswer;
 import dev.keelson.server.backup.Coverage;
+import dev.keelson.server.backup.PlainSnapshot;
 import dev.keelson.server.backup.Problem;
 import dev.keelson.server.backup.SnapshotCheck;
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +33,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of();
+    return List.of(BackupArgument.IDENTITY);
   }
 
   @Override
@@ -47,7 +49,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
     }
     String name = arguments.words().getFirst();
     try {
-      var answer = verify(name);
+      var answer = verify(name, BackupArgument.identities(arguments));
       session.printer().answer(answer);
       return answer.isOk() ? 0 : CtlException.FAILED;
     } catch (IOException e) {
@@ -55,8 +57,9 @@ final class SnapshotVerifyCommand implements LocalCommand {
     }
   }
 
-  private static VerifyAnswer verify(String name) throws CtlException, IOException {
-    var backups = BackupArgument.open(name);
+  private static VerifyAnswer verify(String name, Identities identities)
+      throws CtlException, IOException {
+    var backups = BackupArgument.open(name, identities);
     if (backups.isPresent()) {
       try (var place = backups.get()) {
         var coverage = Coverage.verified(place);
@@ -71,10 +74,12 @@ final class SnapshotVerifyCommand implements LocalCommand {
     if (name.isEmpty() || !Files.exists(file)) {
       throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
     }
-    var problems =
-        Files.isRegularFile(file)
-            ? SnapshotCheck.of(file).stream().toList()
-            : List.of(new Problem("", BackupArgument.noBackups(name), false));
-    return new VerifyAnswer(name, List.of(), problems);
+    if (!Files.isRegularFile(file)) {
+      var none = new Problem("", BackupArgument.noBackups(name), false);
+      return new VerifyAnswer(name, List.of(), List.of(none));
+    }
+    try (var plain = PlainSnapshot.open(file, identities)) {
+      return new VerifyAnswer(name, List.of(), SnapshotCheck.of(plain.path()).stream().toList());
+    }
   }
 }

@@ -1,10 +1,10 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.etcd.bolt.BoltFile;
-import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.DiskFile;
+import dev.keelson.server.support.age.Identities;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,8 +15,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -36,6 +34,7 @@ public final class BackupDirectory implements BackupPlace {
 
   private final Disk disk;
   private final Path directory;
+  private final Identities identities;
   private Optional<Growing> growing = Optional.empty();
 
   /**
@@ -46,8 +45,18 @@ public final class BackupDirectory implements BackupPlace {
   private record Growing(String name, Appending end, Optional<Object> key) {}
 
   public BackupDirectory(Disk disk, Path directory) {
+    this(disk, directory, Identities.NONE);
+  }
+
+  public BackupDirectory(Disk disk, Path directory, Identities identities) {
+    this.identities = identities;
     this.disk = disk;
     this.directory = directory;
+  }
+
+  @Override
+  public Identities identities() {
+    return identities;
   }
 
   @Override
@@ -86,12 +95,13 @@ public final class BackupDirectory implements BackupPlace {
     Path part = directory.resolve(name + PART);
     deleteIfThere(part);
     try {
+      long sum;
       try (var file = create(part)) {
         deleteAbandoned(Files.getLastModifiedTime(part).toInstant());
-        requireRoom(image.bytes());
-        write(image, file);
+        requireRoom(image.maxFileBytes());
+        sum = write(image, file);
       }
-      verify(part, reading);
+      verify(part, sum, image.isEncrypted(), reading);
       disk.rename(part, directory.resolve(name));
       disk.syncDirectory(directory);
     } finally {
@@ -117,13 +127,12 @@ public final class BackupDirectory implements BackupPlace {
     }
   }
 
-  private static void write(EtcdImage image, DiskFile file) throws IOException {
-    MessageDigest digest = SnapshotDigest.sha256();
+  private static long write(EtcdImage image, DiskFile file) throws IOException {
     var out = new BufferedOutputStream(new Appending(file), BUFFER_BYTES);
-    image.write(new DigestOutputStream(out, digest));
-    out.write(digest.digest());
+    long sum = image.writeFile(out);
     out.flush();
     file.syncData();
+    return sum;
   }
 
   private DiskFile create(Path path) throws IOException {
@@ -178,9 +187,15 @@ public final class BackupDirectory implements BackupPlace {
     }
   }
 
-  private static void verify(Path part, ReadListener reading) throws IOException {
+  private static void verify(Path part, long sum, boolean encrypted, ReadListener reading)
+      throws IOException {
     try (var content = new ListenedInput(Files.newInputStream(part), reading)) {
-      SnapshotDigest.check(part, content);
+      if (EtcdImage.sumOf(content) != sum) {
+        throw new IOException(part + " is corrupt: it differs from what was written");
+      }
+    }
+    if (encrypted) {
+      return;
     }
     try (var file = BoltFile.open(part)) {
       List<String> faults = file.check(new Unread(reading));

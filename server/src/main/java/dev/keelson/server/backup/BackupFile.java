@@ -16,17 +16,22 @@ import java.util.regex.Pattern;
  * @param revision of the store that it holds
  * @param stream of the changes that go on after it; empty if there is none
  */
-record BackupFile(long epochSeconds, long revision, String stream) {
+record BackupFile(long epochSeconds, long revision, String stream, boolean encrypted) {
   static final String PREFIX = "keelson-";
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT);
   private static final Pattern NAME =
-      Pattern.compile(PREFIX + "(\\d{8}T\\d{6}Z)-(\\d{1,19})(?:-([0-9a-f]{8}))?\\.db");
+      Pattern.compile(PREFIX + "(\\d{8}T\\d{6}Z)-(\\d{1,19})(?:-([0-9a-f]{8}))?\\.db(\\.age)?");
 
   String name() {
     String time = TIME.format(Instant.ofEpochSecond(epochSeconds).atOffset(ZoneOffset.UTC));
-    return PREFIX + time + "-" + revision + (stream.isEmpty() ? "" : "-" + stream) + ".db";
+    return PREFIX
+        + time
+        + "-"
+        + revision
+        + (stream.isEmpty() ? "" : "-" + stream)
+        + (encrypted ? ".db.age" : ".db");
   }
 
   /** Empty for files of others. */
@@ -38,7 +43,8 @@ record BackupFile(long epochSeconds, long revision, String stream) {
     try {
       long time = LocalDateTime.parse(parts.group(1), TIME).toEpochSecond(ZoneOffset.UTC);
       String stream = parts.group(3) == null ? "" : parts.group(3);
-      return Optional.of(new BackupFile(time, Long.parseLong(parts.group(2)), stream));
+      return Optional.of(
+          new BackupFile(time, Long.parseLong(parts.group(2)), stream, parts.group(4) != null));
     } catch (DateTimeException | NumberFormatException e) {
       return Optional.empty();
     }

@@ -1,5 +1,6 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -53,6 +54,11 @@ public interface BackupPlace extends AutoCloseable {
   default void checkGrowingFile() throws IOException {}
 
   InputStream read(String name) throws IOException;
+
+  /** The keys with which encrypted files are read. Members have none. */
+  default Identities identities() {
+    return Identities.NONE;
+  }
 
   /** The file itself, if it is on this machine. */
   Optional<Path> local(String name);

@@ -4,6 +4,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.server.backup.s3.S3Bucket;
 import dev.keelson.server.backup.s3.S3Connection;
 import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 
 /** Opens what a configuration names, or a command. */
@@ -16,15 +17,22 @@ public final class BackupPlaces {
    * @throws IOException if a library is missing
    */
   public static BackupPlace open(BackupLocation location, Disk disk) throws IOException {
+    return open(location, disk, Identities.NONE);
+  }
+
+  /** The same, with the keys for encrypted backups. */
+  public static BackupPlace open(BackupLocation location, Disk disk, Identities identities)
+      throws IOException {
     return switch (location) {
-      case BackupLocation.Directory(var path) -> new BackupDirectory(disk, path);
-      case BackupLocation.Bucket bucket -> open(bucket);
+      case BackupLocation.Directory(var path) -> new BackupDirectory(disk, path, identities);
+      case BackupLocation.Bucket bucket -> open(bucket, identities);
     };
   }
 
-  private static BackupPlace open(BackupLocation.Bucket bucket) throws IOException {
+  private static BackupPlace open(BackupLocation.Bucket bucket, Identities identities)
+      throws IOException {
     try {
-      return new S3Bucket(bucket, S3Connection::open);
+      return new S3Bucket(bucket, S3Connection::open, identities);
     } catch (NoClassDefFoundError e) {
       throw new IOException(
           "S3 backups require the S3 client of the AWS SDK on the class path; missing"

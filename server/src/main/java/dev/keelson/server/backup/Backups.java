@@ -171,7 +171,7 @@ public final class Backups implements Round, AutoCloseable {
     this.hold = new CompactionHold(source.clock());
     this.health = new BackupHealth(source.clock(), source.epochSeconds());
     this.store = new StoreAccess(source.views());
-    this.context = new ChangeStream.Context(place, source, store, health);
+    this.context = new ChangeStream.Context(place, source, store, health, rule.recipients());
     this.lookDueNanos = source.clock().nanoTime();
   }
 
@@ -405,7 +405,8 @@ public final class Backups implements Round, AutoCloseable {
   private void tryBackup(boolean hasEarlier, long now) throws CancelledException {
     try {
       requireSameWriter();
-      if (hasEarlier) {
+      // A member cannot read encrypted backups.
+      if (hasEarlier && rule.recipients().isEmpty()) {
         trial.runIfDue(
             lastStream, latest.bytes(), now, this::pace); // now, as most changes follow it
       }
@@ -423,8 +424,9 @@ public final class Backups implements Round, AutoCloseable {
   }
 
   private BackupFile save(StoreContent content) throws IOException {
-    var backup = new BackupFile(source.epochSeconds().getAsLong(), content.revision(), lastStream);
-    var image = store.guarded(EtcdImage.of(content, this::pace));
+    long begun = source.epochSeconds().getAsLong();
+    var image = store.guarded(EtcdImage.of(content, this::pace).encryptedTo(rule.recipients()));
+    var backup = new BackupFile(begun, content.revision(), lastStream, image.isEncrypted());
     store.inLocation(() -> place.save(backup.name(), image, _ -> keepUp()));
     changes.ifPresent(ChangeStream::beginFile);
     return backup;

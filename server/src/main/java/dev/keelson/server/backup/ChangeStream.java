@@ -5,6 +5,7 @@ import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
 import dev.keelson.server.backup.Backups.Source;
+import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
@@ -45,7 +46,12 @@ final class ChangeStream {
   private long writtenBefore;
 
   /** What a stream reads from and writes to. */
-  record Context(BackupPlace place, Source source, StoreAccess store, BackupHealth health) {}
+  record Context(
+      BackupPlace place,
+      Source source,
+      StoreAccess store,
+      BackupHealth health,
+      Recipients recipients) {}
 
   /** The result of {@link #append}. */
   enum Outcome {
@@ -77,7 +83,8 @@ final class ChangeStream {
    *
    * @param lastUsed the stream that this process wrote last, whose files may have been deleted
    * @return empty if all streams are of other clusters. A restored cluster is another one: it
-   *     reuses revisions of the lost cluster for different changes
+   *     reuses revisions of the lost cluster for different changes. Also empty if the stream is
+   *     encrypted to other recipients
    */
   static Optional<ChangeStream> resume(Context context, List<BackupFile> backups, String lastUsed)
       throws IOException {
@@ -91,6 +98,10 @@ final class ChangeStream {
       }
       if (!files.isEmpty() && context.source.disks().isKnown(files.getLast().writer())) {
         var end = StreamEnd.read(context.place, files, context.health::progress);
+        if (end.recipientsId() != Parts.idOf(context.recipients)
+            || backup.encrypted() == context.recipients.isEmpty()) {
+          return Optional.empty(); // the new keys alone must be able to restore what follows
+        }
         var stream = new ChangeStream(context, id, end.revision(), files.getLast().number());
         stream.unchecked = Optional.of(end);
         return Optional.of(stream);
@@ -135,7 +146,7 @@ final class ChangeStream {
     if (content.completeFromRevision() > revision + 1) {
       return Outcome.COMPACTED;
     }
-    if (unchecked.isPresent() && unchecked.get().isContradictedBy(content)) {
+    if (unchecked.isPresent() && unchecked.get().isContradictedBy(content, context.recipients)) {
       return Outcome.DIVERGED;
     }
     unchecked = Optional.empty();
@@ -205,7 +216,7 @@ final class ChangeStream {
               .setRevision(complete)
               .setBeforeEpochSeconds(before);
       states.addChanges(part, content, revision, complete);
-      byte[] encoded = Parts.encode(head.build(), part.build());
+      byte[] encoded = Parts.encode(head.build(), part.build(), context.recipients);
       context.store.inLocation(() -> context.place.append(file.name(), encoded));
       context.health.progress();
       begun = true;

@@ -33,7 +33,17 @@ final class ChangesScan {
    * @throws IOException only from the consumer; a file that cannot be read is a {@link #problem}
    */
   boolean read(PartConsumer consumer) throws IOException {
-    try (var parts = PartReader.open(place, file)) {
+    return read(consumer, true);
+  }
+
+  /** Finds the end of the file and its damage, which needs no key. */
+  void check() throws IOException {
+    var _ = read(_ -> true, false);
+  }
+
+  private boolean read(PartConsumer consumer, boolean decrypt) throws IOException {
+    try (var parts =
+        decrypt ? PartReader.open(place, file) : PartReader.openWithoutKeys(place, file)) {
       finished = read(parts, consumer);
     } catch (ConsumerException e) {
       throw e.getCause();

@@ -1,17 +1,13 @@
 package dev.keelson.server.backup;
 
-import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.backup.Replay.Doubt;
 import dev.keelson.server.backup.SavedStream.Moment;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 
 /** Which states can be restored from a location, and what is wrong with it. Reads every file. */
 public final class Coverage {
@@ -60,16 +56,11 @@ public final class Coverage {
   }
 
   private static Coverage of(BackupPlace place, boolean thorough) throws IOException {
-    var disk = new PosixDisk();
-    String parent =
-        Objects.requireNonNullElse(System.getenv("TMPDIR"), System.getProperty("java.io.tmpdir"));
-    Path scratch = Path.of(parent, "keelson-backup-" + UUID.randomUUID());
-    try (var temporary = new BackupDirectory(disk, scratch)) {
-      var coverage = new Coverage(new OpenBackup.Opener(place, temporary, _ -> {}), thorough);
+    try (var scratch = new Scratch()) {
+      var coverage =
+          new Coverage(new OpenBackup.Opener(place, scratch.directory(), _ -> {}), thorough);
       coverage.survey();
       return coverage;
-    } finally {
-      disk.deleteTree(scratch);
     }
   }
 

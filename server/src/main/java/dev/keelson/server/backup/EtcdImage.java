@@ -7,15 +7,22 @@ import dev.keelson.etcd.bolt.SizeConsumer;
 import dev.keelson.etcd.store.ChangeKey;
 import dev.keelson.etcd.store.EtcdBuckets;
 import dev.keelson.etcd.store.EtcdLease;
+import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.etcd.store.StoreState;
 import dev.keelson.server.state.apply.AlarmRegister;
 import dev.keelson.server.state.apply.AuthRegister;
 import dev.keelson.server.state.auth.AuthCodec;
 import dev.keelson.server.state.quota.QuotaRecords;
+import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.security.DigestOutputStream;
 import java.util.ArrayList;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedInputStream;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * The store as etcd's database: all history that is kept, leases, users, roles and alarms, without
@@ -24,6 +31,7 @@ import java.util.ArrayList;
 public final class EtcdImage {
   private final long bytes;
   private final Writing writing;
+  private final Recipients recipients;
 
   /** Writes an image. */
   @FunctionalInterface
@@ -31,14 +39,20 @@ public final class EtcdImage {
     void write(OutputStream out) throws IOException;
   }
 
-  private EtcdImage(long bytes, Writing writing) {
+  private EtcdImage(long bytes, Writing writing, Recipients recipients) {
+    this.recipients = recipients;
     this.bytes = bytes;
     this.writing = writing;
   }
 
   /** An image of the same size, for code that wraps {@link #write}. */
   EtcdImage writtenBy(Writing wrapper) {
-    return new EtcdImage(bytes, wrapper);
+    return new EtcdImage(bytes, wrapper, recipients);
+  }
+
+  /** The same image, whose {@link #writeFile} encrypts unless there are no recipients. */
+  EtcdImage encryptedTo(Recipients others) {
+    return new EtcdImage(bytes, writing, others);
   }
 
   /**
@@ -50,7 +64,7 @@ public final class EtcdImage {
   public static EtcdImage of(StoreContent content, ReadListener reads) throws IOException {
     var changes = new Changes(content, reads);
     var writer = BoltWriter.measured(EtcdBuckets.of(changes, stateOf(content)));
-    return new EtcdImage(writer.bytes(), writer::write);
+    return new EtcdImage(writer.bytes(), writer::write, Recipients.NONE);
   }
 
   /** All but the keys. */
@@ -79,6 +93,37 @@ public final class EtcdImage {
   /** Writes the image from front to back. */
   public void write(OutputStream out) throws IOException {
     writing.write(out);
+  }
+
+  boolean isEncrypted() {
+    return !recipients.isEmpty();
+  }
+
+  /** An upper limit of what {@link #writeFile} writes. */
+  public long maxFileBytes() {
+    return recipients.maxBytes(bytes + SnapshotDigest.BYTES);
+  }
+
+  /**
+   * Writes a backup file: the image and its SHA-256. Returns what {@link #sumOf} the file must be.
+   */
+  public long writeFile(OutputStream file) throws IOException {
+    var summed = new CheckedOutputStream(file, new CRC32C());
+    recipients.write(
+        summed,
+        out -> {
+          var digest = SnapshotDigest.sha256();
+          write(new DigestOutputStream(out, digest));
+          out.write(digest.digest());
+        });
+    return summed.getChecksum().getValue();
+  }
+
+  /** The checksum of a file that is read back. */
+  public static long sumOf(InputStream file) throws IOException {
+    var summed = new CheckedInputStream(file, new CRC32C());
+    var _ = summed.transferTo(OutputStream.nullOutputStream());
+    return summed.getChecksum().getValue();
   }
 
   /** The history. The store has each change encoded as etcd has it. */

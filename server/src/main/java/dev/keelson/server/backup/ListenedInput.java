@@ -5,10 +5,10 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /** Tells how much was read. */
-final class ListenedInput extends FilterInputStream {
+public final class ListenedInput extends FilterInputStream {
   private final ReadListener listener;
 
-  ListenedInput(InputStream in, ReadListener listener) {
+  public ListenedInput(InputStream in, ReadListener listener) {
     super(in);
     this.listener = listener;
   }

@@ -6,6 +6,7 @@ import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.etcd.store.StoredChange;
+import dev.keelson.server.support.age.IdentityException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A backup file whose SHA-256 is right. A remote file is copied for as long as this is open. */
+/**
+ * A backup file whose SHA-256 is right. A remote or encrypted file is copied for as long as this is
+ * open.
+ */
 final class OpenBackup implements Closeable {
   private final BackupFile file;
   private final Path path;
@@ -32,10 +36,12 @@ final class OpenBackup implements Closeable {
     Optional<OpenBackup> first(List<BackupFile> files, Consumer<Problem> skipped)
         throws IOException {
       for (BackupFile file : files) {
-        var local = place.local(file.name());
+        var local = place.local(file.name()).filter(_ -> !file.encrypted());
         Closeable copy = local.isPresent() ? () -> {} : () -> temporary.delete(file.name());
         try {
           return Optional.of(open(file, local.isPresent() ? local.get() : download(file), copy));
+        } catch (IdentityException e) {
+          throw e; // an older backup is no remedy for a missing key
         } catch (IOException e) {
           copy.close();
           skipped.accept(Problem.unusable(file.name(), e));
@@ -46,7 +52,9 @@ final class OpenBackup implements Closeable {
 
     private Path download(BackupFile file) throws IOException {
       try (var content = new ListenedInput(place.read(file.name()), reading)) {
-        return temporary.receive(file.name(), content);
+        return temporary.receive(
+            file.name(),
+            file.encrypted() ? place.identities().decrypt(file.name(), content) : content);
       }
     }
 

@@ -2,7 +2,9 @@ package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.server.support.age.Identities;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,6 +20,10 @@ final class PartReader implements Closeable {
 
   private final String name;
   private final InputStream in;
+
+  /** Empty if encrypted parts are returned without their content. */
+  private final Optional<Identities> identities;
+
   private long position;
   private long partStart;
   private Stop stop = Stop.END;
@@ -36,13 +42,20 @@ final class PartReader implements Closeable {
   /** A part. */
   record Part(PartHead head, PartContent content) {}
 
-  private PartReader(String name, InputStream in) {
+  private PartReader(String name, InputStream in, Optional<Identities> identities) {
+    this.identities = identities;
     this.name = name;
     this.in = in;
   }
 
   static PartReader open(BackupPlace place, ChangesFile file) throws IOException {
-    return new PartReader(place + "/" + file.name(), place.read(file.name()));
+    return new PartReader(
+        place + "/" + file.name(), place.read(file.name()), Optional.of(place.identities()));
+  }
+
+  /** Checks all checksums, but needs no key: encrypted parts have an empty content. */
+  static PartReader openWithoutKeys(BackupPlace place, ChangesFile file) throws IOException {
+    return new PartReader(place + "/" + file.name(), place.read(file.name()), Optional.empty());
   }
 
   /** The next part; if there is none, {@link #stop} says why. */
@@ -77,7 +90,16 @@ final class PartReader implements Closeable {
         || Parts.crc(content, 0, contentBytes) != numbers.getInt()) {
       return stopped(Stop.CORRUPT_PART);
     }
-    return Optional.of(new Part(PartHead.parseFrom(head), PartContent.parseFrom(content)));
+    return Optional.of(new Part(PartHead.parseFrom(head), parse(format, content)));
+  }
+
+  private PartContent parse(int format, byte[] content) throws IOException {
+    if (format == Parts.PLAIN_FORMAT) {
+      return PartContent.parseFrom(content);
+    }
+    return identities.isEmpty()
+        ? PartContent.getDefaultInstance()
+        : PartContent.parseFrom(identities.get().decrypt(name, new ByteArrayInputStream(content)));
   }
 
   private byte[] read(int bytes) throws IOException {

@@ -1,9 +1,9 @@
 package dev.keelson.server.backup;
 
-import com.google.protobuf.CodedOutputStream;
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.ByteString;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -17,22 +17,46 @@ final class Parts {
   /** "KLCH". */
   static final int MAGIC = 0x4b4c4348;
 
+  static final int PLAIN_FORMAT = 1;
+
+  /** As format 1, but the content is an age file. Its length and CRC are those of that file. */
+  static final int ENCRYPTED_FORMAT = 2;
+
   /** Rises when an older version could not restore what a file holds. */
-  static final int FORMAT = 1;
+  static final int FORMAT = ENCRYPTED_FORMAT;
+
+  /** Enough to notice another change, and too little to confirm a guessed value. */
+  private static final int CHECKSUM_BYTES = 2;
 
   static final int HEADER_BYTES = 6 * Integer.BYTES;
 
   private Parts() {}
 
-  static byte[] encode(PartHead head, PartContent content) throws IOException {
+  static byte[] encode(PartHead head, PartContent content, Recipients recipients)
+      throws IOException {
+    if (recipients.isEmpty()) {
+      return encode(PLAIN_FORMAT, head, content.toByteString());
+    }
+    var extended = head.toBuilder().setRecipientsId(idOf(recipients));
+    if (content.getChangesCount() > 0) {
+      var last = content.getChangesList().getLast();
+      extended.setLastChange(
+          last.toBuilder().setKeyValue(checksum(last.getKeyValue().toByteArray(), recipients)));
+    }
+    var encrypted = ByteString.newOutput();
+    recipients.write(encrypted, content::writeTo);
+    return encode(ENCRYPTED_FORMAT, extended.build(), encrypted.toByteString());
+  }
+
+  private static byte[] encode(int format, PartHead head, ByteString content) {
     int headBytes = head.getSerializedSize();
-    int contentBytes = content.getSerializedSize();
+    int contentBytes = content.size();
     byte[] part = new byte[Math.addExact(HEADER_BYTES + headBytes, contentBytes)];
-    write(head, part, HEADER_BYTES, headBytes);
-    write(content, part, HEADER_BYTES + headBytes, contentBytes);
+    head.toByteString().copyTo(part, HEADER_BYTES);
+    content.copyTo(part, HEADER_BYTES + headBytes);
     ByteBuffer.wrap(part)
         .putInt(MAGIC)
-        .putInt(FORMAT)
+        .putInt(format)
         .putInt(headBytes)
         .putInt(contentBytes)
         .putInt(crc(part, HEADER_BYTES, headBytes))
@@ -40,11 +64,14 @@ final class Parts {
     return part;
   }
 
-  private static void write(MessageLite message, byte[] part, int from, int length)
-      throws IOException {
-    var out = CodedOutputStream.newInstance(part, from, length);
-    message.writeTo(out);
-    out.flush();
+  /** 0 without recipients. */
+  static long idOf(Recipients recipients) {
+    return recipients.isEmpty() ? 0 : recipients.hash(new byte[0]).asLong();
+  }
+
+  /** What the head of an encrypted part has in place of a change's key and value. */
+  static ByteString checksum(byte[] keyValue, Recipients recipients) {
+    return ByteString.copyFrom(recipients.hash(keyValue).asBytes(), 0, CHECKSUM_BYTES);
   }
 
   static int crc(byte[] bytes, int from, int length) {

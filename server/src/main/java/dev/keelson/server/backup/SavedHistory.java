@@ -2,6 +2,7 @@ package dev.keelson.server.backup;
 
 import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.backup.SavedStream.Moment;
+import dev.keelson.server.support.age.IdentityException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -100,7 +101,11 @@ final class SavedHistory {
       return Link.NONE;
     }
     var comparison = new Comparison(end.revision());
-    comparison.run(newestFirst(), next, opener);
+    try {
+      comparison.run(newestFirst(), next, opener);
+    } catch (IdentityException _) {
+      // After a change of keys, one key must be enough for the backups that it can read.
+    }
     if (comparison.conflict) {
       return Link.NONE;
     }

@@ -190,7 +190,7 @@ final class SavedStream {
       return known;
     }
     var scan = new ChangesScan(place, file, reading);
-    var _ = scan.read(_ -> true);
+    scan.check();
     scans.put(file, scan);
     return scan;
   }

@@ -23,7 +23,7 @@ public final class SnapshotCheck {
         var directory =
             new BackupDirectory(new PosixDisk(), file.toAbsolutePath().resolveSibling(""));
         var scan = new ChangesScan(directory, changes.get(), _ -> {});
-        var _ = scan.read(_ -> true);
+        scan.check();
         return scan.problem(false);
       }
       if (!SnapshotDigest.isPresent(Files.size(file))) {

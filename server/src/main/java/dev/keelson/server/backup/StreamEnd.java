@@ -1,9 +1,10 @@
 package dev.keelson.server.backup;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.backup.SavedChange;
+import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,8 +13,9 @@ import java.util.Optional;
  *
  * @param revision all changes up to here are saved
  * @param lastChange the newest saved change, if one of the last files has any
+ * @param recipientsId 0 if those files have no encrypted part
  */
-record StreamEnd(long revision, Optional<SavedChange> lastChange) {
+record StreamEnd(long revision, Optional<SavedChange> lastChange, long recipientsId) {
   /** The files of an idle cluster have no changes, and there can be thousands of them. */
   private static final int MAX_FILES = 8;
 
@@ -28,7 +30,9 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange) {
     var end = read(place, files.getLast(), progress);
     for (var file : files.reversed().stream().limit(MAX_FILES).skip(1).toList()) {
       if (end.lastChange.isEmpty()) {
-        end = new StreamEnd(end.revision, read(place, file, progress).lastChange);
+        var earlier = read(place, file, progress);
+        long id = end.recipientsId != 0 ? end.recipientsId : earlier.recipientsId;
+        end = new StreamEnd(end.revision, earlier.lastChange, id);
       }
     }
     return end;
@@ -38,24 +42,29 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange) {
       throws IOException {
     long revision = file.after();
     var lastChange = Optional.<SavedChange>empty();
-    try (var parts = PartReader.open(place, file)) {
+    long recipientsId = 0;
+    try (var parts = PartReader.openWithoutKeys(place, file)) {
       for (var part = parts.next(); part.isPresent(); part = parts.next()) {
-        revision = Math.max(revision, part.get().head().getRevision());
+        var head = part.get().head();
+        revision = Math.max(revision, head.getRevision());
+        recipientsId = head.getRecipientsId();
         var changes = part.get().content().getChangesList();
         if (!changes.isEmpty()) {
           lastChange = Optional.of(changes.getLast());
+        } else if (head.hasLastChange()) {
+          lastChange = Optional.of(head.getLastChange());
         }
         progress.run();
       }
     }
-    return new StreamEnd(revision, lastChange);
+    return new StreamEnd(revision, lastChange, recipientsId);
   }
 
   /**
    * Whether the store has another change in place of the last saved one. That happens when all
    * members were reset to older copies of their data directories and have written again.
    */
-  boolean isContradictedBy(StoreContent content) {
+  boolean isContradictedBy(StoreContent content, Recipients recipients) {
     if (lastChange.isEmpty()) {
       return false;
     }
@@ -68,7 +77,11 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange) {
           saved.getMain(),
           (at, _, keyValue) -> {
             if (at.main() > saved.getMain() || at.sub() >= saved.getSub()) {
-              throw new Reached(Arrays.equals(keyValue, saved.getKeyValue().toByteArray()));
+              var stored =
+                  recipients.isEmpty()
+                      ? ByteString.copyFrom(keyValue)
+                      : Parts.checksum(keyValue, recipients);
+              throw new Reached(stored.equals(saved.getKeyValue()));
             }
           });
       return true;

@@ -2,6 +2,7 @@ package dev.keelson.server.config;
 
 import dev.keelson.server.config.ServerConfig.AutoCompaction;
 import dev.keelson.server.state.auth.TokenSetting;
+import dev.keelson.server.support.age.Recipients;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -310,8 +311,10 @@ final class ConfigBuilder {
     }
     int keep = (int) typed.number(Flag.BACKUP_KEEP, 1, 1_000_000);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(nanos);
+    var recipients = backupRecipients();
     if (settings.text(Flag.BACKUP_RETENTION).isBlank()) {
-      return backupLocation().map(location -> new ServerConfig.Backup(location, seconds, keep));
+      return backupLocation()
+          .map(at -> new ServerConfig.Backup(at, seconds, keep, seconds * keep, recipients));
     }
     long retention = TimeUnit.NANOSECONDS.toSeconds(typed.nanos(Flag.BACKUP_RETENTION).orElse(-1));
     if (retention < 1) {
@@ -319,7 +322,18 @@ final class ConfigBuilder {
           Flag.BACKUP_RETENTION, "must be a duration such as 48h, or 168h for a week");
     }
     int least = settings.has(Flag.BACKUP_KEEP) ? keep : 1;
-    return backupLocation().map(at -> new ServerConfig.Backup(at, seconds, least, retention));
+    return backupLocation()
+        .map(at -> new ServerConfig.Backup(at, seconds, least, retention, recipients));
+  }
+
+  private Recipients backupRecipients() throws ConfigException {
+    String text = settings.text(Flag.BACKUP_ENCRYPT_TO);
+    try {
+      return text.isBlank() ? Recipients.NONE : Recipients.parse(text);
+    } catch (IllegalArgumentException e) {
+      // Without the value, which may be a private key.
+      throw ConfigException.invalid("--backup-encrypt-to " + e.getMessage());
+    }
   }
 
   private Optional<BackupLocation> backupLocation() throws ConfigException {

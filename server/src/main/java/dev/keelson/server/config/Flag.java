@@ -416,6 +416,11 @@ public enum Flag {
       "",
       "how long each backup is kept, such as 168h; by default --backup-keep times"
           + " --backup-interval"),
+  BACKUP_ENCRYPT_TO(
+      Section.BACKUP,
+      "backup-encrypt-to",
+      "",
+      "comma-separated age public keys (age1...) to which backups are encrypted"),
 
   LOG_LEVEL(Section.LOG, "log-level", "info", "log level: 'debug', 'info', 'warn' or 'error'"),
   LOG_FORMAT(

@@ -2,6 +2,7 @@ package dev.keelson.server.config;
 
 import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.state.auth.TokenSetting;
+import dev.keelson.server.support.age.Recipients;
 import dev.keelson.tls.TlsSettings;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -249,9 +250,19 @@ public record ServerConfig(
   /**
    * Where backups go, and how often. A backup is deleted once it is at least {@code
    * retentionSeconds} old and not among the newest {@code keep}.
+   *
+   * @param recipients empty if backups are not encrypted
    */
   public record Backup(
-      BackupLocation location, long intervalSeconds, int keep, long retentionSeconds) {
+      BackupLocation location,
+      long intervalSeconds,
+      int keep,
+      long retentionSeconds,
+      Recipients recipients) {
+    public Backup(BackupLocation location, long intervalSeconds, int keep, long retentionSeconds) {
+      this(location, intervalSeconds, keep, retentionSeconds, Recipients.NONE);
+    }
+
     /** Backups stay for as long as {@code keep} regular ones take, however many are written. */
     public Backup(BackupLocation location, long intervalSeconds, int keep) {
       this(location, intervalSeconds, keep, intervalSeconds * keep);

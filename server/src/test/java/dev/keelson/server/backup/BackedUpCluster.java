@@ -19,6 +19,7 @@ import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.state.apply.LogReplay;
 import dev.keelson.server.state.apply.MemberRegister;
+import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
@@ -41,6 +42,7 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
   private static final MvccConfig STORE = new MvccConfig(1_000, 0, 0, 0);
 
   private final Setup setup;
+  private final Recipients recipients;
   private final List<Entry> log = new ArrayList<>();
   private final List<Member> members;
   private final List<Written> written = new ArrayList<>();
@@ -70,6 +72,11 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
   record Written(RecordingPlace.Appended part, int step) {}
 
   BackedUpCluster(Setup setup) {
+    this(setup, Recipients.NONE);
+  }
+
+  BackedUpCluster(Setup setup, Recipients recipients) {
+    this.recipients = recipients;
     this.setup = setup;
     this.now = setup.epochSeconds;
     this.random = new SeededRandom(setup.seed);
@@ -117,7 +124,12 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
       var location = new BackupLocation.Directory(setup.directory);
       var started =
           new Backups(
-              new ServerConfig.Backup(location, Setup.INTERVAL_SECONDS, setup.keep),
+              new ServerConfig.Backup(
+                  location,
+                  Setup.INTERVAL_SECONDS,
+                  setup.keep,
+                  Setup.INTERVAL_SECONDS * setup.keep,
+                  recipients),
               place,
               new Backups.Source(
                   store::openView,

@@ -7,6 +7,8 @@ import dev.keelson.server.backup.BackedUpCluster.Written;
 import dev.keelson.server.model.RandomHistory;
 import dev.keelson.server.model.StoreImage;
 import dev.keelson.server.model.StoreModel;
+import dev.keelson.server.support.age.Identities;
+import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +59,8 @@ class BackupModelTest {
   private StoreModel model = new StoreModel();
   private List<Written> written = List.of();
   private List<String> names = List.of();
+  private Recipients recipients = Recipients.NONE;
+  private Identities identities = Identities.NONE;
   private boolean likeBucket;
   private boolean slowReads;
   private boolean hadOutage;
@@ -72,6 +76,11 @@ class BackupModelTest {
     random = new Random(new SplittableRandom(~seed).nextLong());
     likeBucket = seed % 3 == 1;
     slowReads = seed % 4 == 2;
+    if (seed % 7 == 3) {
+      var key = AgeKey.generate(folder.resolve("key"));
+      recipients = key.recipients();
+      identities = key.identities();
+    }
     try {
       runHistory(seed);
       var originals = new HashMap<String, byte[]>();
@@ -100,7 +109,7 @@ class BackupModelTest {
   }
 
   private BackupPlace place() {
-    return new RecordingPlace(directory(), likeBucket, _ -> {});
+    return new RecordingPlace(directory(), likeBucket, _ -> {}, identities);
   }
 
   private void runHistory(long seed) throws IOException {
@@ -108,7 +117,7 @@ class BackupModelTest {
     model = history.model();
     int keep = seed % 5 == 4 ? 2 : 100;
     var setup = new Setup(directory(), seed, BEGIN, keep, likeBucket, slowReads);
-    try (var cluster = new BackedUpCluster(setup)) {
+    try (var cluster = new BackedUpCluster(setup, recipients)) {
       save(cluster, 0);
       for (int event = 0; event < EVENTS; event++) {
         if (seed % 12 == 7 && event == 0) {
@@ -236,7 +245,7 @@ class BackupModelTest {
         .map(
             file ->
                 names.stream()
-                    .filter(other -> other.endsWith(file.stream() + ".db"))
+                    .filter(other -> other.contains(file.stream() + ".db"))
                     .anyMatch(other -> Files.exists(directory().resolve(other))))
         .orElse(true);
   }

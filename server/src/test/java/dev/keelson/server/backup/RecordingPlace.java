@@ -5,6 +5,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.DiskFile;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ForwardingDisk;
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -25,8 +26,13 @@ final class RecordingPlace implements BackupPlace {
   record Appended(ChangesFile file, long end, PartHead head) {}
 
   RecordingPlace(Path path, boolean likeBucket, Consumer<Appended> listener) {
+    this(path, likeBucket, listener, Identities.NONE);
+  }
+
+  RecordingPlace(
+      Path path, boolean likeBucket, Consumer<Appended> listener, Identities identities) {
     this.path = path;
-    this.directory = new BackupDirectory(unsyncedDisk(), path);
+    this.directory = new BackupDirectory(unsyncedDisk(), path, identities);
     this.likeBucket = likeBucket;
     this.listener = listener;
   }
@@ -45,6 +51,11 @@ final class RecordingPlace implements BackupPlace {
       @Override
       public void syncDirectory(Path directory) {}
     };
+  }
+
+  @Override
+  public Identities identities() {
+    return directory.identities();
   }
 
   @Override

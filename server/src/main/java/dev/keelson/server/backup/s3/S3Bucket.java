@@ -1,17 +1,16 @@
 package dev.keelson.server.backup.s3;
 
-import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.EtcdImage;
+import dev.keelson.server.backup.ListenedInput;
 import dev.keelson.server.backup.ReadListener;
 import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.support.age.Identities;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -32,10 +31,9 @@ public final class S3Bucket implements BackupPlace {
   /** Each look and each object is a request that is paid for. */
   private static final Pace PACE = new Pace(60, 10);
 
-  private static final int BUFFER_BYTES = 1 << 20;
-
   private final BackupLocation.Bucket bucket;
   private final Supplier<S3Client> connect;
+  private final Identities identities;
   private Optional<S3Client> connected = Optional.empty();
 
   /** After a failure the settings are read again, since an operator may have repaired them. */
@@ -56,6 +54,11 @@ public final class S3Bucket implements BackupPlace {
    * @param connect makes a client, which may have to ask for credentials and region
    */
   public S3Bucket(BackupLocation.Bucket bucket, Supplier<S3Client> connect) {
+    this(bucket, connect, Identities.NONE);
+  }
+
+  public S3Bucket(BackupLocation.Bucket bucket, Supplier<S3Client> connect, Identities identities) {
+    this.identities = identities;
     this.bucket = bucket;
     this.connect = connect;
   }
@@ -95,6 +98,11 @@ public final class S3Bucket implements BackupPlace {
   }
 
   @Override
+  public Identities identities() {
+    return identities;
+  }
+
+  @Override
   public Pace pace() {
     return PACE;
   }
@@ -121,22 +129,23 @@ public final class S3Bucket implements BackupPlace {
   /** What was sent is deleted if it fails. */
   @Override
   public void save(String name, EtcdImage image, ReadListener reading) throws IOException {
-    long bytes = image.bytes() + SnapshotDigest.BYTES;
     abortAbandonedUploads();
-    byte[] sum =
+    long sum =
         call(
             name,
             client -> {
-              var digest = SnapshotDigest.sha256();
-              try (var upload = new Upload(client, bucket.name(), key(name), bytes)) {
-                image.write(new DigestOutputStream(upload, digest));
-                byte[] written = digest.digest();
-                upload.write(written);
+              try (var upload =
+                  new Upload(client, bucket.name(), key(name), image.maxFileBytes())) {
+                long written = image.writeFile(upload);
                 upload.finish();
                 return written;
               }
             });
-    if (!Arrays.equals(sum, sumOf(name, image.bytes(), reading))) {
+    long stored;
+    try (var in = new ListenedInput(read(name), reading)) {
+      stored = EtcdImage.sumOf(in);
+    }
+    if (stored != sum) {
       delete(name);
       throw new IOException(this + name + ": the object differs from what was uploaded");
     }
@@ -151,7 +160,7 @@ public final class S3Bucket implements BackupPlace {
       var uploads = uploads(key(BACKUP_PREFIX));
       // MinIO finds uploads only by their whole key, or without a prefix.
       for (var upload : uploads.isEmpty() ? uploads("") : uploads) {
-        if (upload.key().matches(Pattern.quote(key(BACKUP_PREFIX)) + "[^/]+\\.db")) {
+        if (upload.key().matches(Pattern.quote(key(BACKUP_PREFIX)) + "[^/]+\\.db(\\.age)?")) {
           var _ =
               call(
                   "",
@@ -181,23 +190,6 @@ public final class S3Bucket implements BackupPlace {
             client
                 .listMultipartUploads(request -> request.bucket(bucket.name()).prefix(prefix))
                 .uploads());
-  }
-
-  private byte[] sumOf(String name, long bytes, ReadListener reading) throws IOException {
-    var digest = SnapshotDigest.sha256();
-    var buffer = new byte[BUFFER_BYTES];
-    try (var in = read(name)) {
-      for (long left = bytes; left > 0; ) {
-        int count = in.readNBytes(buffer, 0, (int) Math.min(left, buffer.length));
-        if (count == 0) {
-          break;
-        }
-        digest.update(buffer, 0, count);
-        reading.read(count);
-        left -= count;
-      }
-    }
-    return digest.digest();
   }
 
   @Override
