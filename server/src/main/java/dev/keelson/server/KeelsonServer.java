@@ -45,6 +45,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -459,31 +460,34 @@ public final class KeelsonServer implements AutoCloseable {
     boolean timed = config.metrics() == ServerConfig.Metrics.EXTENSIVE;
     var calls = new CallMeasures(timed ? Optional.of(machine.clock()) : Optional.empty());
     var health = new HealthMeasures();
-    var metrics =
-        new MemberMetrics(
-            new MetricSources(
-                core.identity(),
-                core.stages(),
-                core.store(),
-                core.space(),
-                core.leases()::stats,
-                core.watch()::stats,
-                transport()::stats,
-                core::replacements,
-                calls,
-                health,
-                watchdog::stalls,
-                scrub,
-                backups,
-                certificates(),
-                machine.epochSeconds(),
-                config.resources().memoryBytes(Runtime.getRuntime().maxMemory())));
+    var sources =
+        new MetricSources(
+            core.identity(),
+            core.stages(),
+            core.store(),
+            core.space(),
+            core.leases()::stats,
+            core.watch()::stats,
+            transport()::stats,
+            core::replacements,
+            calls,
+            health,
+            watchdog::stalls,
+            scrub,
+            backups,
+            certificates(),
+            machine.epochSeconds(),
+            config.resources().memoryBytes(Runtime.getRuntime().maxMemory()));
+    var metrics = new MemberMetrics(sources);
     closeStack.add(metrics);
-    return new Monitoring(
-        calls,
-        health,
-        metrics,
-        () -> watchdog.reason().or(() -> core.waitsFor().map(WAITS::concat)));
+    Supplier<Optional<String>> standstill =
+        () -> watchdog.reason().or(() -> core.waitsFor().map(WAITS::concat));
+    var overview =
+        new MemberOverview(config, core, machine)
+            .open(sources, metrics, standstill, this::memberFailed);
+    closeStack.add(overview);
+    overview.start();
+    return new Monitoring(calls, health, metrics, standstill, Optional.of(overview));
   }
 
   private void startClientPort(MemberCore core, Monitoring monitoring) throws StartException {

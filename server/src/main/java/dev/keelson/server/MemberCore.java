@@ -156,7 +156,7 @@ public final class MemberCore implements AutoCloseable {
     var limits =
         ReplicaLimits.of(
             config.timing().heartbeatIntervalMillis(), config.timing().electionTimeoutMillis());
-    var pending = new PendingProposals(limits.maxPendingProposals());
+    var pending = new PendingProposals(limits.maxPendingProposals(), machine.clock());
     var gate = new DurabilityGate(transport);
     this.inbox =
         new ReplicaInbox(

@@ -1,5 +1,6 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.api.console.Trial;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
@@ -209,6 +210,16 @@ public final class Backups implements Round, AutoCloseable {
   /** The newest backup was read this many times as a restore does. */
   public long trials() {
     return trial.passes();
+  }
+
+  /** Empty if this process has made no trial restore. */
+  public Optional<Trial> lastTrial() {
+    return trial.last();
+  }
+
+  /** The directory or bucket, as in the server log. */
+  public String location() {
+    return place.toString();
   }
 
   public long failedTrials() {

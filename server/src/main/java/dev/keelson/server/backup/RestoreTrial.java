@@ -1,9 +1,11 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.api.console.Trial;
 import dev.keelson.machine.disk.Disk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +28,8 @@ public final class RestoreTrial {
   private final LongAdder passes = new LongAdder();
   private final LongAdder failures = new LongAdder();
 
+  private volatile Optional<Trial> last = Optional.empty();
+
   /** By the clock of the machine; of this process. */
   private long lastEpochSeconds;
 
@@ -44,6 +48,10 @@ public final class RestoreTrial {
   /** Trials that were made, with those that failed. */
   long passes() {
     return passes.sum();
+  }
+
+  Optional<Trial> last() {
+    return last;
   }
 
   long failures() {
@@ -72,15 +80,18 @@ public final class RestoreTrial {
       lastEpochSeconds = epochSeconds;
       return;
     }
+    var result = Trial.newBuilder().setTimeMillis(epochSeconds * 1_000);
     try {
       long revision = read(stream, bytes -> listen(reading, bytes));
       lastEpochSeconds = epochSeconds;
+      result.setRevision(revision);
       log.info(
           "trial restore of the newest backup succeeded place={} revision={}", place, revision);
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (IOException | RuntimeException e) {
       failures.increment();
+      result.setError(e.toString());
       log.error(
           "trial restore of the newest backup failed place={} reason={}: writing a new backup",
           place,
@@ -88,6 +99,7 @@ public final class RestoreTrial {
     } finally {
       disk.deleteTree(scratch);
     }
+    last = Optional.of(result.build());
     passes.increment();
   }
 

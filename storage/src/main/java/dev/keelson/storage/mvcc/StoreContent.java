@@ -136,6 +136,18 @@ public final class StoreContent {
     PendingLeases.forEachStored(reader, visitor);
   }
 
+  /** The first leases from an id on, by id as an unsigned number. */
+  public List<StoredLease> leasesFrom(long id, int limit) {
+    var leases = new ArrayList<StoredLease>();
+    try (var entries =
+        reader.scan(Family.LEASES, LeaseCodec.recordKey(id), LeaseCodec.RECORDS_TO)) {
+      while (leases.size() < limit && entries.next()) {
+        leases.add(LeaseCodec.decode(entries.key(), entries.value()));
+      }
+    }
+    return leases;
+  }
+
   /** What was last stored under this name with {@link MvccStore#putMeta}. */
   public Optional<Bytes> meta(Bytes key) {
     return reader.get(Family.META, MetaKeys.opaque(key)).map(Bytes::wrap);

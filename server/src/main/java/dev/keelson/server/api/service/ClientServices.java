@@ -9,8 +9,11 @@ import dev.keelson.server.api.call.UnaryHandler;
 import dev.keelson.server.api.call.UnaryMethod;
 import dev.keelson.server.api.fair.RateLimits;
 import dev.keelson.server.api.fair.WriteQueue;
+import dev.keelson.server.api.inspect.ClusterCalls;
 import dev.keelson.server.api.inspect.InspectCalls;
 import dev.keelson.server.api.inspect.InspectService;
+import dev.keelson.server.api.inspect.LeasesCall;
+import dev.keelson.server.api.inspect.RightsCall;
 import dev.keelson.server.backup.ReadRate;
 import dev.keelson.server.config.ServerConfig;
 import io.grpc.MethodDescriptor;
@@ -19,6 +22,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,7 +49,9 @@ public final class ClientServices implements AutoCloseable {
     this.inspect =
         new InspectCalls(reads, member.views(), headers::at, member.clock(), member.failure());
     var byName = new LinkedHashMap<String, ApiMethod<?, ?>>();
-    Stream.concat(services(member, limits, admission, headers, reads), inspectServices(limits))
+    Stream.concat(
+            services(member, limits, admission, headers, reads),
+            inspectServices(member, limits, headers))
         .flatMap(List::stream)
         .forEach(method -> byName.put(method.name(), method));
     new ReflectionService(byName.values())
@@ -55,8 +61,19 @@ public final class ClientServices implements AutoCloseable {
   }
 
   /** The classes that declare methods of the Inspect service. */
-  private Stream<List<ApiMethod<?, ?>>> inspectServices(ServerConfig.Limits limits) {
-    return Stream.of(new InspectService(inspect, limits.maskedPrefixes()).methods());
+  private Stream<List<ApiMethod<?, ?>>> inspectServices(
+      ServiceDependencies member, ServerConfig.Limits limits, ResponseHeaders headers) {
+    BooleanSupplier hasLeader = () -> member.replica().status().hasLeader();
+    return Stream.of(
+        new InspectService(inspect, limits.maskedPrefixes()).methods(),
+        new LeasesCall(inspect, member.leases().leases(), hasLeader, limits.maskedPrefixes())
+            .methods(),
+        new RightsCall(member.access(), member.members(), hasLeader, headers::now).methods(),
+        member
+            .monitoring()
+            .cluster()
+            .map(insight -> new ClusterCalls(insight, headers::now).methods())
+            .orElse(List.of()));
   }
 
   private static Stream<List<ApiMethod<?, ?>>> services(

@@ -12,7 +12,6 @@ import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmResponse;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.DefragmentResponse;
-import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.HashKVRequest;
 import dev.keelson.api.etcdserverpb.HashKVResponse;
 import dev.keelson.api.etcdserverpb.HashRequest;
@@ -24,20 +23,16 @@ import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.raft.Role;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.CallContext.Extent;
-import dev.keelson.server.api.http.ApiVersions;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.Quota;
 import dev.keelson.storage.mvcc.HashOutcome;
-import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -54,10 +49,8 @@ final class MaintenanceService {
   private final Supplier<MemberTable> members;
   private final StoreInsight store;
   private final LeadershipTransfer leadership;
-  private final Quota quota;
-  private final Supplier<List<AlarmMember>> alarms;
   private final ResponseHeaders headers;
-  private final Supplier<ClusterVersion> version;
+  private final MemberStatus status;
   private final SnapshotStream snapshots;
   private final Downgrade downgrade;
 
@@ -77,10 +70,8 @@ final class MaintenanceService {
     this.members = members;
     this.store = store;
     this.leadership = leadership;
-    this.quota = quota;
-    this.alarms = alarms;
     this.headers = headers;
-    this.version = downgrade.version();
+    this.status = new MemberStatus(replica, store, quota, alarms, downgrade.version());
     this.snapshots = snapshots;
     this.downgrade = downgrade;
   }
@@ -112,47 +103,7 @@ final class MaintenanceService {
   }
 
   void status(StatusRequest request, CallContext call, Answer<StatusResponse> answer) {
-    call.read(Extent.RANGE, view -> answer.success(status(view)));
-  }
-
-  private StatusResponse status(ReadView view) {
-    var raft = replica.status();
-    var stats = store.stats();
-    var now = version.get();
-    var response =
-        StatusResponse.newBuilder()
-            .setHeader(headers.at(view.revision()))
-            .setVersion(ApiVersions.SERVER)
-            .setStorageVersion(ApiVersions.patched(now.minor()))
-            .setDbSize(Math.max(1, stats.bytesOnDisk())) // clients take 0 for a fault
-            .setDbSizeInUse(Math.max(1, stats.bytesInUse()))
-            .setDbSizeQuota(quota.reportedBytes())
-            .setLeader(raft.leaderId())
-            .setRaftIndex(raft.commitIndex())
-            .setRaftAppliedIndex(raft.appliedIndex())
-            .setRaftTerm(raft.term())
-            .setIsLearner(raft.role() == Role.LEARNER)
-            .setDowngradeInfo(downgradeInfo(now));
-    if (!raft.hasLeader()) {
-      response.addErrors(EtcdError.NO_LEADER.message());
-    }
-    alarms.get().forEach(alarm -> response.addErrors(text(alarm)));
-    return response.build();
-  }
-
-  private static DowngradeInfo downgradeInfo(ClusterVersion now) {
-    return now.isDowngrading()
-        ? DowngradeInfo.newBuilder()
-            .setEnabled(true)
-            .setTargetVersion(ApiVersions.patched(now.target()))
-            .build()
-        : DowngradeInfo.getDefaultInstance();
-  }
-
-  /** Q9: the protobuf text form, whose spaces etcd does not keep stable. */
-  private static String text(AlarmMember alarm) {
-    return "memberID:%s alarm:%s"
-        .formatted(Long.toUnsignedString(alarm.getMemberID()), alarm.getAlarm());
+    call.read(Extent.RANGE, view -> answer.success(status.with(headers.at(view.revision()))));
   }
 
   /** MT1: all of it goes through the log, so that the answer is that of a quorum. */

@@ -3,6 +3,7 @@ package dev.keelson.server.api.service;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.http.HttpEndpoint;
+import dev.keelson.server.api.inspect.ClusterInsight;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -11,15 +12,17 @@ import java.util.function.Supplier;
  *
  * @param endpoint answers GET /metrics
  * @param standstill why this member cannot serve though it lives; empty if it can
+ * @param cluster empty in a simulation
  */
 public record Monitoring(
     CallMeasures calls,
     HealthMeasures health,
     HttpEndpoint endpoint,
-    Supplier<Optional<String>> standstill) {
+    Supplier<Optional<String>> standstill,
+    Optional<ClusterInsight> cluster) {
 
   /** Of a member without a watchdog. */
   public Monitoring(CallMeasures calls, HealthMeasures health, HttpEndpoint endpoint) {
-    this(calls, health, endpoint, Optional::empty);
+    this(calls, health, endpoint, Optional::empty, Optional.empty());
   }
 }

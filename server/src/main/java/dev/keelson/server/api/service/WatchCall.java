@@ -13,6 +13,7 @@ import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.service.LargeRevisionReader.Page;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.server.state.watch.Delivery;
 import dev.keelson.server.state.watch.OutgoingDeliveries;
 import dev.keelson.server.state.watch.WatchHub;
@@ -96,6 +97,11 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     this.out = out;
     this.stream = hub.open(this);
     sink.requestMore(MAX_REQUESTS - 1);
+  }
+
+  @Override
+  public Client client() {
+    return sink.client();
   }
 
   @Override

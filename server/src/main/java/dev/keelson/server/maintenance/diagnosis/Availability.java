@@ -99,7 +99,7 @@ final class Availability {
                 String.join(", ", member.member().getClientURLsList()),
                 failure.map(Failure::problem).orElse("reaches a different member")),
         failure
-            .filter(Failure::isAboutTls)
+            .filter(Failure::wasReached)
             .map(Failure::advice)
             .orElse(
                 "Add an address that reaches it to --endpoints, or correct its"

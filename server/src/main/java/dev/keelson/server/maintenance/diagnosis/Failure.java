@@ -32,6 +32,10 @@ public record Failure(Kind kind, String detail) {
     PERMISSION_DENIED(
         "denies this user permission to read its status",
         "Run doctor again as a user with the root role."),
+    OLDER_RELEASE(
+        "runs an older release, which cannot report to the console",
+        "Finish the upgrade. Until then, check the member with `keelson doctor`."),
+    NO_REPORT("is starting or too busy to report", "If this lasts, check its server log."),
     ERROR("returns an error", "Check its server log, and that this is a member's client port.");
 
     private final String problem;
@@ -56,6 +60,11 @@ public record Failure(Kind kind, String detail) {
       case TLS_REQUIRED, TLS_NOT_SERVED, TLS_UNTRUSTED, TLS_WRONG_HOST, TLS_CLIENT_REFUSED -> true;
       default -> false;
     };
+  }
+
+  /** Whether the member was reached, so that another address would not help. */
+  boolean wasReached() {
+    return isAboutTls() || kind == Kind.OLDER_RELEASE || kind == Kind.NO_REPORT;
   }
 
   public String problem() {

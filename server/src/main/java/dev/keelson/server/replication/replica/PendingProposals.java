@@ -1,7 +1,9 @@
 package dev.keelson.server.replication.replica;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.time.Clock;
 import dev.keelson.server.state.apply.ApplyResult;
+import dev.keelson.server.support.measure.Distribution;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -20,14 +22,32 @@ public final class PendingProposals {
   private final ConcurrentLinkedQueue<Long> endless = new ConcurrentLinkedQueue<>();
   private final AtomicInteger count = new AtomicInteger();
   private final LongAdder failed = new LongAdder();
+  private final Distribution durations = newDurations();
+  private final Clock clock;
 
   /**
    * An empty table.
    *
    * @param limit most clients that may wait at once
    */
-  public PendingProposals(int limit) {
+  public PendingProposals(int limit, Clock clock) {
     this.limit = limit;
+    this.clock = clock;
+  }
+
+  /** An empty table that does not measure durations. */
+  public PendingProposals(int limit) {
+    this(limit, () -> 0);
+  }
+
+  /** An empty histogram with the buckets of {@link #durations}, from 0.1 ms to 9 s. */
+  public static Distribution newDurations() {
+    return Distribution.ofSeconds(0.0001, Math.sqrt(2), 34);
+  }
+
+  /** Seconds from a proposal of this member to its result. */
+  public Distribution durations() {
+    return durations;
   }
 
   /** False when full: nothing was added. */
@@ -54,7 +74,7 @@ public final class PendingProposals {
       failed.increment();
       return false;
     }
-    waiters.put(requestId, new Waiter(requestId, completion));
+    waiters.put(requestId, new Waiter(requestId, completion, clock.nanoTime()));
     return true;
   }
 
@@ -67,6 +87,7 @@ public final class PendingProposals {
   public void complete(long requestId, ApplyResult result) {
     var waiter = remove(requestId);
     if (waiter != null) {
+      durations.record(clock.nanoTime() - waiter.startNanos);
       waiter.completion.complete(new Outcome.Success<>(result));
     }
   }
@@ -164,9 +185,11 @@ public final class PendingProposals {
 
     final long requestId;
     final Completion<ApplyResult> completion;
+    final long startNanos;
     volatile long term = NOT_PROPOSED;
 
-    Waiter(long requestId, Completion<ApplyResult> completion) {
+    Waiter(long requestId, Completion<ApplyResult> completion, long startNanos) {
+      this.startNanos = startNanos;
       this.requestId = requestId;
       this.completion = completion;
     }

@@ -28,6 +28,11 @@ public record Permission(Kind kind, Bytes key, Bytes rangeEnd) {
     }
   }
 
+  /** Whether the key is one of its keys. */
+  public boolean covers(Bytes candidate) {
+    return KeySpan.of(key, rangeEnd).contains(KeySpan.of(candidate, Bytes.EMPTY));
+  }
+
   boolean hasKeysOf(Bytes otherKey, Bytes otherEnd) {
     return key.equals(otherKey) && rangeEnd.equals(otherEnd);
   }

@@ -64,6 +64,11 @@ final class DeliveryMemory {
     }
   }
 
+  /** A copy of all streams that have ever had a delivery, which includes all with watchers. */
+  List<WatchStream> streams() {
+    return List.copyOf(streams);
+  }
+
   int blockedStreams() {
     return blocked.size();
   }

@@ -70,6 +70,10 @@ final class HubState {
     return new WatchStats(0, watchers, watchersBehind, memory.blockedStreams(), 0, eventsSent);
   }
 
+  List<WatchStream> streams() {
+    return memory.streams();
+  }
+
   int streamsBehind() {
     return memory.blockedStreams();
   }

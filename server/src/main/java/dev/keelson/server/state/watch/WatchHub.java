@@ -1,5 +1,7 @@
 package dev.keelson.server.state.watch;
 
+import dev.keelson.api.console.WatchersRequest;
+import dev.keelson.api.console.WatchersResponse;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.server.state.apply.ChangeListener;
 import dev.keelson.storage.mvcc.AppliedChange;
@@ -8,8 +10,10 @@ import dev.keelson.storage.mvcc.KeyRange;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +30,7 @@ public final class WatchHub implements ChangeListener {
   private static final int TASKS_PER_TURN = 1_024;
 
   private static final int BATCHES_PER_TURN = 16;
+  private static final int MAX_LISTINGS = 16;
   private static final long LONGEST_WAIT_NANOS = 1_000_000_000;
 
   /** How often the owner checks whether other streams have freed memory. */
@@ -41,6 +46,7 @@ public final class WatchHub implements ChangeListener {
 
   private final Queue<Consumer<HubState>> tasks = new ConcurrentLinkedQueue<>();
   private final Queue<List<AppliedChange>> batches = new ConcurrentLinkedQueue<>();
+  private final Queue<WatcherListing> listings = new ConcurrentLinkedQueue<>();
   private final AtomicLong batchBytes = new AtomicLong();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong streamsOpened = new AtomicLong();
@@ -132,6 +138,20 @@ public final class WatchHub implements ChangeListener {
         last.eventsSent());
   }
 
+  /**
+   * Lists the matching watchers up to the request's limit. The result fails if too many listings
+   * are waiting, and completing it ends the work.
+   */
+  public CompletableFuture<WatchersResponse> list(WatchersRequest request) {
+    var listing = new WatcherListing(request);
+    if (listings.size() >= MAX_LISTINGS) {
+      return CompletableFuture.failedFuture(new RejectedExecutionException("too many listings"));
+    }
+    listings.add(listing);
+    wakeUp.run();
+    return listing.result;
+  }
+
   @Override
   public void committed(List<AppliedChange> changes) {
     // The new revision is published before this check, and an owner that becomes active reads the
@@ -213,12 +233,21 @@ public final class WatchHub implements ChangeListener {
       worked |= state.unblock();
     }
     worked |= state.catchUp().scanNext();
+    worked |= advanceListing();
     state.flush();
     if (worked) {
       active = state.watchers() > 0;
       stats = state.stats();
     }
     return worked;
+  }
+
+  private boolean advanceListing() {
+    var listing = listings.peek();
+    if (listing != null && listing.advance(state)) {
+      listings.remove();
+    }
+    return listing != null;
   }
 
   private boolean runTasks() {
@@ -262,6 +291,7 @@ public final class WatchHub implements ChangeListener {
   public boolean hasWork() {
     return !tasks.isEmpty()
         || !batches.isEmpty()
+        || !listings.isEmpty()
         || memoryFreed
         || (active && offered > state.processed());
   }

@@ -1,5 +1,6 @@
 package dev.keelson.server.state.watch;
 
+import dev.keelson.server.state.auth.Client;
 import java.util.List;
 
 /** Receives the deliveries of one stream. Called on the hub's thread; must not block. */
@@ -18,4 +19,9 @@ public interface WatchOutlet {
    * memory. The outlet must drop what it holds and end the call so that the client notices.
    */
   void evicted();
+
+  /** Whose stream it is. */
+  default Client client() {
+    return Client.LOCAL;
+  }
 }

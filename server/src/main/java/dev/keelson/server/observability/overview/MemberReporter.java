@@ -1,0 +1,144 @@
+package dev.keelson.server.observability.overview;
+
+import dev.keelson.api.console.BackupState;
+import dev.keelson.api.console.Certificate;
+import dev.keelson.api.console.ClusterRequest;
+import dev.keelson.api.console.MemberReport;
+import dev.keelson.api.console.MemberState;
+import dev.keelson.server.api.call.MethodMeasures;
+import dev.keelson.server.backup.BackupOutline;
+import dev.keelson.server.backup.Backups;
+import dev.keelson.server.cluster.version.BuildVersion;
+import dev.keelson.server.config.HttpPolicy;
+import dev.keelson.server.observability.metrics.MetricSources;
+import java.io.IOException;
+import java.util.Arrays;
+
+/** Samples this member once a second, and reports its state. Confined to one thread. */
+final class MemberReporter {
+  private static final long SYNC_WINDOW_MILLIS = 60_000;
+
+  private final OverviewSources sources;
+  private final MetricSources member;
+  private final long startedMillis;
+  private final LoadSeries load = new LoadSeries();
+  private final EventLog events;
+  private final RecentMetrics metrics;
+  private String build = "";
+
+  /** The WAL syncs up to the beginning of the present window, and of the one before it. */
+  private Syncs windowStart = new Syncs(0, 0, 0);
+
+  private Syncs previousStart = windowStart;
+
+  private record Syncs(long millis, long count, double seconds) {}
+
+  MemberReporter(OverviewSources sources) {
+    this.sources = sources;
+    this.member = sources.member();
+    this.startedMillis = sources.epochMillis().getAsLong();
+    this.events = new EventLog(member, startedMillis);
+    this.metrics = new RecentMetrics(sources.metrics(), sources.clock());
+  }
+
+  /** Closes the second that has just ended. */
+  void sample(long nowMillis) {
+    long reads =
+        member.calls().methods().stream()
+            .filter(method -> method.name().startsWith("Range"))
+            .mapToLong(MethodMeasures::started)
+            .sum();
+    load.sample(nowMillis / 1_000 - 1, reads, member.stages().pending().durations().counts());
+    events.sample(nowMillis);
+    if (Math.abs(nowMillis - windowStart.millis) >= SYNC_WINDOW_MILLIS) {
+      var now = syncs(nowMillis);
+      if (now.count > windowStart.count) {
+        previousStart = windowStart;
+      }
+      windowStart = now;
+    }
+  }
+
+  private Syncs syncs(long nowMillis) {
+    var syncs = member.stages().wal().measures().syncs();
+    return new Syncs(nowMillis, Arrays.stream(syncs.counts()).sum(), syncs.sum());
+  }
+
+  MemberReport report(ClusterRequest request) {
+    // First, so that all members read their indexes at about the same time.
+    var status = sources.status().get();
+    var text = metrics.text();
+    long now = sources.epochMillis().getAsLong();
+    events.sample(now);
+    var http = sources.http();
+    var report =
+        MemberReport.newBuilder()
+            .setState(state(request, now).setStatus(status))
+            .setNowMillis(now)
+            .setLeaderSinceMillis(events.leaderSinceMillis())
+            .setMetrics(text.orElse(""))
+            .setMetricsPending(text.isEmpty())
+            .setUnhealthy(sources.unhealthy().get().orElse(""))
+            .setAllowsAnyOrigin(http.gateway() && http.origins().contains(HttpPolicy.ANY))
+            .addAllLoad(load.steps(request.getSeriesSeconds(), now / 1_000));
+    for (var peer : member.peers().get()) {
+      if (peer.connected()) {
+        report.putLinks(peer.peer(), peer.roundTripNanos() / 1_000);
+      }
+    }
+    return report.build();
+  }
+
+  private MemberState.Builder state(ClusterRequest request, long nowMillis) {
+    if (build.isEmpty()) {
+      var current = BuildVersion.current();
+      build = "%s (%s)".formatted(current.version(), current.commit());
+    }
+    var syncs = syncs(nowMillis);
+    double syncSeconds =
+        (syncs.seconds - previousStart.seconds) / Math.max(1, syncs.count - previousStart.count);
+    var state =
+        MemberState.newBuilder()
+            .setVersion(build)
+            .setStartedMillis(startedMillis)
+            .setWalSyncMicros(Math.round(syncSeconds * 1e6))
+            .addAllEvents(events.events());
+    addDisk(state);
+    for (var side : member.certificates().sides()) {
+      for (var certificate : side.certificates()) {
+        state.addCertificates(
+            Certificate.newBuilder()
+                .setUsedFor(side.name())
+                .setFile(certificate.file().toString())
+                .setExpiresMillis(certificate.endEpochSeconds() * 1_000)
+                .setProblem(side.problem().orElse("")));
+      }
+    }
+    member.backups().ifPresent(backups -> state.setBackups(backups(backups, request)));
+    return state;
+  }
+
+  private void addDisk(MemberState.Builder state) {
+    try {
+      var volume = sources.disk().volumes().getFirst();
+      state.setDiskFreeBytes(volume.usableBytes()).setDiskTotalBytes(volume.totalBytes());
+    } catch (IOException e) {
+      // The size stays unknown. The thread that watches the disk logs the failure.
+    }
+  }
+
+  private BackupState backups(Backups backups, ClusterRequest request) {
+    var state =
+        BackupState.newBuilder()
+            .setLocation(backups.location())
+            .setLastFullMillis(backups.latest().epochSeconds() * 1_000)
+            .setLastFullBytes(backups.latest().bytes())
+            .setUnsavedSeconds(backups.lastSavedChangeAgeSeconds())
+            .setFailingSinceMillis(backups.failingSinceEpochSeconds() * 1_000);
+    backups.lastTrial().ifPresent(state::setLastTrial);
+    if (request.getBackupSpans()) {
+      sources.backupOutline().flatMap(BackupOutline::recent).ifPresent(state::setListing);
+    }
+    return state.build();
+  }
+}
