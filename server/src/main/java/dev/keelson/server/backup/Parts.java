@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.server.support.age.Recipients;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -35,7 +37,7 @@ final class Parts {
   static byte[] encode(PartHead head, PartContent content, Recipients recipients)
       throws IOException {
     if (recipients.isEmpty()) {
-      return encode(PLAIN_FORMAT, head, content.toByteString());
+      return encode(PLAIN_FORMAT, head, content.getSerializedSize(), content::writeTo);
     }
     var extended = head.toBuilder().setRecipientsId(idOf(recipients));
     if (content.getChangesCount() > 0) {
@@ -45,15 +47,17 @@ final class Parts {
     }
     var encrypted = ByteString.newOutput();
     recipients.write(encrypted, content::writeTo);
-    return encode(ENCRYPTED_FORMAT, extended.build(), encrypted.toByteString());
+    return encode(ENCRYPTED_FORMAT, extended.build(), encrypted.size(), encrypted::writeTo);
   }
 
-  private static byte[] encode(int format, PartHead head, ByteString content) {
+  private static byte[] encode(
+      int format, PartHead head, int contentBytes, Recipients.Content content) throws IOException {
     int headBytes = head.getSerializedSize();
-    int contentBytes = content.size();
+
     byte[] part = new byte[Math.addExact(HEADER_BYTES + headBytes, contentBytes)];
-    head.toByteString().copyTo(part, HEADER_BYTES);
-    content.copyTo(part, HEADER_BYTES + headBytes);
+    var out = new ByteBufOutputStream(Unpooled.wrappedBuffer(part).writerIndex(HEADER_BYTES));
+    head.writeTo(out);
+    content.write(out);
     ByteBuffer.wrap(part)
         .putInt(MAGIC)
         .putInt(format)
