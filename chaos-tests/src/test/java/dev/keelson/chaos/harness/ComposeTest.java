@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code deploy/compose.sh install daemon base} creates them.
  */
 @EnabledIfSystemProperty(named = "keelson.compose", matches = "true")
-@Tag("full")
+@Tag("extended")
 class ComposeTest {
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Duration PATIENCE = Duration.ofMinutes(2);
@@ -61,7 +61,6 @@ class ComposeTest {
   }
 
   @Test
-  @Tag("extended")
   void aLeaderCutOffServesNobodyAndTheOthersGoOn() throws IOException {
     try (var cluster = ComposeEnvironment.of(ROOT, CALM, directory)) {
       for (int member = 0; member < 3; member++) {
@@ -92,7 +91,6 @@ class ComposeTest {
   }
 
   @Test
-  @Tag("extended")
   void aScenarioIsServedRightInContainers() throws IOException {
     var scenario =
         new Scenario(

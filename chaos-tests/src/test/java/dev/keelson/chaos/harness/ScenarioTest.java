@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("MB-recover")
 @Tag("MB-rejoin")
 @Tag("full")
+@Tag("seeded")
 class ScenarioTest {
   /**
    * Longer than the longest fault with the quiet time after it, so that there is always a second
@@ -58,11 +60,21 @@ class ScenarioTest {
           "lock", List.of(FaultKind.ROLLING_RESTART, FaultKind.KILL_LEADER),
           "five", List.of(FaultKind.RING, FaultKind.HALVES));
 
+  /** The others run with {@code .ci/run --all}, or when a duration or a seed is given. */
+  private static final Set<String> EVERY_COMMIT =
+      Set.of("register", "set", "mvcc", "lease", "lock");
+
   @TempDir private Path directory;
 
   static Stream<Arguments> scenarios() {
     long seed = Long.getLong("keelson.seed", 1L);
-    return Scenario.all().stream().map(one -> Arguments.of(one.name(), seed));
+    boolean all =
+        Boolean.getBoolean("keelson.long")
+            || SECONDS != EACH_BUILD
+            || System.getProperty("keelson.seed") != null;
+    return Scenario.all().stream()
+        .filter(one -> all || EVERY_COMMIT.contains(one.name()))
+        .map(one -> Arguments.of(one.name(), seed));
   }
 
   @ParameterizedTest(name = "{0}, seed {1}")

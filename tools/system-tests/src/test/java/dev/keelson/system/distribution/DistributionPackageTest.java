@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Installs the tarball and the Debian package on systems without anything else. */
-@Tag("full")
+@Tag("extended")
 class DistributionPackageTest {
   private static final String INSTALL_TEST = "tools/system-tests/scripts/install-test.sh";
   private static boolean packaged;
@@ -22,7 +22,6 @@ class DistributionPackageTest {
   }
 
   @Test
-  @Tag("extended")
   void bothServeOnDebian13() throws IOException, InterruptedException {
     installOn("trixie");
   }
