@@ -28,7 +28,26 @@ record LogBuilder(TypedSettings typed) {
       }
       rotation = Optional.of(rotation());
     }
-    return new LogSetting(level(), format(), outputs, rotation);
+    return new LogSetting(level(), format(), outputs, rotation, audit(outputs));
+  }
+
+  private Optional<LogSetting.Audit> audit(List<Output> outputs) throws ConfigException {
+    String name = typed.settings().text(Flag.AUDIT_LOG).strip();
+    var prefixes = typed.list(Flag.AUDIT_LOG_READS);
+    if (name.isEmpty()) {
+      if (!prefixes.isEmpty()) {
+        throw typed.settings().refuse(Flag.AUDIT_LOG_READS, "requires --audit-log");
+      }
+      return Optional.empty();
+    }
+    if (Set.of("stdout", "-", "/dev/stdout").contains(name)) {
+      return Optional.of(new LogSetting.Audit(Optional.empty(), prefixes));
+    }
+    var file = typed.path(Flag.AUDIT_LOG, name);
+    if (name.equals("stderr") || outputs.contains(new Output.ToFile(file))) {
+      throw typed.settings().refuse(Flag.AUDIT_LOG, "must be 'stdout' or a file of its own");
+    }
+    return Optional.of(new LogSetting.Audit(Optional.of(file), prefixes));
   }
 
   private ServerConfig.LogLevel level() throws ConfigException {

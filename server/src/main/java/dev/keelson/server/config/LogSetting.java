@@ -11,7 +11,11 @@ import java.util.Optional;
  * @param rotation of the only output that is a file
  */
 public record LogSetting(
-    ServerConfig.LogLevel level, Format format, List<Output> outputs, Optional<Rotation> rotation) {
+    ServerConfig.LogLevel level,
+    Format format,
+    List<Output> outputs,
+    Optional<Rotation> rotation,
+    Optional<Audit> audit) {
   /** Text for people on standard error. */
   public static final LogSetting DEFAULT =
       new LogSetting(
@@ -23,6 +27,23 @@ public record LogSetting(
   public LogSetting {
     outputs = List.copyOf(outputs);
   }
+
+  /** Without an audit log. */
+  public LogSetting(
+      ServerConfig.LogLevel level,
+      Format format,
+      List<Output> outputs,
+      Optional<Rotation> rotation) {
+    this(level, format, outputs, rotation, Optional.empty());
+  }
+
+  /**
+   * The audit log.
+   *
+   * @param file empty for standard output
+   * @param readPrefixes reads of keys under these are logged too
+   */
+  public record Audit(Optional<Path> file, List<String> readPrefixes) {}
 
   /** How a line is written. */
   public enum Format {

@@ -19,12 +19,12 @@ import java.util.Locale;
  *
  * @param decorator around the calls of each method
  */
-public record ServiceBinder(CallEnvironment environment, CallDecorator decorator) {
+public record ServiceBinder(CallEnvironment environment, CallDecorator decorator, CallAudit audit) {
   /** Put on every connection when it is accepted. */
   public static final Attributes.Key<CallLane> LANE = Attributes.Key.create("keelson-lane");
 
   public ServiceBinder(CallEnvironment environment) {
-    this(environment, CallDecorator.NONE);
+    this(environment, CallDecorator.NONE, CallAudit.NONE);
   }
 
   /** The services that the methods make up. */
@@ -52,7 +52,8 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
   private <Q, R> void add(UnaryMethod<Q, R> method, ServerServiceDefinition.Builder service) {
     var descriptor = method.descriptor();
     var calls =
-        new UnaryCalls<>(method, WireReader.of(descriptor), measures(descriptor), environment);
+        new UnaryCalls<>(
+            method, WireReader.of(descriptor), measures(descriptor), audit, environment);
     service.addMethod(raw(descriptor), decorator.around(descriptor, calls));
   }
 
@@ -68,6 +69,7 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
             method.right(),
             WireReader.of(descriptor),
             measures(descriptor),
+            audit,
             environment);
     service.addMethod(raw(descriptor), decorator.around(descriptor, calls));
   }
@@ -86,6 +88,7 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
       UnaryMethod<Q, R> method,
       WireReader<Q> reader,
       MethodMeasures measures,
+      CallAudit audit,
       CallEnvironment environment)
       implements ServerCallHandler<InputStream, R> {
     @Override
@@ -103,6 +106,7 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
       Right right,
       WireReader<Q> reader,
       MethodMeasures measures,
+      CallAudit audit,
       CallEnvironment environment)
       implements ServerCallHandler<InputStream, A> {
     @Override

@@ -1,6 +1,7 @@
 package dev.keelson.server.api.grpc;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.Holding;
 import dev.keelson.server.api.call.MessageBytes;
@@ -29,7 +30,8 @@ import java.io.UncheckedIOException;
  * One gRPC call on its stream. What comes from the client is handled on the connection's thread;
  * what goes to it is written there, all that is ready at once.
  */
-abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements ChannelFutureListener {
+abstract class GrpcCall<R> extends ServerCall<InputStream, R>
+    implements ChannelFutureListener, CallAudit.Interruptible {
   /** The HTTP/2 stream with its flow control state, and this call. */
   private static final int STREAM_BYTES = 1 << 10;
 
@@ -66,6 +68,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
   private boolean over;
   private long deadlineNanos = Deadlines.NEVER;
   private volatile boolean cancelled;
+  private Status interruption = Status.CANCELLED;
 
   GrpcCall(
       GrpcConnection connection,
@@ -295,8 +298,14 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R> implements Channel
 
   /** Answers in place of the call, which is told first: nothing of it may follow. */
   private void breakOff(Status status) {
+    interruption = status;
     cancelled();
     end(status);
+  }
+
+  @Override
+  public final Status interruption() {
+    return interruption;
   }
 
   private void cancelled() {

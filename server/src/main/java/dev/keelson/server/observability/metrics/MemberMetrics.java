@@ -91,6 +91,7 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     new RpcMeters(sources.calls()).register(families);
     new StageMeters(sources).register(families, registry);
     new CertificateMeters(sources.certificates(), sources.epochSeconds()).register(families);
+    new AuditMeters(sources.audit()).register(families);
     new EngineMeters(sources.store()).register(registry);
     new ProcessMeters(sources.memoryBytes()).register(families, registry);
     families.gauge(

@@ -1,5 +1,6 @@
 package dev.keelson.server.observability.metrics;
 
+import dev.keelson.server.api.audit.AuditLog;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.backup.Backups;
@@ -42,6 +43,7 @@ public record MetricSources(
     Supplier<List<Stall>> stalls,
     Scrub scrub,
     Optional<Backups> backups,
+    Optional<AuditLog> audit,
     CertificateWatch certificates,
     LongSupplier epochSeconds,
     long memoryBytes) {

@@ -40,6 +40,7 @@ public final class MetricsPage {
   private static final List<Group> GROUPS =
       List.of(
           new Group("Backups", "_backup_"),
+          new Group("Audit log", "_audit_"),
           new Group("Certificates", "_certificate_"),
           new Group("Leases", "_lease"),
           new Group("Watches", "_watch|_events_"),
