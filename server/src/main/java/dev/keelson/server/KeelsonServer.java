@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNull;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.RaftStatus;
+import dev.keelson.server.api.audit.AuditLog;
+import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
@@ -89,6 +91,7 @@ public final class KeelsonServer implements AutoCloseable {
   private @Nullable NettyPeerTransport transport;
   private @Nullable MemberCore core;
   private @Nullable ClientPort clientPort;
+  private Optional<AuditLog> audit = Optional.empty();
 
   private KeelsonServer(ServerConfig config, Machine machine) {
     this.config = config;
@@ -320,6 +323,7 @@ public final class KeelsonServer implements AutoCloseable {
   }
 
   private void open() throws StartException {
+    openAuditLog();
     certificates = openCertificates();
     closeStack.add(certificates());
     // At once: a member that waits to join may be waiting for a certificate that is right.
@@ -358,6 +362,23 @@ public final class KeelsonServer implements AutoCloseable {
         Long.toHexString(identity.clusterId()),
         config.listeners().listenClientUrls(),
         config.listeners().listenPeerUrls());
+  }
+
+  private void openAuditLog() throws StartException {
+    if (config.log().audit().isPresent()) {
+      try {
+        var opened =
+            AuditLog.open(
+                config.log().audit().get(),
+                config.identity().name(),
+                machine.epochMillis(),
+                (thread, bug) -> memberFailed(thread.getName(), bug));
+        closeStack.add(opened);
+        audit = Optional.of(opened);
+      } catch (IOException e) {
+        throw new StartException(String.valueOf(e.getMessage()), e);
+      }
+    }
   }
 
   private CertificateWatch openCertificates() throws StartException {
@@ -475,6 +496,7 @@ public final class KeelsonServer implements AutoCloseable {
             watchdog::stalls,
             scrub,
             backups,
+            audit,
             certificates(),
             machine.epochSeconds(),
             config.resources().memoryBytes(Runtime.getRuntime().maxMemory()));
@@ -487,7 +509,8 @@ public final class KeelsonServer implements AutoCloseable {
             .open(sources, metrics, standstill, this::memberFailed);
     closeStack.add(overview);
     overview.start();
-    return new Monitoring(calls, health, metrics, standstill, Optional.of(overview));
+    var audited = audit.isPresent() ? audit.get() : CallAudit.NONE;
+    return new Monitoring(calls, health, metrics, standstill, Optional.of(overview), audited);
   }
 
   private void startClientPort(MemberCore core, Monitoring monitoring) throws StartException {

@@ -456,6 +456,16 @@ public enum Flag {
       "300ms",
       "log a warning if a unary request takes longer than this duration; at most one line"
           + " per second for each method"),
+  AUDIT_LOG(
+      Section.LOG,
+      "audit-log",
+      "",
+      "file, or 'stdout', for a JSON line per write, login, refusal and administrative call"),
+  AUDIT_LOG_READS(
+      Section.LOG,
+      "audit-log-reads",
+      "",
+      "comma-separated key prefixes whose reads and watches are also written to the audit log"),
   METRICS(
       Section.LOG, "metrics", "basic", "'basic', or 'extensive' to add gRPC latency histograms"),
   ENABLE_DISTRIBUTED_TRACING(

@@ -379,6 +379,7 @@ class ArchitectureTest {
                         BASE + "server.api.gateway..",
                         BASE + "server.api.service..",
                         BASE + "server.api.inspect..",
+                        BASE + "server.api.audit..",
                         BASE + "server.api.call..",
                         BASE + "server.observability.tracing..",
                         BASE + "server.bootstrap.discovery..",

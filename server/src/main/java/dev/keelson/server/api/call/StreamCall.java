@@ -68,6 +68,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   /** Set before the first read is handed to a thread. */
   private @Nullable LongConsumer readCost;
 
+  /** The request of a method that takes only one, for the audit log. */
+  private Object onlyRequest = CallAudit.NO_MESSAGE;
+
   /** Set on first use; threads that race compute equal values. */
   private @Nullable Client client;
 
@@ -173,6 +176,11 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     if (requests.add(size)) {
       var request = method.reader().parse(bytes);
       subject = request instanceof RangeRequest ? request : subject;
+
+      if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        onlyRequest = request;
+        var _ = client(); // its token may expire before the stream ends
+      }
       receiver.message(request);
     } else {
       close(environment.admission().exhausted());
@@ -213,6 +221,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     if (!closed) {
       closed = true;
       method.measures().callEnded(Status.Code.CANCELLED, startedNanos);
+      audit(onlyRequest, CallAudit.Interruptible.of(call));
     }
     settle();
   }
@@ -336,8 +345,26 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     if (!closed) {
       closed = true;
       method.measures().callEnded(status.getCode(), startedNanos);
+      audit(onlyRequest, status);
       call.close(status, new Metadata());
     }
+  }
+
+  @Override
+  public void audit(Object request, Optional<EtcdError> refusal) {
+    audit(
+        request,
+        refusal
+            .map(
+                error ->
+                    Status.fromCodeValue(error.code().number()).withDescription(error.message()))
+            .orElse(Status.OK));
+  }
+
+  private void audit(Object request, Status status) {
+    method
+        .audit()
+        .ended(method.measures().fullName(), this::client, request, CallAudit.NO_MESSAGE, status);
   }
 
   private void enter(Runnable handlerWork) {

@@ -5,6 +5,7 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -37,6 +38,9 @@ public interface StreamSink<R> {
 
   /** Lets so many more messages come; as many earlier ones are no longer held. */
   void requestMore(int count);
+
+  /** Reports one of several requests to the audit log, with the reason if it was refused. */
+  default void audit(Object request, Optional<EtcdError> refusal) {}
 
   /** Ends the call well. */
   void complete();

@@ -204,12 +204,15 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public void onComplete() {
+    if (answered == 0) { // the transport has refused the request
+      audit(CallAudit.Interruptible.of(call), CallAudit.NO_MESSAGE);
+    }
     release();
   }
 
   @Override
   public void onCancel() {
-    settle(Status.Code.CANCELLED);
+    settle(CallAudit.Interruptible.of(call), CallAudit.NO_MESSAGE);
     release();
   }
 
@@ -356,7 +359,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     }
     reads.releaseMemory();
     reads.charge(size);
-    if ((large && !holdResult(size)) || !settle(Status.Code.OK)) {
+    if ((large && !holdResult(size)) || !settle(Status.OK, response)) {
       return;
     }
     all.measures().messageSent(response);
@@ -394,21 +397,26 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   private void close(Status status) {
-    if (settle(status.getCode())) {
+    if (settle(status, CallAudit.NO_MESSAGE)) {
       call.close(status, new Metadata());
     }
   }
 
   /** True once, and only while the client waits. */
-  private boolean settle(Status.Code code) {
+  private boolean settle(Status status, Object response) {
     if (answered != 0 || !ANSWERED.compareAndSet(this, 0, 1)) {
       return false;
     }
     boolean listened = !call.isCancelled();
-    var end = listened ? code : Status.Code.CANCELLED;
+    var end = listened ? status.getCode() : Status.Code.CANCELLED;
     all.measures().callEnded(end, startedNanos);
     environment.slowCalls().ended(method.name(), begunNanos, asked, call.getAttributes(), end);
+    audit(status, response);
     return listened;
+  }
+
+  private void audit(Status status, Object response) {
+    all.audit().ended(method.name(), this::client, asked, response, status);
   }
 
   void failUnexpectedly(RuntimeException cause) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.protobuf.DynamicMessage;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.AnswerPart;
+import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallTimeout;
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
@@ -39,7 +40,8 @@ import java.util.function.Consumer;
  * One call over HTTP, in the clothes of a gRPC call. It lives on its connection's thread; answers
  * may come from any, and are printed there.
  */
-final class GatewayCall extends ServerCall<InputStream, Object> implements HttpReceiver {
+final class GatewayCall extends ServerCall<InputStream, Object>
+    implements HttpReceiver, CallAudit.Interruptible {
   private static final String JSON = "application/json";
 
   /** The array of a request that waits, and its place in the queue. */
@@ -94,6 +96,7 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
   private Optional<Status> ending = Optional.empty();
 
   private volatile boolean cancelled;
+  private Status interruption = Status.CANCELLED;
 
   GatewayCall(
       GatewayMethod method,
@@ -387,6 +390,9 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
     if (closed) {
       return;
     }
+    // The JSON parser's messages may quote a value.
+    interruption =
+        status.getCode() == Status.Code.INVALID_ARGUMENT ? Status.INVALID_ARGUMENT : status;
     var json = answer;
     boolean truncated = large.isWithinResponse();
     release();
@@ -446,6 +452,11 @@ final class GatewayCall extends ServerCall<InputStream, Object> implements HttpR
       release();
     }
     tell(answered);
+  }
+
+  @Override
+  public Status interruption() {
+    return interruption;
   }
 
   private void tell(boolean answered) {

@@ -107,7 +107,9 @@ public final class ClientPort implements AutoCloseable {
       CallEnvironment environment,
       EventLoops loops,
       ClientServices api) {
-    var services = new ServiceBinder(environment, config.decorator()).bind(api.methods());
+    var services =
+        new ServiceBinder(environment, config.decorator(), dependencies.monitoring().audit())
+            .bind(api.methods());
     var unknown = UnknownMethods.beside(services);
     var lanes = new CallLanes(dependencies.views());
     dependencies.monitoring().calls().waitingIn(lanes::depth);

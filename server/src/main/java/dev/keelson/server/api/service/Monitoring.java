@@ -1,5 +1,6 @@
 package dev.keelson.server.api.service;
 
+import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.http.HttpEndpoint;
@@ -19,10 +20,11 @@ public record Monitoring(
     HealthMeasures health,
     HttpEndpoint endpoint,
     Supplier<Optional<String>> standstill,
-    Optional<ClusterInsight> cluster) {
+    Optional<ClusterInsight> cluster,
+    CallAudit audit) {
 
-  /** Of a member without a watchdog. */
+  /** Of a member without a watchdog and an audit log. */
   public Monitoring(CallMeasures calls, HealthMeasures health, HttpEndpoint endpoint) {
-    this(calls, health, endpoint, Optional::empty, Optional.empty());
+    this(calls, health, endpoint, Optional::empty, Optional.empty(), CallAudit.NONE);
   }
 }

@@ -133,13 +133,13 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     access.identify(
         sink.credentials(),
         sink::executeAfter,
-        error -> judged(() -> stream.refuse(text(error))),
-        session ->
-            judged(
-                () ->
-                    refusal(request, session)
-                        .ifPresentOrElse(
-                            error -> stream.refuse(text(error)), () -> stream.create(spec))));
+        error -> judged(() -> open(request, spec, Optional.of(error))),
+        session -> judged(() -> open(request, spec, refusal(request, session))));
+  }
+
+  private void open(WatchCreateRequest request, WatchSpec spec, Optional<EtcdError> refusal) {
+    sink.audit(request, refusal);
+    refusal.ifPresentOrElse(error -> stream.refuse(text(error)), () -> stream.create(spec));
   }
 
   private static Optional<EtcdError> refusal(WatchCreateRequest request, AuthSession session) {

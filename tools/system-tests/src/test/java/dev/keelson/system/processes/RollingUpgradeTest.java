@@ -10,11 +10,14 @@ import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.DowngradeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.inspect.RevisionRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,12 +55,14 @@ class RollingUpgradeTest {
   }
 
   private static void upgradeAndRollBack(ReleasedProgram release) {
-    var released = release.program().orElseGet(Programs::underTest);
+    var compiled = release.program();
+    var released = compiled.orElseGet(Programs::underTest);
     Clusters.with(
         released,
         3,
         cluster -> {
           var clients = new RollingClients(cluster.endpoints());
+          var revisions = new ArrayList<>(List.of(put(cluster.member(0))));
           try (clients) {
             for (boolean back : List.of(false, true)) {
               Program next = back ? released : Programs.underTest();
@@ -75,7 +80,11 @@ class RollingUpgradeTest {
               }
               clients.awaitMore(WRITES_BETWEEN);
               StoreCheck.hashesAgree(cluster);
+              revisions.add(put(cluster.member(0)));
             }
+          }
+          if (compiled.isPresent()) {
+            assertOnlyThisBuildLeftNotes(cluster, revisions);
           }
           System.out.printf(
               "upgrade and back: puts=%d longest_pause_ms=%d not_sent=%d%n",
@@ -86,6 +95,32 @@ class RollingUpgradeTest {
           assertThat(handOvers(cluster)).as("leaders that handed over").isPositive();
         },
         PATIENT);
+  }
+
+  /**
+   * Upgrades one member again and reads its journal.
+   *
+   * @param revisions written before the upgrade, after it, and after the rollback
+   */
+  private static void assertOnlyThisBuildLeftNotes(ProcessCluster cluster, List<Long> revisions) {
+    var upgraded = cluster.member(0);
+    replace(upgraded, Programs.underTest());
+    revisions.addAll(List.of(put(upgraded), put(cluster.member(1)), put(upgraded)));
+    try (var store = Store.connect(upgraded.endpoint())) {
+      var inspect = InspectGrpc.newBlockingStub(store.channel());
+      assertThat(revisions)
+          .map(at -> inspect.revision(RevisionRequest.newBuilder().setRevision(at).build()))
+          .map(response -> response.getOrigin().getTimeMillis() > 0)
+          .containsExactly(false, true, false, true, false, true);
+    }
+    StoreCheck.hashesAgree(cluster);
+  }
+
+  private static long put(MemberProcess member) {
+    var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("journal"));
+    try (var store = Store.connect(member.endpoint())) {
+      return Clusters.answered(() -> store.put(put)).getHeader().getRevision();
+    }
   }
 
   /** The steps of docs/operate/upgrade.md for data directories that this build has created. */
