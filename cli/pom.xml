@@ -42,6 +42,10 @@
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-conformance</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.github.java-diff-utils</groupId>
+      <artifactId>java-diff-utils</artifactId>
+    </dependency>
     <!-- For members that are told to trace. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -4,6 +4,10 @@ import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.ExtraCommands;
 import dev.keelson.cli.doctor.DoctorCommand;
 import dev.keelson.cli.doctor.StatusCommand;
+import dev.keelson.cli.history.DiffCommand;
+import dev.keelson.cli.history.HistoryCommand;
+import dev.keelson.cli.history.LogCommand;
+import dev.keelson.cli.history.TreeCommand;
 import dev.keelson.cli.migrate.MigrateCommand;
 import dev.keelson.cli.recover.RecoverCommand;
 import java.util.List;
@@ -12,12 +16,16 @@ import java.util.List;
 public final class KeelsonCommands implements ExtraCommands {
   @Override
   public List<String> names() {
-    return List.of("status", "doctor", "migrate", "recover");
+    return List.of("tree", "log", "history", "diff", "status", "doctor", "migrate", "recover");
   }
 
   @Override
   public CtlCommand create(String name) {
     return switch (name) {
+      case "tree" -> new TreeCommand();
+      case "log" -> new LogCommand();
+      case "history" -> new HistoryCommand();
+      case "diff" -> new DiffCommand();
       case "status" -> new StatusCommand();
       case "doctor" -> new DoctorCommand();
       case "migrate" -> new MigrateCommand();

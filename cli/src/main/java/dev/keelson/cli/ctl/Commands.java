@@ -83,10 +83,10 @@ final class Commands {
     };
   }
 
-  private static List<CtlCommand> common(String word) {
+  private List<CtlCommand> common(String word) {
     return switch (word) {
       case "put" -> List.of(new PutCommand());
-      case "get" -> List.of(new GetCommand());
+      case "get" -> List.of(new GetCommand(program == Program.KEELSON));
       case "del" -> List.of(new DelCommand());
       case "watch" -> List.of(new WatchCommand());
       case "txn" -> List.of(new TxnCommand());

@@ -6,12 +6,25 @@ import dev.keelson.api.etcdserverpb.RangeRequest.SortOrder;
 import dev.keelson.api.etcdserverpb.RangeRequest.SortTarget;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.history.InspectedGet;
 import dev.keelson.client.InvalidRequestException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** {@code get}: reads keys. */
 final class GetCommand implements CtlCommand {
+  /** Whether it has the flags that etcdctl lacks. */
+  private final boolean extended;
+
+  GetCommand() {
+    this(false);
+  }
+
+  GetCommand(boolean extended) {
+    this.extended = extended;
+  }
+
   @Override
   public String name() {
     return "get";
@@ -29,6 +42,17 @@ final class GetCommand implements CtlCommand {
 
   @Override
   public List<Flag> flags() {
+    var flags = new ArrayList<>(etcdctlFlags());
+    if (extended) {
+      flags.add(
+          Flag.text("at", "", "read at this time, such as 14:05 or 10m, or at this revision"));
+      flags.add(Flag.on("decode", "decode JSON, CBOR and Kubernetes objects"));
+      flags.add(Flag.on("reveal", "with --at or --decode, show Secrets and other masked values"));
+    }
+    return flags;
+  }
+
+  private static List<Flag> etcdctlFlags() {
     return List.of(
         KeySpan.PREFIX,
         KeySpan.FROM_KEY,
@@ -62,6 +86,10 @@ final class GetCommand implements CtlCommand {
     if (request.getCountOnly() && format != Format.FIELDS) {
       throw new CtlException(
           CtlException.BAD_ARGS, "--count-only is only for `--write-out=fields`");
+    }
+    if (extended && (arguments.isGiven("at") || arguments.isOn("decode"))) {
+      InspectedGet.run(request, arguments, session);
+      return 0;
     }
     if (arguments.isOn("stream")) {
       StreamedRange.print(request, valuesOnly, session);

@@ -52,7 +52,7 @@ public record InspectClient(Session session, boolean linearizable) {
   /**
    * The revision that was current at a moment. It may be compacted.
    *
-   * @throws CtlException if the moment is in the future, or before the oldest known time
+   * @throws CtlException if the moment is in the future, or the revision at that time is unknown
    */
   public long revisionAt(Moment moment) throws CtlException {
     return switch (moment) {
@@ -81,14 +81,9 @@ public record InspectClient(Session session, boolean linearizable) {
   }
 
   private static String unknownTime(ZonedDateTime time, RevisionResponse found) {
-    String oldest =
-        found.getOldestRevision() == 0
-            ? "no revision has a recorded time yet"
-            : "the oldest recorded time is "
-                + Times.withZone(Times.at(found.getOldestTimeMillis(), time.getZone()))
-                + ", at revision "
-                + found.getOldestRevision();
-    return "the revision at %s is unknown: %s. Use a revision instead, which `keelson log` shows"
-        .formatted(Times.withZone(time), oldest);
+    return ("the revision at %s is unknown, because revisions %d to %d have no recorded time:"
+            + " use a revision instead, which `keelson log` shows")
+        .formatted(
+            Times.withZone(time), found.getEarliestRevision() + 1, found.getLatestRevision());
   }
 }

@@ -1,0 +1,141 @@
+package dev.keelson.cli.history;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.inspect.ValueResponse;
+import dev.keelson.api.inspect.VersionsRequest;
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.print.Escaped;
+import java.time.ZoneId;
+import java.util.List;
+
+/** {@code diff}: shows how the value of a key differs between two revisions. */
+public final class DiffCommand extends BrowseCommand {
+  /** A value as of a revision. */
+  private record Side(long revision, ValueResponse value) {
+    String heading(ZoneId zone) {
+      return value.hasVersion()
+          ? HistoryCommand.describe(value.getVersion(), zone)
+          : "does not exist at revision " + revision;
+    }
+
+    String json(ZoneId zone) {
+      return value.hasVersion()
+          ? JsonList.object(fields -> JsonList.version(fields, value.getVersion(), zone))
+          : "null";
+    }
+  }
+
+  @Override
+  public String name() {
+    return "diff";
+  }
+
+  @Override
+  public String synopsis() {
+    return "KEY";
+  }
+
+  @Override
+  public String summary() {
+    return "show how the value of a key changed between two revisions";
+  }
+
+  @Override
+  public List<Flag> flags() {
+    return List.of(
+        Flag.text(
+            "from",
+            "",
+            "revision or time, such as 14:05 or 10m; the default is before the last change"),
+        Flag.text("to", "", "revision or time; the default is now"),
+        DECODE,
+        REVEAL,
+        CONSISTENCY);
+  }
+
+  @Override
+  void run(Arguments arguments, Browser browser) throws CtlException {
+    ByteString key = key(arguments);
+    long fromRevision = browser.revision("from");
+    long toRevision = browser.revision("to");
+    ValueResponse newer = browser.value(key, toRevision, false);
+    var to = new Side(toRevision == 0 ? newer.getHeader().getRevision() : toRevision, newer);
+    if (fromRevision == 0) {
+      fromRevision = beforeLastChange(key, to.revision(), browser);
+    }
+    var from = new Side(fromRevision, browser.value(key, fromRevision, false));
+    if (!from.value().hasVersion() && !newer.hasVersion()) {
+      throw new CtlException(
+          CtlException.FAILED,
+          "%s exists neither at revision %d nor at revision %d: see `keelson history`"
+              .formatted(Escaped.line(key), from.revision(), to.revision()));
+    }
+    boolean decode = arguments.isOn(DECODE.name()) || !isText(from.value()) || !isText(newer);
+    List<String> lines =
+        UnifiedDiff.of(text(key, from, decode, browser), text(key, to, decode, browser));
+    print(key, from, to, lines, browser);
+  }
+
+  /** Whether the stored bytes can be shown as they are. An absent value is empty text. */
+  static boolean isText(ValueResponse value) {
+    return !value.getMasked() && List.of("", "text", "json").contains(value.getFormat());
+  }
+
+  private static long beforeLastChange(ByteString key, long revision, Browser browser)
+      throws CtlException {
+    var request =
+        VersionsRequest.newBuilder()
+            .setKey(key)
+            .setMaxRevision(revision)
+            .setLimit(1)
+            .setLinearizable(browser.client().linearizable());
+    var last = browser.client().call(InspectGrpc.getVersionsMethod(), request.build());
+    if (last.getVersionsCount() == 0) {
+      throw new CtlException(
+          CtlException.FAILED,
+          "no versions of " + Escaped.line(key) + " up to revision " + revision);
+    }
+    return last.getVersions(0).getRevision() - 1;
+  }
+
+  private static String text(ByteString key, Side side, boolean decode, Browser browser)
+      throws CtlException {
+    ValueResponse value = side.value();
+    if (decode && value.hasVersion()) {
+      value = browser.value(key, value.getVersion().getRevision(), true);
+      browser.sayNote(value);
+    }
+    return value.getContent().toStringUtf8();
+  }
+
+  private static void print(
+      ByteString key, Side from, Side to, List<String> lines, Browser browser) {
+    ZoneId zone = browser.zone();
+    boolean masked = from.value().getMasked() || to.value().getMasked();
+    if (browser.printsJson()) {
+      browser
+          .out()
+          .line(
+              JsonList.object(
+                  fields ->
+                      JsonList.flag(JsonList.key(fields, key), "masked", masked)
+                          .raw("from", from.json(zone))
+                          .raw("to", to.json(zone))
+                          .text("diff", lines.isEmpty() ? "" : String.join("\n", lines) + "\n")));
+      return;
+    }
+    browser.out().line("--- " + Escaped.line(key) + "  " + from.heading(zone));
+    browser.out().line("+++ " + Escaped.line(key) + "  " + to.heading(zone));
+    lines.forEach(line -> browser.out().line(Escaped.block(line)));
+    if (masked) {
+      browser.say("Secret values are masked, so changes to them are not shown. Use --reveal.");
+    } else if (lines.isEmpty() && from.value().hasVersion() && to.value().hasVersion()) {
+      boolean same = from.value().getContent().equals(to.value().getContent());
+      browser.say(
+          same ? "The values are equal." : "The stored bytes differ, but not the decoded text.");
+    }
+  }
+}

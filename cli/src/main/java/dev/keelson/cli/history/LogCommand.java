@@ -1,0 +1,127 @@
+package dev.keelson.cli.history;
+
+import dev.keelson.api.inspect.ChangesRequest;
+import dev.keelson.api.inspect.ChangesResponse;
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.inspect.RevisionResponse;
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Optional;
+
+/** {@code log}: lists changes with their time and client, newest first. */
+public final class LogCommand extends BrowseCommand {
+  private static final int REVISIONS_PER_CALL = 1_000;
+
+  @Override
+  public String name() {
+    return "log";
+  }
+
+  @Override
+  public String synopsis() {
+    return "[PREFIX]";
+  }
+
+  @Override
+  public String summary() {
+    return "list changes with their time and client, newest first";
+  }
+
+  @Override
+  public List<Flag> flags() {
+    return List.of(
+        Flag.text("since", "", "start at this revision or time, such as 14:05 or 10m"),
+        Flag.text("until", "", "end at this revision or time"),
+        Flag.number("limit", 100, "maximum number of revisions; 0 or --since removes the default"),
+        Flag.number("keys", 10, "keys to list for each revision; 0 or -w json lists all"),
+        CONSISTENCY);
+  }
+
+  @Override
+  void run(Arguments arguments, Browser browser) throws CtlException {
+    boolean unlimited = arguments.isGiven("since") && !arguments.isGiven("limit");
+    long limit = unlimited ? Long.MAX_VALUE : limit(arguments, "limit");
+    long keys = browser.printsJson() ? Long.MAX_VALUE : limit(arguments, "keys");
+    var request =
+        ChangesRequest.newBuilder()
+            .setPrefix(prefix(arguments))
+            .setLimit(limit < REVISIONS_PER_CALL ? (int) limit + 1 : REVISIONS_PER_CALL)
+            .setKeysPerRevision((int) Math.min(keys, Integer.MAX_VALUE))
+            .setLinearizable(browser.client().linearizable());
+    setRange(request, arguments, browser);
+    var printer = new ChangePrinter(browser, limit, keys);
+    ChangesResponse page;
+    try (printer) {
+      do {
+        page = browser.client().call(InspectGrpc.getChangesMethod(), request.build());
+        page.getRevisionsList().forEach(printer::add);
+        request.setCursor(page.getCursor());
+      } while (!page.getCursor().isEmpty() && !printer.isFull());
+    }
+    printer.finish(request.getPrefix(), page);
+  }
+
+  private static void setRange(ChangesRequest.Builder request, Arguments arguments, Browser browser)
+      throws CtlException {
+    Optional<Moment> since =
+        arguments.isGiven("since") ? Optional.of(browser.moment("since")) : Optional.empty();
+    Optional<Moment> until =
+        arguments.isGiven("until") ? Optional.of(browser.moment("until")) : Optional.empty();
+    if (since.isPresent() && until.isPresent() && isAfter(since.get(), until.get())) {
+      throw new CtlException(
+          CtlException.BAD_ARGS,
+          "--since (%s) is after --until (%s)".formatted(text(since.get()), text(until.get())));
+    }
+    if (since.isPresent()) {
+      request.setMinRevision(
+          switch (since.get()) {
+            case Moment.Revision(long number) -> number;
+            case Moment.Time(ZonedDateTime time) -> {
+              browser.say("Since " + Times.withZone(time) + ".");
+              yield lookUp(time.minusNanos(1), browser).getLatestRevision() + 1;
+            }
+          });
+    }
+    if (until.isPresent()) {
+      request.setMaxRevision(
+          switch (until.get()) {
+            case Moment.Revision(long number) -> number;
+            case Moment.Time(ZonedDateTime time) -> {
+              browser.say("Until " + Times.withZone(time) + ".");
+              yield lookUp(time, browser).getEarliestRevision();
+            }
+          });
+    }
+  }
+
+  private static RevisionResponse lookUp(ZonedDateTime time, Browser browser) throws CtlException {
+    RevisionResponse found = browser.client().lookUp(time);
+    long first = Math.max(found.getEarliestRevision() + 1, found.getCompactRevision());
+    long last = found.getLatestRevision();
+    if (first <= last) {
+      browser.say(
+          ("Revisions %d to %d have no recorded time and are left out."
+                  + " To list them, use --since=%d --until=%d.")
+              .formatted(first, last, first, last));
+    }
+    return found;
+  }
+
+  private static boolean isAfter(Moment since, Moment until) {
+    return switch (since) {
+      case Moment.Revision(long first) ->
+          until instanceof Moment.Revision(long last) && first > last;
+      case Moment.Time(var first) -> until instanceof Moment.Time(var last) && first.isAfter(last);
+    };
+  }
+
+  private static String text(Moment moment) {
+    return switch (moment) {
+      case Moment.Revision(long number) -> "revision " + number;
+      case Moment.Time(ZonedDateTime time) -> Times.withZone(time);
+    };
+  }
+}
