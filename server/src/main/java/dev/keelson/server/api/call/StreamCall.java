@@ -418,7 +418,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     public void run(ReadView view) {
       if (!ended && !account.isClosed()) {
         var found = read.apply(view);
-        execute(() -> then.accept(found));
+        executeAfter(0, () -> then.accept(found)); // lets the loop read its sockets between pieces
       }
     }
 

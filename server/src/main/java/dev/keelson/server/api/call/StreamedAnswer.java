@@ -211,7 +211,7 @@ final class StreamedAnswer {
       } finally {
         leave();
       }
-      lane.execute(next);
+      lane.schedule(0, next); // unlike plain tasks, lets the loop read its sockets between parts
     }
 
     private Optional<AnswerPart> nextPart(ReadTurn turn) {

@@ -15,7 +15,9 @@ final class WriteWindow {
   private static final double SHARED_SLOWDOWN = 1.5;
   private static final double EXCLUSIVE_SLOWDOWN = 4;
 
-  private static final double MAX_GROWTH = 2;
+  // The growth in one round. One fast round must not delay the other clients much.
+  private static final double SHARED_GROWTH = 1.25;
+  private static final double EXCLUSIVE_GROWTH = 2;
 
   /** The base latency is measured again after this many rounds, because the load changes. */
   private static final int PROBE_ROUNDS = 64;
@@ -69,7 +71,7 @@ final class WriteWindow {
       rounds = 0;
     }
     double accepted = baseNanos * (shared ? SHARED_SLOWDOWN : EXCLUSIVE_SLOWDOWN);
-    double factor = Math.min(accepted / meanNanos, MAX_GROWTH);
+    double factor = Math.min(accepted / meanNanos, shared ? SHARED_GROWTH : EXCLUSIVE_GROWTH);
     size = ++rounds > PROBE_ROUNDS ? MIN : Math.clamp((long) (size * factor), MIN, MAX);
   }
 }

@@ -13,6 +13,7 @@ import dev.keelson.server.api.http.HttpExchange;
 import io.netty.buffer.Unpooled;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,7 +83,8 @@ final class LargeResponses {
   void resume() {
     if (!scheduled) {
       scheduled = true;
-      exchange.loop().execute(this::printSlice);
+      // Netty would run a chain of plain tasks for a second before it reads any socket.
+      var _ = exchange.loop().schedule(this::printSlice, 0, TimeUnit.NANOSECONDS);
     }
   }
 

@@ -18,6 +18,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.handler.codec.http2.Http2Connection;
 import io.netty.handler.codec.http2.Http2ConnectionAdapter;
@@ -51,6 +52,9 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
    */
   private static final WriteBufferWaterMark WRITE_MARKS =
       new WriteBufferWaterMark(128 << 10, 256 << 10);
+
+  /** Of up to 64 KiB each. With Netty's 16, other connections wait for thousands of requests. */
+  private static final int READS_PER_TURN = 2;
 
   private final Http2ConnectionHandler handler;
   private final GrpcMethods methods;
@@ -283,6 +287,11 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
       throws Http2Exception {
     settingsChanged = true;
     context.channel().config().setWriteBufferWaterMark(WRITE_MARKS);
+    context
+        .channel()
+        .config()
+        .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+        .maxMessagesPerRead(READS_PER_TURN);
     super.onSettingsRead(context, settings);
   }
 
