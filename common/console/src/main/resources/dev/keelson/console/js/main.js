@@ -1,5 +1,5 @@
 import { render } from 'preact';
+import { App } from './frame/app.js';
 import { html } from './parts/html.js';
-import { Brand } from './parts/icon.js';
 
-render(html`<div class="entrance"><${Brand} /></div>`, document.body);
+render(html`<${App} />`, document.body);

@@ -31,14 +31,15 @@ export function link(view, params = {}) {
 /** The current address with some parameters changed. @param {Params} changes */
 export const linkWith = (changes) => link(address.get().view, { ...address.get().params, ...changes });
 
-/** @param {string} target */
-export function go(target) {
-  location.hash = target;
+/** @param {string} target @param {{replace?: boolean}} [options] whether to replace the entry in the browser's history */
+export function go(target, { replace } = {}) {
+  if (replace) location.replace(target);
+  else location.hash = target;
   address.set(read());
 }
 
-/** @param {Params} changes */
-export const change = (changes) => go(linkWith(changes));
+/** @param {Params} changes @param {{replace?: boolean}} [options] */
+export const change = (changes, options) => go(linkWith(changes), options);
 
 /** A parameter that must be a revision. @param {string | undefined} text */
 export const revisionIn = (text) => (/^[1-9]\d{0,17}$/.test(text ?? '') ? text : undefined);

@@ -37,11 +37,13 @@ export const hexByte = (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0'
  * @returns {Piece[]}
  */
 export function textPieces(text, kept = '') {
-  return text.split(HIDDEN).flatMap((part, index) => {
-    if (index % 2 === 0 || kept.includes(part)) return part ? [{ text: part, escaped: false }] : [];
-    const code = part.codePointAt(0) ?? 0;
-    return [{ text: code < 0x80 ? `\\x${hexByte(part)}` : `\\u{${code.toString(16)}}`, escaped: true }];
-  });
+  return text.split(HIDDEN).flatMap(
+    /** @returns {Piece[]} */ (part, index) => {
+      if (index % 2 === 0 || kept.includes(part)) return part ? [{ text: part, escaped: false }] : [];
+      const code = part.codePointAt(0) ?? 0;
+      return [{ text: code < 0x80 ? `\\x${hexByte(part)}` : `\\u{${code.toString(16)}}`, escaped: true }];
+    },
+  );
 }
 
 /** Like textPieces, and also escapes invalid UTF-8. @param {Bytes} bytes @param {string} [kept] @returns {Piece[]} */
@@ -59,7 +61,11 @@ export function escaped(bytes, kept) {
   // A backslash that would be read as the start of an escape becomes an escape itself.
   return bytes
     .split(/\\(?=x[0-9a-f]{2}|u\{[0-9a-f]{1,5}\})/i)
-    .map((part) => bytePieces(part, kept).map((piece) => piece.text).join(''))
+    .map((part) =>
+      bytePieces(part, kept)
+        .map((piece) => piece.text)
+        .join(''),
+    )
     .join('\\x5c');
 }
 

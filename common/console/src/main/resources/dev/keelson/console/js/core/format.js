@@ -5,7 +5,11 @@
 const grouped = new Intl.NumberFormat('en-US');
 const UNITS = ['B', 'KiB', 'MiB', 'GiB', 'TiB', 'PiB'];
 /** @type {[number, string][]} */
-const PERIODS = [[86400, 'day'], [3600, 'hour'], [60, 'minute']];
+const PERIODS = [
+  [86400, 'day'],
+  [3600, 'hour'],
+  [60, 'minute'],
+];
 
 /** For quantities only: revisions and IDs can exceed the precision of a number. @param {Numeric} value */
 export const num = (value) => Number(value ?? 0);

@@ -66,6 +66,13 @@ export function useLoad(load, inputs, interval = POLL_MILLIS) {
   return { ...state, reload: () => state.reload() };
 }
 
+/** Keeps the last data while the data for new inputs loads. @template T @param {Loaded<T>} loaded @returns {Loaded<T>} */
+export function useKept(loaded) {
+  const last = useRef(loaded.data);
+  last.current = loaded.data ?? last.current;
+  return { ...loaded, data: last.current };
+}
+
 /** Runs one change at a time, and keeps its error for display. */
 export function useAction() {
   const [state, setState] = useState(/** @type {{busy: boolean, error?: Error}} */ ({ busy: false }));

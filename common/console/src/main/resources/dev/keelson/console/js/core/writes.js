@@ -1,19 +1,9 @@
 // Changes to keys, through etcd's API. They use the stored bytes, never a decoded or masked text.
-import { fromBase64, prefixEnd, toBase64 } from './bytes.js';
+import { prefixEnd, toBase64 } from './bytes.js';
 import { big } from './format.js';
 import { call } from './gateway.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
-/** @typedef {{value: Bytes, revision: string, lease: string}} Stored the revision is '0' if the key does not exist */
-
-/** @type {Stored} */
-export const ABSENT = { value: '', revision: '0', lease: '0' };
-
-/** @param {Bytes} key @param {string} [revision] @returns {Promise<Stored>} */
-export async function readStored(key, revision) {
-  const [kv] = (await call('kv/range', { key: toBase64(key), revision })).kvs ?? [];
-  return kv ? { value: fromBase64(kv.value), revision: kv.mod_revision, lease: kv.lease ?? '0' } : ABSENT;
-}
 
 /** @param {Bytes} key @param {string} revision @param {object} operation @returns {Promise<string | null>} */
 async function ifUnchanged(key, revision, operation) {

@@ -3,12 +3,11 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import uPlot from 'uplot';
 import { clock } from '../core/format.js';
 import { theme } from '../core/preferences.js';
-import { html } from './html.js';
+import { classes, html } from './html.js';
 
 /** @typedef {{label: string, values: (number | null)[]}} Line */
 
 const FONT = '11px Inter, sans-serif';
-const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumSignificantDigits: 3 });
 
 /** A canvas cannot resolve CSS variables. @param {HTMLElement} host @param {string} value */
 const colour = (host, value) => () => {
@@ -22,49 +21,58 @@ function ceiling(max) {
   return power * ([1, 2, 4, 6, 8].find((step) => step * power >= max) ?? 10);
 }
 
-/** @param {HTMLElement} host @param {string} unit @param {(index: number | null) => void} onPoint @returns {uPlot.Options} */
-function options(host, unit, onPoint) {
+/** @param {HTMLElement} host @param {(value: number) => string} format @param {boolean} timed @param {(index: number | null) => void} onPoint @returns {uPlot.Options} */
+function options(host, format, timed, onPoint) {
   const axis = { stroke: colour(host, 'var(--dim)'), font: FONT, ticks: { show: false } };
   /** @param {string} token @returns {uPlot.Series} */
   const line = (token) => ({
     stroke: colour(host, token),
     width: 1.5,
+    spanGaps: true,
     points: { show: true, size: 5, fill: colour(host, token), filter: (plot) => [plot.data[0].length - 1] },
   });
   return {
     width: host.clientWidth,
     height: host.clientHeight,
-    padding: [6, 0, 0, 2],
+    padding: [6, 0, timed ? 0 : 6, 2],
     legend: { show: false },
     cursor: { y: false, drag: { x: false }, points: { show: false } },
     hooks: { setCursor: [(plot) => onPoint(plot.cursor.idx ?? null)] },
     scales: { y: { range: (_plot, _min, max) => [0, ceiling(max)] } },
-    series: [{}, line('var(--second)'), { ...line('var(--accent)'), fill: colour(host, 'color-mix(in srgb, var(--accent) 9%, transparent)') }],
+    series: [
+      {},
+      line('var(--second)'),
+      { ...line('var(--accent)'), fill: colour(host, 'color-mix(in srgb, var(--accent) 9%, transparent)') },
+    ],
     axes: [
       {
         ...axis,
-        size: 22,
+        show: timed,
+        size: 24,
         gap: 5,
         space: 70,
         grid: { show: false },
         values: (plot, times, _axis, _space, step) =>
-          times.map((time) => (plot.valToPos(time, 'x') < 24 ? '' : new Date(time * 1000).toLocaleTimeString('en-GB').slice(0, step < 60 ? 8 : 5))),
+          times.map((time) =>
+            plot.valToPos(time, 'x') < 24 ? '' : new Date(time * 1000).toLocaleTimeString('en-GB').slice(0, step < 60 ? 8 : 5),
+          ),
       },
       {
         ...axis,
         side: 1,
-        size: 48,
+        size: 52,
         gap: 8,
         grid: { stroke: colour(host, 'var(--border)'), width: 1 },
         splits: (_plot, _axis, _min, max) => [0, max / 2, max],
-        values: (_plot, steps) => steps.map((step, index) => compact.format(step) + (index === 2 ? unit : '')),
+        values: (_plot, steps) => steps.map((step) => (step ? format(step) : '0')),
       },
     ],
   };
 }
 
-/** @param {{title: string, unit?: string, times: number[], lines: [Line, Line], format: (value: number) => string}} props times in seconds */
-export function Chart({ title, unit = '', times, lines, format }) {
+/** @param {{title: string, timed?: boolean, times: number[], lines: [Line, Line], format: (value: number) => string}} props
+ * `times` are in seconds, and `timed` shows them on an axis. */
+export function Chart({ title, timed = false, times, lines, format }) {
   const host = useRef(/** @type {HTMLElement | null} */ (null));
   const plot = useRef(/** @type {uPlot | null} */ (null));
   const [point, setPoint] = useState(/** @type {number | null} */ (null));
@@ -72,7 +80,7 @@ export function Chart({ title, unit = '', times, lines, format }) {
   useEffect(() => {
     const element = host.current;
     if (!element) return undefined;
-    const created = new uPlot(options(element, unit, setPoint), [[], [], []], element);
+    const created = new uPlot(options(element, format, timed, setPoint), [[], [], []], element);
     plot.current = created;
     const resizes = new ResizeObserver(() => created.setSize({ width: element.clientWidth, height: element.clientHeight }));
     resizes.observe(element);
@@ -86,7 +94,7 @@ export function Chart({ title, unit = '', times, lines, format }) {
       resizes.disconnect();
       created.destroy();
     };
-  }, [unit]);
+  }, [format, timed]);
   useEffect(() => plot.current?.setData([times, lines[0].values, lines[1].values]), [times, lines]);
 
   const legend = lines.map(({ label, values }, index) => {
@@ -99,5 +107,5 @@ export function Chart({ title, unit = '', times, lines, format }) {
       <span class="dim small">${point !== null && clock((times[point] ?? 0) * 1000)}</span>
       <span class="legend push">${legend}</span>
     </header>
-    <div class="chart" ref=${host} role="img" aria-label="Chart: ${title}" />`;
+    <div class=${classes('chart', timed && 'timed')} ref=${host} role="img" aria-label="Chart: ${title}" />`;
 }

@@ -7,13 +7,14 @@ import { failure } from './states.js';
 /**
  * @param {object} props
  * @param {import('./html.js').Children} props.title
- * @param {() => void} props.onClose
+ * @param {() => void} [props.onClose] without it, the dialog cannot be closed
+ * @param {string} [props.cancel] the label of the button that closes it
  * @param {{label: string, run: () => void, disabled?: boolean, danger?: boolean}} [props.submit]
  * @param {{busy: boolean, error?: Error}} [props.action]
  * @param {boolean} [props.wide]
  * @param {import('./html.js').Children} props.children
  */
-export function Dialog({ title, onClose, submit, action, wide, children }) {
+export function Dialog({ title, onClose, cancel = 'Cancel', submit, action, wide, children }) {
   const element = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const id = useId();
   useLayoutEffect(() => {
@@ -22,21 +23,24 @@ export function Dialog({ title, onClose, submit, action, wide, children }) {
     return () => dialog?.close();
   }, []);
   // The event also arrives after the dialog has been removed, and must not close its successor.
-  const closed = () => element.current?.isConnected && onClose();
+  const closed = () => element.current?.isConnected && (onClose ? onClose() : element.current.showModal());
   return html`
     <dialog ref=${element} class=${classes(wide && 'wide')} aria-labelledby=${id} onClose=${closed}>
       <form onSubmit=${onSubmit(() => submit?.run())}>
         <header class="row">
           <h2 id=${id}>${title}</h2>
-          <${IconButton} name="close" label="Close" class="plain push" onClick=${onClose} />
+          ${onClose && html`<${IconButton} name="close" label="Close" class="plain push" onClick=${onClose} />`}
         </header>
         ${children}
         ${failure(action?.error)}
-        ${submit && html`
+        ${
+          submit &&
+          html`
           <footer class="row">
-            <button type="button" onClick=${onClose}>Cancel</button>
+            <button type="button" onClick=${onClose}>${cancel}</button>
             <button class=${submit.danger ? 'danger' : 'primary'} disabled=${submit.disabled || action?.busy}>${submit.label}</button>
-          </footer>`}
+          </footer>`
+        }
       </form>
     </dialog>`;
 }

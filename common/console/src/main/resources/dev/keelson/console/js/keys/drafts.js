@@ -1,0 +1,53 @@
+// Unsaved edits. They stay in memory while you look at other keys or sign in again.
+import { escaped, fromText, isPlain, toText, unescaped } from '../core/bytes.js';
+import { value } from '../core/inspect.js';
+import { useSession } from '../core/session.js';
+import { createStore, useStore } from '../core/store.js';
+
+/** @typedef {import('../core/bytes.js').Bytes} Bytes */
+
+/**
+ * @typedef {object} Draft
+ * @property {string} text
+ * @property {boolean} escapes whether the text uses escapes, for bytes that a text field would change or hide
+ * @property {import('../core/inspect.js').Content} base the stored value from which the edit started
+ * @property {boolean} reveal
+ * @property {string} [user]
+ */
+
+const KEPT = '\n\t';
+const drafts = createStore(/** @type {Map<Bytes, Draft>} */ (new Map()));
+
+addEventListener('beforeunload', (event) => {
+  if ([...drafts.get().values()].some((draft) => bytesOf(draft) !== draft.base.bytes)) event.preventDefault();
+});
+
+/** @param {Draft} draft */
+export const bytesOf = ({ text, escapes }) => (escapes ? unescaped(text) : fromText(text));
+
+/** Stored bytes as text that can be compared with a draft. @param {Bytes} bytes @param {boolean} escapes */
+export const textOf = (bytes, escapes) => (escapes || !isPlain(bytes, KEPT) ? escaped(bytes, KEPT) : toText(bytes));
+
+/** @param {Bytes} key @param {Draft | undefined} draft */
+export function setDraft(key, draft) {
+  const next = new Map(drafts.get());
+  if (draft) next.set(key, draft);
+  else next.delete(key);
+  drafts.set(next);
+}
+
+/** @param {Bytes} key */
+export function useDraft(key) {
+  const { user } = useSession();
+  const draft = useStore(drafts).get(key);
+  return draft?.user === user ? draft : undefined;
+}
+
+/** @param {Bytes} key @param {boolean} reveal @param {string | undefined} user */
+export async function startDraft(key, reveal, user) {
+  const base = await value(key, { rendering: 'RAW', reveal, linearizable: true });
+  if (!base.version || base.version.deleted) throw new Error('The key has been deleted.');
+  if (base.masked) throw new Error('Reveal the value before you edit it.');
+  const escapes = !isPlain(base.bytes, KEPT);
+  setDraft(key, { text: textOf(base.bytes, escapes), escapes, base, reveal, user });
+}

@@ -1,0 +1,37 @@
+// Creates a key, and never overwrites an existing one.
+import { useState } from 'preact/hooks';
+import { go } from '../core/address.js';
+import { escaped, fromText, unescaped } from '../core/bytes.js';
+import { count } from '../core/format.js';
+import { useAction } from '../core/loading.js';
+import { mayWrite, useSession } from '../core/session.js';
+import { putIfUnchanged } from '../core/writes.js';
+import { Input, onValue } from '../parts/controls.js';
+import { Dialog } from '../parts/dialog.js';
+import { html } from '../parts/html.js';
+import { toast } from '../parts/toast.js';
+import { selection } from './selection.js';
+
+/** @param {{prefix: import('../core/bytes.js').Bytes, onClose: () => void}} props */
+export function NewKeyDialog({ prefix, onClose }) {
+  const session = useSession();
+  const [name, setName] = useState(escaped(prefix));
+  const [text, setText] = useState('');
+  const action = useAction();
+  const key = unescaped(name);
+  const allowed = key !== '' && mayWrite(session, key);
+  const run = () =>
+    action.run(async () => {
+      const revision = await putIfUnchanged(key, fromText(text), '0');
+      if (!revision) throw new Error('A key with this name already exists.');
+      toast(`Created at revision ${count(revision)}`);
+      go(selection({ key }));
+      onClose();
+    });
+  const hint = key && !allowed ? 'Your roles do not allow you to write this key.' : 'Write \\xNN for a byte that you cannot type.';
+  return html`
+    <${Dialog} title="New key" onClose=${onClose} action=${action} submit=${{ label: 'Create', run, disabled: !allowed }}>
+      <${Input} label="Key" class="key" autofocus hint=${hint} value=${name} onChange=${setName} />
+      <label class="labelled"><span>Value</span><textarea spellcheck=${false} value=${text} onInput=${onValue(setText)} /></label>
+    <//>`;
+}

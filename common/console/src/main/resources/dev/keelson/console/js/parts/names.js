@@ -1,0 +1,24 @@
+// How clients and key ranges are named in all views.
+import { fromBase64, prefixEnd } from '../core/bytes.js';
+import { hexId } from '../core/format.js';
+import { tag } from './controls.js';
+import { html } from './html.js';
+import { keyText, safe } from './text.js';
+
+/** @param {string | undefined} name @param {string | undefined} address */
+export const clientName = (name, address) => html`${name ? safe(name) : 'anonymous'} <span class="key dim address">${safe(address)}</span>`;
+
+/** @param {Api.Origin | undefined} origin */
+export function writerName(origin) {
+  if (origin?.expired_lease) return html`Expiry of lease <span class="key dim">${hexId(origin.expired_lease)}</span>`;
+  return origin?.user || origin?.address ? clientName(origin.user, origin.address) : html`<span class="dim">Unknown client</span>`;
+}
+
+/** @param {{key?: string, range_end?: string}} range */
+export function rangeName(range) {
+  const [key, end] = [fromBase64(range.key), fromBase64(range.range_end)];
+  if (!end) return keyText(key);
+  if (end === '\0' && key <= '\0') return 'All keys';
+  if (end === prefixEnd(key)) return html`${keyText(key)} ${tag('prefix')}`;
+  return end === '\0' ? html`${keyText(key)} and all later keys` : html`${keyText(key)} up to ${keyText(end)}`;
+}

@@ -1,0 +1,60 @@
+// Loads the newest revisions below a prefix, and then only those that were added since.
+import { toBase64 } from '../core/bytes.js';
+import { big } from '../core/format.js';
+import { changes } from '../core/inspect.js';
+
+/**
+ * @typedef {object} Feed
+ * @property {Api.RevisionChanges[]} rows newest first
+ * @property {bigint} newest the last revision that was examined
+ * @property {bigint} next the newest revision that is not examined yet, or 0 at the end
+ * @property {boolean} compacted
+ */
+
+// A quiet prefix in a busy store needs many calls. The next load continues where this one stopped.
+const CALLS_PER_LOAD = 10;
+
+/** @param {object} request @param {number} wanted @param {AbortSignal} signal @returns {Promise<Feed>} */
+export async function readChanges(request, wanted, signal) {
+  /** @type {Api.RevisionChanges[]} */
+  const rows = [];
+  let newest;
+  let cursor;
+  for (let calls = 1; ; calls++) {
+    const page = await changes({ ...request, limit: wanted, cursor }, signal);
+    newest ??= big(page.header.revision);
+    for (const row of page.revisions ?? []) {
+      const last = rows.at(-1);
+      if (last?.revision !== row.revision) rows.push(row);
+      else Object.assign(last, { puts: String(big(last.puts) + big(row.puts)), deletes: String(big(last.deletes) + big(row.deletes)) });
+    }
+    cursor = page.cursor;
+    const withinRevision = page.next_revision === rows.at(-1)?.revision;
+    if (!cursor || (!withinRevision && (rows.length >= wanted || calls >= CALLS_PER_LOAD))) {
+      return { rows, newest, next: cursor ? big(page.next_revision) : 0n, compacted: Boolean(page.compacted) };
+    }
+  }
+}
+
+/**
+ * @param {{prefix: import('../core/bytes.js').Bytes, wanted: number, live: boolean}} options
+ * @param {Feed | undefined} previous
+ * @param {AbortSignal} signal
+ * @returns {Promise<Feed>}
+ */
+export async function advanceFeed({ prefix, wanted, live }, previous, signal) {
+  const request = { prefix: toBase64(prefix), keys_per_revision: 3 };
+  let feed = previous ?? (await readChanges(request, wanted, signal));
+  if (previous && live) {
+    const added = await readChanges({ ...request, min_revision: String(previous.newest + 1n) }, wanted, signal);
+    // The old rows are dropped if they would not follow the new ones without a gap.
+    if (added.next || added.compacted) feed = added;
+    else if (added.newest > previous.newest) feed = { ...previous, rows: [...added.rows, ...previous.rows], newest: added.newest };
+  }
+  if (feed.next && feed.rows.length < wanted) {
+    const older = await readChanges({ ...request, max_revision: String(feed.next) }, wanted - feed.rows.length, signal);
+    feed = { ...older, rows: [...feed.rows, ...older.rows], newest: feed.newest };
+  }
+  const cut = feed.rows[wanted];
+  return cut ? { ...feed, rows: feed.rows.slice(0, wanted), next: big(cut.revision), compacted: false } : feed;
+}
