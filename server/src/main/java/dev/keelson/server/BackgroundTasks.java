@@ -10,6 +10,7 @@ import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.replication.QuotaCountProposer;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.transport.NettyPeerTransport;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.server.support.CloseStack;
 
 /** Wires the periodic maintenance of a running member. */
@@ -37,7 +38,11 @@ record BackgroundTasks(
     agreeOnVersion(transport, closeStack);
     closeStack.add(
         QuotaCountProposer.start(
-            core.store().quotas(), core.replica(), failure, machine.workers()));
+            core.store().quotas(),
+            QuotaRegister.STEP_KEYS,
+            core.replica(),
+            failure,
+            machine.workers()));
   }
 
   /** Creates the scrub, which starts once the member serves. */

@@ -49,7 +49,8 @@ public final class SimulatedEnvironment implements Environment, DirectCluster {
       new Settings.Speeds(10_000_000, 40_000_000, 100_000, 0, 0);
 
   /** The simulator's own clients are off: only those of the scenario run. */
-  private static final Settings.Load NONE = new Settings.Load(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+  private static final Settings.Load NONE =
+      new Settings.Load(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
 
   private static final Map<FaultKind, String> LACKS =
       Map.of(

@@ -22,14 +22,8 @@ public final class QuotaCountProposer implements Round {
   private static final String WORKER = "keelson-quota";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  private static final Command STEP =
-      FeatureLevel.QUOTAS.mark(
-          Command.newBuilder()
-              .setCaller(Caller.newBuilder().setMember(true))
-              .setQuota(QuotaCommand.newBuilder().setCount(true))
-              .build());
-
   private final QuotaRegister quotas;
+  private final Command step;
   private final Replica replica;
   private final MemberFailure failure;
   private final Worker worker;
@@ -37,8 +31,14 @@ public final class QuotaCountProposer implements Round {
   private volatile boolean stepApplied;
 
   private QuotaCountProposer(
-      QuotaRegister quotas, Replica replica, MemberFailure failure, Worker worker) {
+      QuotaRegister quotas, int stepKeys, Replica replica, MemberFailure failure, Worker worker) {
     this.quotas = quotas;
+    this.step =
+        FeatureLevel.QUOTAS.mark(
+            Command.newBuilder()
+                .setCaller(Caller.newBuilder().setMember(true))
+                .setQuota(QuotaCommand.newBuilder().setCount(true).setStepKeys(stepKeys))
+                .build());
     this.replica = replica;
     this.failure = failure;
     this.worker = worker;
@@ -46,9 +46,9 @@ public final class QuotaCountProposer implements Round {
 
   /** Starts the worker, which the caller closes. */
   public static Worker start(
-      QuotaRegister quotas, Replica replica, MemberFailure failure, Workers workers) {
+      QuotaRegister quotas, int stepKeys, Replica replica, MemberFailure failure, Workers workers) {
     var worker = workers.worker(WORKER);
-    worker.start(new QuotaCountProposer(quotas, replica, failure, worker));
+    worker.start(new QuotaCountProposer(quotas, stepKeys, replica, failure, worker));
     return worker;
   }
 
@@ -57,7 +57,7 @@ public final class QuotaCountProposer implements Round {
     stepApplied = false;
     if (!proposed && quotas.isCounting() && replica.status().isLeader()) {
       proposed = true;
-      replica.proposeAsLeader(STEP, this::completed);
+      replica.proposeAsLeader(step, this::completed);
     }
     return PAUSE_NANOS;
   }

@@ -79,6 +79,7 @@ public final class MemberLife {
           .start();
     }
     world.upgrades().begins(this);
+    world.quotas().begins(this);
   }
 
   /** The process has read or chosen its id, which a later process of the machine may not have. */
@@ -245,6 +246,7 @@ public final class MemberLife {
 
   private void look() {
     try {
+      world.quotas().look(this);
       world.monitor().look(this);
       world.upgrades().look(this);
       if (world.mishaps().areActive()) {

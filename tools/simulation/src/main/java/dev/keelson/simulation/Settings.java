@@ -46,6 +46,7 @@ public record Settings(
    * @param leaseSeconds TTL of leases whose remaining time is recorded every second; 0 for short
    *     ones without records
    * @param accounts of a bank; 0 if there is none
+   * @param tenants clients that write under quotas by prefix and change them
    */
   public record Load(
       int keys,
@@ -59,7 +60,8 @@ public record Settings(
       long quotaBytes,
       long authNanos,
       int leaseSeconds,
-      int accounts) {
+      int accounts,
+      int tenants) {
     private static final int SHORT_LEASE_SECONDS = 3;
 
     boolean leasesAreRecorded() {
@@ -83,7 +85,8 @@ public record Settings(
           quotaBytes,
           authNanos,
           leaseSeconds,
-          accounts);
+          accounts,
+          tenants);
     }
 
     Load withThought(long nanos, int of, double compacting) {
@@ -99,7 +102,8 @@ public record Settings(
           quotaBytes,
           authNanos,
           leaseSeconds,
-          accounts);
+          accounts,
+          tenants);
     }
 
     /** Keeps only these of the optional loads; 0 turns one off. */
@@ -128,7 +132,26 @@ public record Settings(
           quota,
           auth,
           seconds,
-          bank);
+          bank,
+          0);
+    }
+
+    /** Call this last: the methods for the other optional loads remove the tenants. */
+    Load withTenants(int count) {
+      return new Load(
+          keys,
+          writers,
+          watchers,
+          leaseHolders,
+          thinkNanos,
+          compactions,
+          changeNanos,
+          patienceNanos,
+          quotaBytes,
+          authNanos,
+          leaseSeconds,
+          accounts,
+          count);
     }
   }
 
@@ -178,6 +201,7 @@ public record Settings(
             0,
             0,
             0,
+            0,
             0);
     int voters = clusterSizes[chance.nextInt(clusterSizes.length)];
     // Drawn last, so that the earlier draws of a seed stay the same.
@@ -205,7 +229,10 @@ public record Settings(
     if (all.changeNanos() == 0 && voters != 2 && chance.happens(0.3)) {
       drawMishaps(chance, voters, faults);
     }
-    return new Settings(voters, sizes, speeds, faults, all, horizonNanos);
+    // Members of the oldest version have no quotas.
+    boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.15);
+    return new Settings(
+        voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), horizonNanos);
   }
 
   private static void drawMishaps(Chance chance, int voters, Map<Fault.Kind, Double> faults) {

@@ -49,6 +49,7 @@ public final class World {
   private final ReplacedDisks replacedDisks = new ReplacedDisks(this);
   private final LowDisks lowDisks;
   private final Upgrades upgrades;
+  private final QuotaRecount quotas = new QuotaRecount(this);
   private final Map<Long, SimulatedMember> byId = new TreeMap<>();
   private final List<Client> clients = new ArrayList<>();
   private final Map<String, Long> counts = new TreeMap<>();
@@ -177,6 +178,10 @@ public final class World {
     return lowDisks;
   }
 
+  QuotaRecount quotas() {
+    return quotas;
+  }
+
   Upgrades upgrades() {
     return upgrades;
   }
@@ -224,6 +229,9 @@ public final class World {
     }
     for (int number = 0; number < TELLERS && load.accounts() > 0; number++) {
       clients.add(new BankClient(this, later.split(), "b" + number));
+    }
+    for (int number = 0; number < load.tenants(); number++) {
+      clients.add(new Tenant(this, later.split(), "q" + number));
     }
   }
 

@@ -43,7 +43,7 @@ record Ordeal(
         beatMillis,
         List.of(blows),
         new Speeds(2 * MILLI, 2 * MILLI, 50_000, 0, 0),
-        new Load(3, 3, 0, 0, 20 * MILLI, 0, 0, 0, 0, 0, 0, 0),
+        new Load(3, 3, 0, 0, 20 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
         false);
   }
 

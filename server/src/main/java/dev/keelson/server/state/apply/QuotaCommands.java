@@ -1,8 +1,8 @@
 package dev.keelson.server.state.apply;
 
-import com.google.protobuf.TextFormat;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.command.VersionChange;
+import dev.keelson.api.keys.KeyText;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.LogPosition;
@@ -46,7 +46,7 @@ public final class QuotaCommands {
       var _ = quotas.set(store, rule);
     }
     while (quotas.isCounting()) {
-      quotas.countStep(store);
+      quotas.countStep(store, QuotaRegister.STEP_KEYS);
     }
     store.commitBatch(store.applied());
   }
@@ -73,19 +73,30 @@ public final class QuotaCommands {
                   + "; a pattern such as /tenants/*/ covers many prefixes");
         }
         cancelDowngrade(command, entry);
-        log.info(
-            "quota set {}",
-            TextFormat.printer().emittingSingleLine(true).printToString(change.getSet()).strip());
+        logSet(change.getSet());
       }
       case DELETE -> {
         if (!quotas.delete(store, change.getDelete())) {
           return notFound(change.getDelete());
         }
-        log.info("quota deleted pattern={}", change.getDelete());
+        log.info("quota deleted pattern=\"{}\"", KeyText.of(change.getDeleteBytes().toByteArray()));
       }
-      case COUNT, CHANGE_NOT_SET -> quotas.countStep(store);
+      case COUNT, CHANGE_NOT_SET -> {}
     }
+    quotas.countStep(
+        store, change.getStepKeys() > 0 ? change.getStepKeys() : QuotaRegister.STEP_KEYS);
     return new ApplyResult.QuotaDone(store.begin().commit(), quotas.isCounting());
+  }
+
+  private static void logSet(QuotaRule rule) {
+    log.info(
+        "quota set pattern=\"{}\" maxBytes={} maxKeys={} writeRate={} readRate={} warnOnly={}",
+        KeyText.of(rule.getPatternBytes().toByteArray()),
+        rule.getMaxBytes(),
+        rule.getMaxKeys(),
+        rule.getWritesPerSecond(),
+        rule.getReadBytesPerSecond(),
+        rule.getWarnOnly());
   }
 
   /**

@@ -24,12 +24,19 @@ import org.slf4j.LoggerFactory;
  * class decide what a command does, so they can change only with a new feature level. Confined to
  * the apply thread, except where a method says otherwise.
  */
-public final class QuotaRegister {
+public final class QuotaRegister implements SizeListener {
   public static final int MAX_RULES = 1_000;
 
+  /** Further prefixes of a pattern share one counter. */
+  public static final int MAX_COUNTERS = 10_000;
+
+  /** The keys that one command counts, unless it names another number. */
+  public static final int STEP_KEYS = 10_000;
+
+  private static final int STEP_KEY_BYTES = 4 << 20;
   private static final Logger log = LoggerFactory.getLogger(QuotaRegister.class);
 
-  private final Limits limits;
+  private final int maxCounters;
   private final List<Counter> dirty = new ArrayList<>();
   private final AtomicLong rejected = new AtomicLong();
   private final AtomicLong warned = new AtomicLong();
@@ -38,29 +45,18 @@ public final class QuotaRegister {
   private volatile QuotaRules rules = QuotaRules.NONE;
   private volatile boolean counting;
 
-  /**
-   * Limits that tests make smaller.
-   *
-   * @param counters further prefixes of a pattern share one counter
-   * @param stepKeys the most keys that one command counts
-   * @param stepKeyBytes the most bytes of keys that one command counts
-   */
-  public record Limits(int counters, int stepKeys, int stepKeyBytes) {
-    static final Limits STANDARD = new Limits(10_000, 10_000, 4 << 20);
-  }
-
-  private QuotaRegister(Limits limits) {
-    this.limits = limits;
+  private QuotaRegister(int maxCounters) {
+    this.maxCounters = maxCounters;
   }
 
   /** Loads the committed quotas of a store, and follows its changes from now on. */
   public static QuotaRegister load(MvccStore store) {
-    return load(store, Limits.STANDARD);
+    return load(store, MAX_COUNTERS);
   }
 
-  /** As {@link #load(MvccStore)}, with other limits. */
-  public static QuotaRegister load(MvccStore store, Limits limits) {
-    var register = new QuotaRegister(limits);
+  /** As {@link #load(MvccStore)}, with fewer counters for tests. */
+  public static QuotaRegister load(MvccStore store, int maxCounters) {
+    var register = new QuotaRegister(maxCounters);
     register.reload(store);
     return register;
   }
@@ -156,17 +152,17 @@ public final class QuotaRegister {
   private void rulesChanged(MvccStore store) {
     publish(store);
     QuotaRecords.writeRules(store, rules.all());
-    countStep(store);
+    counting = ledgers.values().stream().anyMatch(Ledger::isCounting);
   }
 
   private void publish(MvccStore store) {
     rules = new QuotaRules(ledgers.values().stream().map(ledger -> ledger.rule).toList());
-    store.trackSizes(ledgers.isEmpty() ? null : this::changed);
+    store.trackSizes(ledgers.isEmpty() ? null : this);
   }
 
   /** Counts the next existing keys of the rules that are counting. */
-  public void countStep(MvccStore store) {
-    var step = new Step();
+  public void countStep(MvccStore store, int maxKeys) {
+    var step = new Step(maxKeys);
     var txn = store.begin();
     for (var ledger : ledgers.values()) {
       var from = ledger.cursor;
@@ -184,11 +180,16 @@ public final class QuotaRegister {
   }
 
   private final class Step {
+    private final int maxKeys;
     private int keys;
     private long keyBytes;
 
+    Step(int maxKeys) {
+      this.maxKeys = maxKeys;
+    }
+
     boolean isSpent() {
-      return keys >= limits.stepKeys || keyBytes >= limits.stepKeyBytes;
+      return keys >= maxKeys || keyBytes >= STEP_KEY_BYTES;
     }
 
     boolean count(Ledger ledger, Bytes key, long size) {
@@ -206,7 +207,8 @@ public final class QuotaRegister {
     }
   }
 
-  private void changed(Bytes key, long before, long after) {
+  @Override
+  public void changed(Bytes key, long before, long after) {
     var match = before == after ? Optional.<QuotaRules.Match>empty() : rules.find(key);
     if (match.isPresent()) {
       var ledger = ledgerOf(match.get());
@@ -255,7 +257,7 @@ public final class QuotaRegister {
   }
 
   int freeCounters() {
-    return limits.counters - counters;
+    return maxCounters - counters;
   }
 
   /** The error message if the put would exceed a quota. Call it before the put. */
