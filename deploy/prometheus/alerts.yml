@@ -73,6 +73,15 @@ groups:
             {{ $labels.instance }} uses more than 95% of its storage quota. Puts are rejected when
             the quota is exceeded.
           runbook: docs/operate/runbooks.md#keelsonnearlyfull
+      - alert: KeelsonPrefixNearQuota
+        expr: max without (instance) (keelson_quota_usage_ratio) >= 0.9
+        annotations:
+          summary: "A prefix of the quota {{ $labels.pattern }} is near its limit"
+          description: >-
+            A prefix that matches {{ $labels.pattern }} uses at least 90% of its limit of
+            {{ $labels.resource }}. New keys in that prefix are rejected at the limit, unless the
+            quota is warn-only.
+          runbook: docs/operate/runbooks.md#keelsonprefixnearquota
       - alert: KeelsonAlarm
         expr: etcd_debugging_server_alarms > 0
         annotations:

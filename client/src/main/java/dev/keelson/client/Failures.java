@@ -8,6 +8,7 @@ import io.grpc.Status;
 final class Failures {
   private static final String TOO_LARGE = "grpc: received message larger than max";
 
+  private static final String OVER_QUOTA = "etcdserver: prefix quota exceeded";
   private static final int MAX_CAUSES = 16;
 
   private Failures() {}
@@ -72,6 +73,9 @@ final class Failures {
     if (is(status, EtcdError.NO_SPACE)) {
       // Q6: the write may have been applied
       return new SpaceExceededException(codeOf(status), message);
+    }
+    if (message.startsWith(OVER_QUOTA)) {
+      return new QuotaExceededException(codeOf(status), message);
     }
     boolean askedForTooMuch = kind.isRead() && is(status, EtcdError.ANSWER_TOO_LARGE);
     return askedForTooMuch || message.startsWith(TOO_LARGE)

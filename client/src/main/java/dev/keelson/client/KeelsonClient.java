@@ -63,6 +63,10 @@ public final class KeelsonClient implements AutoCloseable {
     return new Cluster(calls);
   }
 
+  public Quotas quotas() {
+    return new Quotas(calls);
+  }
+
   public Maintenance maintenance() {
     return new Maintenance(calls);
   }

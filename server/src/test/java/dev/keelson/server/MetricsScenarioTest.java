@@ -6,6 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.api.quota.QuotaGrpc;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.server.cluster.version.BuildVersion;
 import dev.keelson.server.observability.metrics.MetricsPage;
 import java.io.IOException;
@@ -64,6 +67,12 @@ class MetricsScenarioTest {
         "--backup-dir=" + directory.resolve("backups"),
         "--listen-metrics-urls=https://127.0.0.1:0",
         "--auto-tls");
+    // Usage is exported for each quota, which needs all members to be connected.
+    var rule = QuotaRule.newBuilder().setPattern("/a/").setMaxKeys(1);
+    var quotas = QuotaGrpc.newBlockingStub(cluster.client(0).channel());
+    await()
+        .ignoreExceptions()
+        .until(() -> quotas.set(QuotaSetRequest.newBuilder().setRule(rule).build()).hasHeader());
     // Without an alarm there is none to label.
     cluster.client(0).alarm(AlarmRequest.AlarmAction.ACTIVATE, 0x77, AlarmType.NOSPACE);
     // Nor is there a peer before one was met.

@@ -50,6 +50,8 @@ class ClientGuideTest {
       assertThat(client.kv().get("report").orElseThrow().text()).startsWith("written with token");
       examples.election(client);
       assertThat(client.kv().get("schedule")).isPresent();
+      examples.quotas(client);
+      assertThat(said).contains("tenants/a/ has 1");
       examples.services(client);
       assertThat(said).contains("10.0.0.7:8080");
     }

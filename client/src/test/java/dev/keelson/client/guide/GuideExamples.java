@@ -9,6 +9,8 @@ import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
+import dev.keelson.client.Quota;
+import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.WatchSpec;
 import dev.keelson.client.cache.Cache;
@@ -150,6 +152,22 @@ final class GuideExamples {
       leadership.ownership().run(Txn.of(Put.of("schedule", "made by host-1")));
     }
     observing.close();
+    // end
+  }
+
+  void quotas(KeelsonClient client) {
+    // guide: quotas
+    client.quotas().set(Quota.of("tenants/*/").withMaxKeys(1).withMaxBytes(1L << 30));
+    client.kv().put("tenants/a/first", "fits");
+    try {
+      client.kv().put("tenants/a/second", "does not fit");
+    } catch (QuotaExceededException e) {
+      out.accept(e.getMessage());
+    }
+    for (var usage : client.quotas().list()) {
+      usage.prefixes().forEach(one -> out.accept(one.prefix().utf8() + " has " + one.keys()));
+    }
+    client.quotas().delete("tenants/*/");
     // end
   }
 
