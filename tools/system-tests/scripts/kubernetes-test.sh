@@ -183,9 +183,13 @@ member() {
 }
 
 # As kubeadm calls it: as the client of its health checks.
-ctl() {
-  local pki=$state/m1/pki/etcd
-  etcdctl --endpoints="$endpoints" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
+ctl() { client etcdctl "$@"; }
+
+# client PROGRAM ARGUMENT...
+client() {
+  local pki=$state/m1/pki/etcd program=$1
+  shift
+  "$program" --endpoints="$endpoints" --cacert="$pki/ca.crt" --cert="$pki/healthcheck-client.crt" \
     --key="$pki/healthcheck-client.key" --command-timeout=10s "$@"
 }
 
@@ -390,6 +394,7 @@ use() {
   within 30 saw before
   within 30 caches_are_right
   say "$(wc -l <"$state/listed") objects of $(tr , '\n' <<<"$types" | wc -l) types were written and listed"
+  runaway_resource
   for kind in killed stopped paused; do
     fault "$kind"
   done
@@ -397,6 +402,33 @@ use() {
   kube delete namespace kinds --timeout=90s >"$state/tried" 2>&1 || fail "$(tail -n 1 "$state/tried")"
   [[ $(ctl get /registry/ --prefix --keys-only) != */kinds* ]] || fail 'keys remain after a namespace was deleted'
   say 'an event expired with its lease, and a namespace was deleted with its content'
+}
+
+# ships NAME COUNT: creates custom resources.
+ships() {
+  local number
+  for number in $(seq "$2"); do
+    printf '{"apiVersion":"example.com/v1","kind":"Ship","metadata":{"name":"%s%s"}}\n' "$1" "$number"
+  done | kube create --validate=false -f -
+}
+
+# The steps of "Stop a runaway resource" in docs/start/kubernetes.md.
+runaway_resource() {
+  client "$root/keelson" quota set '/registry/*/' --bytes=1GiB --keys=500000 >"$state/tried" 2>&1 || fail "$(cat "$state/tried")"
+  client "$root/keelson" quota set /registry/example.com/ships/ --keys=10 >"$state/tried" 2>&1 || fail "$(cat "$state/tried")"
+  ! ships runaway 20 >"$state/tried" 2>&1 || fail 'a custom resource exceeded its quota'
+  grep -m 1 'prefix "/registry/example.com/ships/" uses 10 of 10 keys' "$state/tried" >&2 ||
+    fail "the error does not name the quota: $(tail -n 1 "$state/tried")"
+  [ "$(kube get ships --all-namespaces -o name | wc -l)" = 10 ] || fail 'the quota did not stop at 10 objects'
+  [ -z "$(ctl alarm list)" ] || fail 'a quota raised an alarm'
+  within 60 kube run during-runaway --image=none
+  # With a finalizer, a delete first makes the object larger.
+  kube patch ship runaway1 --type=merge -p '{"metadata":{"finalizers":["example.com/hold"]}}' >/dev/null
+  kube delete ships --all --wait=false >/dev/null || fail 'failed to delete objects at their quota'
+  kube patch ship runaway1 --type=merge -p '{"metadata":{"finalizers":null}}' >/dev/null
+  [ -z "$(kube get ships -o name)" ] || fail 'objects remain after they were deleted at their quota'
+  ships later 1 >/dev/null || fail 'deleting objects did not free the quota'
+  say 'a runaway resource was stopped at its quota, while a pod was created and its objects were deleted'
 }
 
 run_go_tests() {

@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * All client commands. Those of a group are only created when the group is named, because each
@@ -58,7 +59,7 @@ final class Commands {
   /** The names of the commands and groups that this program has. */
   List<String> words() {
     if (program == Program.KEELSON) {
-      return with(extra.names());
+      return with(Stream.concat(Stream.of("quota"), extra.names().stream()).toList());
     }
     return program == Program.ETCDCTL ? OF_ETCDCTL : OF_ETCDUTL;
   }
@@ -122,6 +123,7 @@ final class Commands {
       case "auth" -> AuthCommands.all();
       case "user" -> UserCommands.all();
       case "role" -> RoleCommands.all();
+      case "quota" -> QuotaCommands.all();
       case "make-mirror" -> List.of(new MakeMirrorCommand());
       case "check" -> CheckCommands.all();
       case "completion" -> List.of(new CompletionCommand());

@@ -68,6 +68,7 @@ public final class Diagnosis {
   private static List<Finding> ofRunning(ClusterView cluster) {
     var found = new ArrayList<>(Alarms.of(cluster));
     found.addAll(ClusterChecks.of(cluster));
+    found.addAll(QuotaChecks.of(cluster));
     for (var member : cluster.members()) {
       member.probe().ifPresent(probe -> found.addAll(MemberChecks.of(member.name(), probe)));
     }

@@ -1,0 +1,139 @@
+package dev.keelson.system.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.etcd.store.EtcdStore;
+import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.TestProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Quotas through upgrades, rollbacks and disaster recovery, with real processes. */
+@Tag("extended")
+class QuotaLifecycleTest {
+  private static final String FULL = "prefix \"/a/\" uses 1 of 1 keys";
+
+  @TempDir private Path folder;
+
+  @Test
+  @Tag("UP-level")
+  void olderReleaseNeverRunsWithQuotas() {
+    var released = ReleasedProgram.LATEST.program();
+    assumeTrue(released.isPresent(), "the clone lacks the released commit");
+    Clusters.with(
+        released.orElseThrow(),
+        2,
+        cluster -> {
+          var first = cluster.member(0);
+          var second = cluster.member(1);
+          assertThat(run(first, "put /a/1 v")).contains("OK");
+          assertThat(run(first, "quota set /a/ --keys=1")).contains("older Keelson release");
+          replace(first, Programs.underTest());
+          awaitOutput(
+              first, "quota set /a/ --keys=1", second.spec().name() + " runs an older release");
+          replace(second, Programs.underTest());
+          awaitOutput(first, "quota set /a/ --keys=1", "Quota set");
+          assertThat(run(second, "put /a/2 v")).contains(FULL);
+          awaitOutput(first, "downgrade enable 3.6", "cannot downgrade while quotas are set");
+
+          second.stop();
+          second.become(released.orElseThrow());
+          second.start();
+          assertThat(second.awaitExit()).isNotZero();
+          assertThat(second.logText()).contains("the store has format 5");
+          second.become(Programs.underTest());
+          second.start();
+          awaitOutput(second, "put /a/2 v", FULL);
+
+          assertThat(run(first, "quota delete /a/")).contains("deleted");
+          assertThat(run(first, "downgrade enable 3.6")).contains("success");
+          assertThat(run(first, "quota set /a/ --keys=1")).contains("a downgrade is in progress");
+          for (var member : cluster.members()) {
+            awaitOutput(member, "endpoint status", "3.6.0");
+          }
+          cluster.members().forEach(member -> replace(member, released.orElseThrow()));
+          awaitOutput(first, "put /a/2 v", "OK");
+          StoreCheck.hashesAgree(cluster);
+        });
+  }
+
+  @Test
+  void quotasSurviveRecoveryAndASavedSnapshot() {
+    Clusters.with(
+        2,
+        cluster -> {
+          var survivor = cluster.member(0);
+          awaitOutput(survivor, "quota set /a/ --keys=1", "Quota set");
+          assertThat(run(survivor, "put /a/1 v")).contains("OK");
+          Path snapshot = folder.resolve("saved.db");
+          assertThat(run(survivor, "snapshot save " + snapshot)).contains("saved");
+          cluster.members().forEach(TestProcess::kill);
+
+          Path data = survivor.spec().dataDir();
+          var _ =
+              run(survivor, "recover " + data + " --without=" + cluster.member(1).spec().name());
+          survivor.start();
+
+          awaitOutput(survivor, "put /a/2 v", FULL);
+          try (var saved = EtcdStore.open(snapshot)) {
+            assertThat(saved.state().quotas())
+                .extracting(QuotaRule::getPattern)
+                .containsExactly("/a/");
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
+  }
+
+  private static void replace(MemberProcess member, Program next) {
+    member.stop();
+    member.become(next);
+    member.start();
+    member.awaitServing();
+  }
+
+  private void awaitOutput(MemberProcess member, String line, String expected) {
+    await()
+        .atMost(Clusters.PATIENCE)
+        .untilAsserted(() -> assertThat(run(member, line)).contains(expected));
+  }
+
+  private String run(MemberProcess member, String line) {
+    try {
+      return output(member, line);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String output(MemberProcess member, String line) throws IOException {
+    var words = new ArrayList<>(Program.Keelson.plain().java());
+    words.addAll(List.of(line.split(" ")));
+    var variables =
+        Map.of(
+            "ETCDCTL_ENDPOINTS",
+            member.endpoint(),
+            "ETCDCTL_COMMAND_TIMEOUT",
+            "60s",
+            "ETCDCTL_DIAL_TIMEOUT",
+            "60s");
+    try (var process =
+        new TestProcess(words, variables, Files.createTempFile(folder, "command", ".log"))) {
+      process.start();
+      var _ = process.awaitExit();
+      return process.logText();
+    }
+  }
+}
