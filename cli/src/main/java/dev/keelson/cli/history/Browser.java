@@ -56,6 +56,10 @@ final class Browser {
     return client.session().settings().format() == Format.JSON;
   }
 
+  ZonedDateTime now() {
+    return now;
+  }
+
   ZoneId zone() {
     return now.getZone();
   }

@@ -7,6 +7,7 @@ import dev.keelson.api.inspect.RevisionResponse;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
+import java.time.DateTimeException;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
@@ -71,6 +72,12 @@ public final class LogCommand extends BrowseCommand {
     Optional<Moment> until =
         arguments.isGiven("until") ? Optional.of(browser.moment("until")) : Optional.empty();
     if (since.isPresent() && until.isPresent() && isAfter(since.get(), until.get())) {
+      // At 14:20, --since=14:00 --until=14:30 does not mean yesterday's 14:30.
+      until =
+          Optional.of(
+              laterToday(arguments.text("until"), since.get(), browser.now()).orElse(until.get()));
+    }
+    if (since.isPresent() && until.isPresent() && isAfter(since.get(), until.get())) {
       throw new CtlException(
           CtlException.BAD_ARGS,
           "--since (%s) is after --until (%s)".formatted(text(since.get()), text(until.get())));
@@ -95,6 +102,19 @@ public final class LogCommand extends BrowseCommand {
             }
           });
     }
+  }
+
+  /** Today's occurrence of a time of day, if the text is one and the period began today. */
+  static Optional<Moment> laterToday(String text, Moment since, ZonedDateTime now) {
+    if (since instanceof Moment.Time(var start)
+        && start.withZoneSameInstant(now.getZone()).toLocalDate().equals(now.toLocalDate())) {
+      try {
+        return Optional.of(new Moment.Time(TimeParser.parse("today " + text.strip(), now)));
+      } catch (DateTimeException e) {
+        return Optional.empty();
+      }
+    }
+    return Optional.empty();
   }
 
   private static RevisionResponse lookUp(ZonedDateTime time, Browser browser) throws CtlException {

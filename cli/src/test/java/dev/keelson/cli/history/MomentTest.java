@@ -111,6 +111,16 @@ class MomentTest {
   }
 
   @Test
+  void periodThatBeganTodayMayEndLaterToday() throws CtlException {
+    ZonedDateTime now = Instant.parse(NOW).atZone(BERLIN);
+
+    assertThat(LogCommand.laterToday("16:30", parse("15:00", NOW), now))
+        .contains(parse("today 16:30", NOW));
+    assertThat(LogCommand.laterToday("16:30", parse("17:00", NOW), now)).isEmpty();
+    assertThat(LogCommand.laterToday("2h", parse("15:00", NOW), now)).isEmpty();
+  }
+
+  @Test
   void agesAreElapsedTimeAndTimesOfDayFollowTheCalendar() throws CtlException {
     String now = "2026-10-25T11:00:00Z";
     assertThat(instant("1d", now)).isEqualTo("2026-10-24T11:00:00Z");
