@@ -60,6 +60,7 @@ enum Load {
   DISK_FULL("the leader runs out of space"),
   UNPAGED_RANGE("one range of all keys"),
   FLOODS("a light client during floods"),
+  TREE("levels of the key tree"),
   SNAPSHOTS("snapshot save and restore"),
   SNAPSHOTS_PACED("snapshots limited to 50 MB/s"),
   COMMANDS("client commands"),

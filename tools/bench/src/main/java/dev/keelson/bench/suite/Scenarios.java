@@ -35,7 +35,8 @@ final class Scenarios {
 
   /** Whether the store has the feature that a load measures. */
   static boolean applies(Load load, Store store) {
-    return store.isKeelson() || (load != Load.SNAPSHOTS_PACED && load != Load.UP);
+    return store.isKeelson()
+        || (load != Load.SNAPSHOTS_PACED && load != Load.UP && load != Load.TREE);
   }
 
   void run(Load scenario) throws SuiteException {
@@ -53,6 +54,7 @@ final class Scenarios {
         case DISK_FULL -> outages.runOutOfSpace();
         case UNPAGED_RANGE -> new UnpagedRange(run).measure();
         case FLOODS -> new Floods(run, plan.seconds()).measure();
+        case TREE -> new TreeLevels(run).measure();
         case SNAPSHOTS -> snapshots("snapshot");
         case SNAPSHOTS_PACED -> snapshots("paced snapshot", "--snapshot-save-rate-bytes=50000000");
         case COMMANDS -> commands();
