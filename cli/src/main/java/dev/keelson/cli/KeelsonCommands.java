@@ -10,13 +10,15 @@ import dev.keelson.cli.history.LogCommand;
 import dev.keelson.cli.history.TreeCommand;
 import dev.keelson.cli.migrate.MigrateCommand;
 import dev.keelson.cli.recover.RecoverCommand;
+import dev.keelson.cli.undo.UndoCommand;
 import java.util.List;
 
 /** The client commands that etcdctl does not have. */
 public final class KeelsonCommands implements ExtraCommands {
   @Override
   public List<String> names() {
-    return List.of("tree", "log", "history", "diff", "status", "doctor", "migrate", "recover");
+    return List.of(
+        "tree", "log", "history", "diff", "undo", "status", "doctor", "migrate", "recover");
   }
 
   @Override
@@ -30,6 +32,7 @@ public final class KeelsonCommands implements ExtraCommands {
       case "doctor" -> new DoctorCommand();
       case "migrate" -> new MigrateCommand();
       case "recover" -> new RecoverCommand();
+      case "undo" -> new UndoCommand();
       default -> throw new IllegalArgumentException("unknown command " + name);
     };
   }

@@ -13,14 +13,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** An argument that may name the backups of members instead of a snapshot file. */
-final class BackupArgument {
-  static final Flag IDENTITY =
+public final class BackupArgument {
+  public static final Flag IDENTITY =
       Flag.list(
           "identity", "", "file with the age private key for encrypted backups; can be repeated");
 
   private BackupArgument() {}
 
-  static Identities identities(Arguments arguments) throws CtlException {
+  public static Identities identities(Arguments arguments) throws CtlException {
     try {
       return Identities.read(
           arguments.list(IDENTITY.name()).stream()
@@ -40,7 +40,7 @@ final class BackupArgument {
   }
 
   /** Opens a bucket, or a directory in which members have written backups. */
-  static Optional<BackupPlace> open(String text, Identities identities)
+  public static Optional<BackupPlace> open(String text, Identities identities)
       throws CtlException, IOException {
     var disk = new PosixDisk();
     if (Bucket.isMeant(text)) {

@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
@@ -41,8 +42,23 @@ final class DelCommand implements CtlCommand {
     }
     var method = session.incremental(KVGrpc.getDeleteRangeMethod());
     var response = session.await(session.client().raw().change(method, request));
-    session.printer().delete(ResponseReader.delete(response));
+    var deleted = ResponseReader.delete(response);
+    session.printer().delete(deleted);
+    if (!request.getRangeEnd().isEmpty()
+        && !session.call().isEtcds()
+        && deleted.fields().getDeleted() > 0
+        && Prompt.isPossible(session.terminal())) {
+      suggestUndo(deleted.fields().getHeader().getRevision(), arguments, session);
+    }
     return 0;
+  }
+
+  private static void suggestUndo(long revision, Arguments arguments, Session session) {
+    var words = new ArrayList<>(List.of("undo", Long.toString(revision)));
+    if (arguments.isOn(KeySpan.PREFIX.name()) && FollowUp.mayBeRestricted(arguments)) {
+      words.add("--prefix=" + arguments.words().getFirst());
+    }
+    session.terminal().say("To undo this delete: " + FollowUp.command(session, arguments, words));
   }
 
   /** Warns about two keys, which mean a range: many users mean just these two keys. */

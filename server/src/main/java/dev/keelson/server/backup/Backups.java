@@ -219,7 +219,7 @@ public final class Backups implements Round, AutoCloseable {
 
   /** The directory or bucket, as in the server log. */
   public String location() {
-    return place.toString();
+    return place.local("").map(path -> path.toAbsolutePath().toString()).orElse(place.toString());
   }
 
   public long failedTrials() {

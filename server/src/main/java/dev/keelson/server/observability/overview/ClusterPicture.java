@@ -106,6 +106,7 @@ final class ClusterPicture {
     return state
         .setId(member.id())
         .setName(member.nameOrId())
+        .setDataDirectoryId(member.incarnation() != 0 ? member.incarnation() : member.id())
         .addAllPeerUrls(member.peerUrls())
         .addAllClientUrls(member.clientUrls())
         .setRole(role(heard))

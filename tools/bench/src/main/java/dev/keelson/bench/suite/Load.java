@@ -54,6 +54,7 @@ enum Load {
   MILLION("one member with 1,000,000 keys"),
   LARGE("one member with 20 GB"),
   DELETES("deletes of a large prefix"),
+  UNDO("undo of a large delete"),
   FAULTS("kills, restarts and pauses"),
   DISK_LOST("the leader loses its disk"),
   QUORUM_LOST("two members lose their disks"),

@@ -36,7 +36,10 @@ final class Scenarios {
   /** Whether the store has the feature that a load measures. */
   static boolean applies(Load load, Store store) {
     return store.isKeelson()
-        || (load != Load.SNAPSHOTS_PACED && load != Load.UP && load != Load.TREE);
+        || (load != Load.SNAPSHOTS_PACED
+            && load != Load.UP
+            && load != Load.UNDO
+            && load != Load.TREE);
   }
 
   void run(Load scenario) throws SuiteException {
@@ -48,6 +51,7 @@ final class Scenarios {
         case MILLION -> compactAndRestart();
         case LARGE -> grow();
         case DELETES -> new LargeDeletes(run).run();
+        case UNDO -> new LargeUndo(run).run();
         case FAULTS -> outages.temporaryFaults();
         case DISK_LOST -> outages.loseDisk();
         case QUORUM_LOST -> outages.loseQuorum();

@@ -1,0 +1,281 @@
+package dev.keelson.cli.undo;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.console.ClusterRequest;
+import dev.keelson.api.console.MemberState;
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.cli.ctl.BackupArgument;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.print.Escaped;
+import dev.keelson.client.AccessDeniedException;
+import dev.keelson.client.UnsupportedException;
+import dev.keelson.etcd.store.StoredChange;
+import dev.keelson.server.backup.BackupDirectory;
+import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.SavedRevisions;
+import dev.keelson.server.backup.SavedRevisions.Candidate;
+import dev.keelson.server.backup.Scratch;
+import dev.keelson.server.support.age.Identities;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds, checks and reads the backups of the cluster. Nothing is opened before a compacted revision
+ * is needed.
+ */
+final class BackupReader implements AutoCloseable {
+  /** A running member saves at least once a minute. */
+  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(2);
+
+  private final LiveStore store;
+  private final Options options;
+  private final Consumer<String> notes;
+
+  private String location;
+  private Set<Long> memberDisks = Set.of();
+  private @Nullable BackupPlace place;
+  private @Nullable SavedRevisions saved;
+
+  /** The backups are known to be this cluster's up to this revision. */
+  private long trusted;
+
+  private long openedForCompaction;
+
+  /**
+   * Where and what to read.
+   *
+   * @param location empty to ask the cluster
+   * @param base the earliest revision whose keys are needed
+   * @param scope keys that the user may read
+   * @param catchUp how long to wait for the members to save the compacted revisions
+   */
+  record Options(
+      String location, Identities identities, long base, Scope scope, Duration catchUp) {}
+
+  BackupReader(LiveStore store, Options options, Consumer<String> notes) {
+    this.store = store;
+    this.options = options;
+    this.notes = notes;
+    this.location = options.location();
+  }
+
+  /** The location, if backups were read. */
+  Optional<String> used() {
+    return saved == null ? Optional.empty() : Optional.of(location);
+  }
+
+  /**
+   * Delivers the changes after one revision and up to another.
+   *
+   * @return the revision up to which all changes were delivered
+   */
+  long read(long compactRevision, long after, long last, Consumer<Version> consumer)
+      throws CtlException {
+    try {
+      SavedRevisions open = saved;
+      if (open == null || compactRevision > openedForCompaction) {
+        open = open(compactRevision);
+      }
+      return open.read(
+          after, Math.min(last, trusted), change -> consumer.accept(version(change)), () -> false);
+    } catch (IOException e) {
+      throw failure("its backups in " + location + " cannot be read: " + describe(e));
+    }
+  }
+
+  private static Version version(StoredChange change) {
+    return change.delete()
+        ? Version.deleted(change.keyValue().getKey(), change.main())
+        : new Version(change.keyValue());
+  }
+
+  private static String describe(IOException failure) {
+    return failure instanceof java.nio.file.AccessDeniedException
+        ? "permission denied for " + failure.getMessage() + ". Run undo as the files' owner"
+        : String.valueOf(failure.getMessage());
+  }
+
+  CtlException lacking(History.Gap gap) {
+    return gap.first() > trusted
+        ? unconfirmed()
+        : failure(
+            ("the backups in %s lack %s. `keelson snapshot status`"
+                    + " lists the revisions that they have")
+                .formatted(location, gap.text()));
+  }
+
+  private SavedRevisions open(long compactRevision) throws IOException, CtlException {
+    BackupPlace opened = place;
+    if (opened == null) {
+      opened = openPlace();
+      place = opened;
+      notes.accept(
+          "Revision %d is compacted. Reading the backups in %s"
+              .formatted(options.base(), location));
+    }
+    if (saved != null) {
+      saved.close();
+      saved = null;
+    }
+    List<Candidate> candidates = awaitSaved(opened, compactRevision - 1);
+    try (var scratch = new Scratch()) {
+      SavedRevisions selected = select(candidates, scratch.directory());
+      openedForCompaction = compactRevision;
+      return selected;
+    }
+  }
+
+  /** The one place where a location is opened. */
+  private BackupPlace openPlace() throws IOException, CtlException {
+    List<MemberState> members = askCluster();
+    memberDisks = members.stream().map(MemberState::getDataDirectoryId).collect(Collectors.toSet());
+    boolean given = !options.location().isEmpty();
+    List<String> locations =
+        given
+            ? List.of(options.location())
+            : members.stream()
+                .filter(MemberState::hasBackups)
+                .sorted(Comparator.comparing(member -> member.getRole() != MemberState.Role.LEADER))
+                .map(member -> member.getBackups().getLocation())
+                .distinct()
+                .toList();
+    for (String candidate : locations) {
+      location = candidate;
+      Optional<BackupPlace> opened = BackupArgument.open(candidate, options.identities());
+      if (opened.isPresent()) {
+        return opened.get();
+      }
+    }
+    if (given) {
+      throw failure(location + " is not a directory with backups (keelson-*.db)");
+    }
+    if (members.isEmpty()) {
+      throw failure(
+          "it reports its backup location only to root, and only if the member is up to date. Add"
+              + " --backups=LOCATION");
+    }
+    throw failure(
+        locations.isEmpty()
+            ? "its members write no backups (--backup-dir). If you have any, add --backups=LOCATION"
+            : ("its backup directory %s has no backups on this machine. Run undo on a member's"
+                    + " machine, or add --backups=LOCATION")
+                .formatted(Escaped.line(locations.getFirst())));
+  }
+
+  /** Empty if the user is not root, or the member is older than this call. */
+  private List<MemberState> askCluster() throws CtlException {
+    try {
+      return store
+          .read(InspectGrpc.getClusterMethod(), ClusterRequest.getDefaultInstance())
+          .getMembersList();
+    } catch (AccessDeniedException | UnsupportedException e) {
+      return List.of();
+    }
+  }
+
+  /** Members save changes some seconds after they are made, and so possibly after a compaction. */
+  private List<Candidate> awaitSaved(BackupPlace opened, long revision)
+      throws IOException, CtlException {
+    var retries = new Retries(options.catchUp());
+    while (true) {
+      var all = SavedRevisions.candidates(opened);
+      var growing =
+          all.stream()
+              .filter(found -> memberDisks.isEmpty() || isOwn(found))
+              .filter(found -> found.lastWritten().plus(LONGEST_SILENCE).isAfter(Instant.now()))
+              .toList();
+      if (growing.isEmpty() || growing.getFirst().lastRevision() >= revision || !retries.pause()) {
+        return all;
+      }
+    }
+  }
+
+  private boolean isOwn(Candidate candidate) {
+    return !Collections.disjoint(candidate.writers(), memberDisks);
+  }
+
+  private SavedRevisions select(List<Candidate> candidates, BackupDirectory temporary)
+      throws IOException, CtlException {
+    long base = options.base();
+    long clusterRevision = store.revision(options.scope());
+    CtlException refusal = null;
+    for (Candidate candidate : candidates) {
+      Optional<SavedRevisions> found =
+          candidate.lastRevision() < base
+              ? Optional.empty()
+              : candidate.open(base, temporary, bad -> notes.accept("Warning: " + bad.line()));
+      if (found.isEmpty()) {
+        continue;
+      }
+      saved = found.get();
+      var match =
+          BackupMatch.of(candidate, found.get(), base, clusterRevision, this::isReadable, store);
+      trusted = isOwn(candidate) && !match.differs() ? Long.MAX_VALUE : match.confirmed();
+      if (trusted >= base) {
+        return found.get();
+      }
+      found.get().close();
+      saved = null;
+      refusal = match.differs() ? foreign(candidate) : unconfirmed();
+    }
+    throw refusal != null ? refusal : outside(candidates);
+  }
+
+  /** Only root learns the members' data directories. Other users may be limited to the scope. */
+  private boolean isReadable(ByteString key) {
+    return !memberDisks.isEmpty()
+        || options.scope().watched().stream().anyMatch(span -> span.contains(key));
+  }
+
+  private CtlException foreign(Candidate candidate) {
+    return failure(
+        ("the backups %s in %s belong to another cluster, or to this cluster before a restore: they"
+                + " have writes that it does not have")
+            .formatted(candidate.id(), location));
+  }
+
+  private CtlException unconfirmed() {
+    return failure(
+        ("nothing shows that the backups in %s belong to this cluster. If its members still write"
+                + " to them, put a key with the same prefix, wait ten seconds and try again")
+            .formatted(location));
+  }
+
+  private CtlException outside(List<Candidate> candidates) {
+    var ranges = new ArrayList<String>();
+    for (Candidate candidate : candidates.reversed()) {
+      ranges.add(candidate.firstRevision() + " to " + candidate.lastRevision());
+    }
+    return failure(
+        ranges.isEmpty()
+            ? "there are no backups in " + location
+            : "no usable backup in %s has it. The backups cover revisions %s"
+                .formatted(location, String.join(", ", ranges)));
+  }
+
+  private CtlException failure(String reason) {
+    return new CtlException(
+        CtlException.FAILED,
+        "the cluster has compacted revision %d, and %s".formatted(options.base(), reason));
+  }
+
+  @Override
+  public void close() {
+    try (var _ = place;
+        var _ = saved) {
+      saved = null;
+    } catch (IOException e) {
+      // They were only read.
+    }
+  }
+}

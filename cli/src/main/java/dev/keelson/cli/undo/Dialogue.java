@@ -1,0 +1,160 @@
+package dev.keelson.cli.undo;
+
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Prompt;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Terminal;
+import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.JsonObject;
+import dev.keelson.cli.undo.UndoCommand.Mode;
+import dev.keelson.client.KeelsonException;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Shows a plan, asks for confirmation, has the plan written and reports the outcome. */
+final class Dialogue {
+  /** How long Ctrl-C waits for the transaction in progress. */
+  private static final long STOP_SECONDS = 10;
+
+  private final Session session;
+  private final Terminal terminal;
+  private final Request request;
+  private final Goal goal;
+  private final Plan plan;
+  private final Outcome outcome;
+  private final boolean json;
+
+  /** Standard output, unless that is reserved for JSON. */
+  private final Consumer<String> text;
+
+  Dialogue(Session session, Request request, Goal goal, Plan plan, Outcome outcome) {
+    this.session = session;
+    this.terminal = session.terminal();
+    this.request = request;
+    this.goal = goal;
+    this.plan = plan;
+    this.outcome = outcome;
+    this.json = session.settings().format() == Format.JSON;
+    this.text = json ? terminal::say : terminal.out()::line;
+  }
+
+  /** Returns the exit code. */
+  int run(String title, Mode mode, PlanWriter writer) throws CtlException {
+    if (plan.keys().count(_ -> true) + plan.unchanged() == 0 && goal instanceof Goal.Rewind) {
+      throw new CtlException(
+          CtlException.FAILED,
+          ("no key matches, now or at revision %d. A pattern matches whole keys, unless it ends"
+                  + " with a slash")
+              .formatted(goal.base()));
+    }
+    boolean brief = mode != Mode.DRY_RUN && Prompt.isPossible(terminal);
+    var report = new TextReport(text, brief ? TextReport.SHORT_LIST : Long.MAX_VALUE);
+    if (!json || mode == Mode.ASK) {
+      report.plan(title, plan, request.batchKeys());
+    }
+    if (plan.writeCount() == 0) {
+      return finish("done");
+    }
+    if (mode == Mode.DRY_RUN) {
+      say("Dry run: nothing was changed. To apply this plan: " + request.resume(goal, plan));
+      return finish("planned");
+    }
+    String cluster = String.join(",", session.settings().endpoints());
+    if (mode == Mode.ASK && !Prompt.confirms(terminal, "Apply it to " + cluster + "?")) {
+      say("Canceled: nothing was changed.");
+      printJson("canceled", Optional.empty());
+      return CtlException.FAILED;
+    }
+    var reported = new CountDownLatch(1);
+    try (var _ = Interruption.runs(() -> stop(writer, reported))) {
+      return write(writer);
+    } finally {
+      reported.countDown();
+    }
+  }
+
+  private static void stop(PlanWriter writer, CountDownLatch reported) {
+    writer.stop();
+    try {
+      boolean _ = reported.await(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private int write(PlanWriter writer) {
+    if (!plan.isAtomic(request.batchKeys())) {
+      terminal.say("If this is interrupted, resume with: " + request.resume(goal, plan));
+    }
+    terminal.out().flush();
+    Optional<String> failure = Optional.empty();
+    try (var progress = new Progress(terminal, plan.writeCount())) {
+      writer.write(() -> progress.show(outcome.done()));
+    } catch (CtlException e) {
+      failure = Optional.of(e.line());
+    } catch (KeelsonException e) {
+      failure = Optional.of(session.line(e));
+    }
+    if (!json) {
+      // No later command can list the keys that were skipped just now.
+      new TextReport(text, Long.MAX_VALUE).outcome(plan, outcome);
+    }
+    if (!outcome.revisions().isEmpty()) {
+      say("To undo this undo: " + request.revert(outcome.revisions()));
+    }
+    if (failure.isEmpty()) {
+      return finish("done");
+    }
+    if (outcome.isUncertain()) {
+      say("The last transaction may have been applied. Resuming is safe in both cases.");
+    }
+    say("To resume: " + request.resume(goal, plan));
+    printJson("failed", failure);
+    terminal.say("Error: " + failure.get());
+    return CtlException.FAILED;
+  }
+
+  private int finish(String status) {
+    if (plan.keys().count(Action.CONFLICT) > 0 && goal instanceof Goal.Revert) {
+      say(
+          ("To see a newer change, run `keelson history KEY`."
+                  + " To overwrite it, run `keelson undo KEY --to=%d`.")
+              .formatted(goal.base()));
+    }
+    printJson(status, Optional.empty());
+    terminal.out().flush();
+    return TextReport.skipped(plan, outcome) > 0 ? UndoCommand.SKIPPED : 0;
+  }
+
+  private void say(String line) {
+    if (!json) {
+      text.accept(line);
+    }
+  }
+
+  private void printJson(String status, Optional<String> failure) {
+    if (json) {
+      new JsonReport(terminal.out()).print(plan, outcome, head -> summary(head, status, failure));
+    }
+  }
+
+  private void summary(JsonObject head, String status, Optional<String> failure) {
+    boolean finished = status.equals("done");
+    Revisions written = outcome.revisions();
+    head.text("status", status)
+        .text("error", failure.orElse(""))
+        .number("to_revision", goal.base())
+        .number("plan_revision", plan.revision())
+        .raw("atomic", Boolean.toString(plan.isAtomic(request.batchKeys())))
+        .raw("planned", Long.toString(plan.writeCount()))
+        .raw("written", Long.toString(outcome.written()))
+        .raw("skipped", Long.toString(TextReport.skipped(plan, outcome)))
+        .raw("unchanged", Long.toString(plan.unchanged() + outcome.unchanged()))
+        .text("unchecked", plan.gap().map(History.Gap::text).orElse(""))
+        .texts("revisions", written.words())
+        .text("undo_command", written.isEmpty() ? "" : request.revert(written))
+        .text("resume_command", finished ? "" : request.resume(goal, plan));
+  }
+}

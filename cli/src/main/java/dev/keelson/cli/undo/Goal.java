@@ -1,0 +1,26 @@
+package dev.keelson.cli.undo;
+
+/** What the user wants undone. */
+sealed interface Goal {
+  /** The keys that may be affected. */
+  Scope scope();
+
+  /** The revision whose keys are wanted back. */
+  long base();
+
+  /** Reverts the changes of some revisions. Any later change of a key is a conflict. */
+  record Revert(Scope scope, Revisions revisions) implements Goal {
+    @Override
+    public long base() {
+      return revisions.first() - 1;
+    }
+  }
+
+  /**
+   * Returns keys to their state at a revision.
+   *
+   * @param keepAfter a change after this revision is a conflict
+   * @param prune whether keys that did not exist then are deleted
+   */
+  record Rewind(Scope scope, long base, long keepAfter, boolean prune) implements Goal {}
+}

@@ -1,0 +1,26 @@
+package dev.keelson.cli.undo;
+
+/** Runs an action if Ctrl-C or SIGTERM stops the process while this is open. */
+final class Interruption implements AutoCloseable {
+  private final Thread hook;
+
+  private Interruption(Thread hook) {
+    this.hook = hook;
+  }
+
+  /** The process exits when the action returns. */
+  static Interruption runs(Runnable action) {
+    var hook = new Thread(action, "keelson-undo-stop");
+    Runtime.getRuntime().addShutdownHook(hook);
+    return new Interruption(hook);
+  }
+
+  @Override
+  public void close() {
+    try {
+      boolean _ = Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      // The process is stopping.
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.keelson.cli.undo;
+
+import dev.keelson.cli.ctl.print.Escaped;
+import dev.keelson.cli.ctl.print.JsonObject;
+import dev.keelson.cli.ctl.print.Output;
+import java.util.Base64;
+import java.util.function.Consumer;
+
+/** Prints a plan and its outcome as one JSON object, without values. */
+final class JsonReport {
+  private final Output out;
+
+  JsonReport(Output out) {
+    this.out = out;
+  }
+
+  /**
+   * @param summary adds the fields that precede the lists of keys
+   */
+  void print(Plan plan, Outcome outcome, Consumer<JsonObject> summary) {
+    String head = object(summary);
+    out.text(head.substring(0, head.length() - 1));
+    list("plan", plan.keys());
+    list("skipped_while_writing", outcome.skipped());
+    out.line("}");
+  }
+
+  private void list(String name, KeyList keys) {
+    out.text(",\"" + name + "\":[");
+    String separator = "";
+    for (Step step : keys) {
+      out.text(separator + object(json -> key(json, step)));
+      separator = ",";
+    }
+    out.text("]");
+  }
+
+  private static void key(JsonObject json, Step step) {
+    json.text("action", step.action().id());
+    if (step.key().isValidUtf8()) {
+      json.text("key", step.key().toStringUtf8());
+    } else {
+      json.text("key_base64", Base64.getEncoder().encodeToString(step.key().toByteArray()));
+    }
+    json.number("changed_at", step.found().revision()).number("lease", step.lease());
+  }
+
+  private static String object(Consumer<JsonObject> fields) {
+    var text = new StringBuilder();
+    JsonObject.write(text, fields);
+    return Escaped.json(text.toString());
+  }
+}

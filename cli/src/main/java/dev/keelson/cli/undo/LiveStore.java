@@ -1,0 +1,266 @@
+package dev.keelson.cli.undo;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.LeaseGrpc;
+import dev.keelson.api.etcdserverpb.LeaseTimeToLiveRequest;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.etcdserverpb.WatchCreateRequest;
+import dev.keelson.api.etcdserverpb.WatchGrpc;
+import dev.keelson.api.etcdserverpb.WatchProgressRequest;
+import dev.keelson.api.etcdserverpb.WatchRequest;
+import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.api.mvccpb.Event;
+import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Failures;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Stream;
+import dev.keelson.client.OverloadedException;
+import dev.keelson.client.RawCalls;
+import dev.keelson.client.UnavailableException;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** The calls to the running cluster. Reads continue through a failover. */
+final class LiveStore {
+  private static final int MESSAGES_AHEAD = 4;
+  private static final int REMEMBERED_LEASES = 100_000;
+  private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);
+
+  /** A member may search its history for long. Keepalives detect one that has failed. */
+  private static final Duration LONGEST_SILENCE = Duration.ofMinutes(10);
+
+  private static final WatchRequest PROGRESS =
+      WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.newBuilder()).build();
+
+  private final Session session;
+  private final RawCalls calls;
+  private final Duration outageLimit;
+  private final Map<Long, Boolean> leases = new HashMap<>();
+
+  /**
+   * How far a watch got.
+   *
+   * @param complete all changes up to this revision were delivered
+   * @param compactRevision not 0 if the next changes are compacted
+   */
+  record Watched(long complete, long compactRevision) {}
+
+  LiveStore(Session session, Duration outageLimit) throws CtlException {
+    this.session = session;
+    this.calls = session.client().raw();
+    this.outageLimit = outageLimit;
+  }
+
+  Retries retries() {
+    return new Retries(outageLimit);
+  }
+
+  <Q, R> R read(MethodDescriptor<Q, R> method, Q request) throws CtlException {
+    var retries = retries();
+    while (true) {
+      try {
+        return session.await(calls.read(method, request));
+      } catch (UnavailableException | OverloadedException e) {
+        retries.after(session.line(e));
+      }
+    }
+  }
+
+  /** Sends the transaction once. */
+  TxnResponse write(TxnRequest request) throws CtlException {
+    return session.await(calls.change(KVGrpc.getTxnMethod(), request));
+  }
+
+  /** The newest revision. Reads a key of the scope, because the user may have no other. */
+  long revision(Scope scope) throws CtlException {
+    return revision(scope.watched().getFirst());
+  }
+
+  private long revision(Span span) throws CtlException {
+    var request = RangeRequest.newBuilder().setKey(span.key()).setCountOnly(true).build();
+    return read(KVGrpc.getRangeMethod(), request).getHeader().getRevision();
+  }
+
+  /** A key at a revision, or now for 0. */
+  Version get(ByteString key, long revision) throws CtlException {
+    var request = RangeRequest.newBuilder().setKey(key).setRevision(revision).build();
+    var response = read(KVGrpc.getRangeMethod(), request);
+    return response.getKvsCount() == 0 ? Version.deleted(key, 0) : new Version(response.getKvs(0));
+  }
+
+  /** Whether a lease existed when it was first asked for. True for 0, which means no lease. */
+  boolean hasLease(long lease) throws CtlException {
+    Boolean known = lease == 0 ? Boolean.TRUE : leases.get(lease);
+    if (known == null) {
+      var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+      known = read(LeaseGrpc.getLeaseTimeToLiveMethod(), request).getGrantedTTL() > 0;
+      if (leases.size() == REMEMBERED_LEASES) {
+        forgetLeases();
+      }
+      leases.put(lease, known);
+    }
+    return known;
+  }
+
+  void forgetLeases() {
+    leases.clear();
+  }
+
+  /** Delivers the keys of a revision. Returns false, perhaps after some, if it is compacted. */
+  boolean range(Span span, long revision, Consumer<Version> consumer) throws CtlException {
+    var request =
+        RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end()).setRevision(revision);
+    var retries = retries();
+    while (true) {
+      try (var stream = Stream.ahead(calls, KVGrpc.getRangeStreamMethod(), MESSAGES_AHEAD)) {
+        stream.sendLast(request.build());
+        while (true) {
+          var part = stream.next(LONGEST_SILENCE).orElseThrow(LiveStore::silent);
+          for (KeyValue kv : part.getRangeResponse().getKvsList()) {
+            consumer.accept(new Version(kv));
+            request.setKey(kv.getKey());
+            retries.reset();
+          }
+        }
+      } catch (Stream.Ended e) {
+        if (e.status().isOk() || EtcdError.COMPACTED.message().equals(reason(e))) {
+          return e.status().isOk();
+        }
+        retryAfter(e, retries);
+      } catch (UnavailableException e) {
+        retries.after(session.line(e));
+      } catch (InterruptedException e) {
+        throw Retries.interrupted();
+      }
+    }
+  }
+
+  /** Delivers the changes after one revision and up to another. A failover may repeat some. */
+  Watched watch(Span span, long after, long last, Consumer<Version> consumer) throws CtlException {
+    var watch = new Watch(after, last, consumer);
+    var retries = retries();
+    while (watch.complete < last && watch.compactRevision == 0) {
+      long before = watch.complete;
+      try (var stream = Stream.ahead(calls, WatchGrpc.getWatchMethod(), MESSAGES_AHEAD)) {
+        String refusal = watch.follow(span, stream);
+        if (!refusal.isEmpty()) {
+          requirePermission(refusal);
+          long _ = revision(span); // renews an outdated token
+          retries.after(refusal);
+        }
+      } catch (Stream.Ended e) {
+        if (watch.complete > before) {
+          retries.reset();
+        }
+        retryAfter(e, retries);
+      } catch (UnavailableException e) {
+        retries.after(session.line(e));
+      } catch (InterruptedException e) {
+        throw Retries.interrupted();
+      }
+    }
+    return new Watched(watch.complete, watch.compactRevision);
+  }
+
+  private static void retryAfter(Stream.Ended end, Retries retries) throws CtlException {
+    requirePermission(reason(end));
+    if (end.status().getCode() == Status.Code.UNIMPLEMENTED) {
+      throw new CtlException(
+          CtlException.FAILED, "undo needs a Keelson cluster: " + end.status().getDescription());
+    }
+    retries.after(reason(end));
+  }
+
+  private static void requirePermission(String reason) throws CtlException {
+    if (reason.contains(EtcdError.PERMISSION_DENIED.message())) {
+      throw denied();
+    }
+  }
+
+  static CtlException denied() {
+    return new CtlException(
+        CtlException.FAILED,
+        "permission denied: undo must read every key that a pattern can match, up to its first *."
+            + " Undoing a revision reads all keys, unless you add --prefix=PREFIX");
+  }
+
+  private static String reason(Stream.Ended end) {
+    return String.valueOf(end.status().getDescription());
+  }
+
+  private static CtlException silent() {
+    return new CtlException(CtlException.FAILED, Failures.TOO_LATE);
+  }
+
+  /** The position of a watch, which outlives its streams. */
+  private static final class Watch {
+    private final long last;
+    private final Consumer<Version> consumer;
+    private long complete;
+    private long compactRevision;
+
+    Watch(long after, long last, Consumer<Version> consumer) {
+      this.complete = after;
+      this.last = last;
+      this.consumer = consumer;
+    }
+
+    /** Returns why the member canceled the watch; empty if it is complete or compacted. */
+    String follow(Span span, Stream<WatchRequest, WatchResponse> stream)
+        throws Stream.Ended, InterruptedException, CtlException {
+      var create =
+          WatchCreateRequest.newBuilder()
+              .setKey(span.key())
+              .setRangeEnd(span.end())
+              .setStartRevision(complete + 1)
+              .setFragment(true);
+      stream.send(WatchRequest.newBuilder().setCreateRequest(create).build());
+      boolean created = false;
+      long heardNanos = System.nanoTime();
+      while (complete < last) {
+        WatchResponse response = stream.next(PROGRESS_INTERVAL).orElse(null);
+        if (response != null && response.getCanceled()) {
+          compactRevision = response.getCompactRevision();
+          return compactRevision != 0 ? "" : "watch canceled: " + response.getCancelReason();
+        }
+        if (response != null) {
+          heardNanos = System.nanoTime();
+          created |= response.getCreated();
+          accept(response);
+        } else if (System.nanoTime() - heardNanos > LONGEST_SILENCE.toNanos()) {
+          throw silent();
+        }
+        // Without an event at the last revision, only a progress response shows the end.
+        if (created && (response == null || response.getCreated())) {
+          stream.send(PROGRESS);
+        }
+      }
+      return "";
+    }
+
+    private void accept(WatchResponse response) {
+      long reached = response.getCreated() ? complete : response.getHeader().getRevision();
+      for (Event event : response.getEventsList()) {
+        long revision = event.getKv().getModRevision();
+        reached = response.getFragment() ? revision - 1 : revision;
+        if (revision <= last) {
+          boolean deleted = event.getType() == Event.EventType.DELETE;
+          consumer.accept(
+              deleted
+                  ? Version.deleted(event.getKv().getKey(), revision)
+                  : new Version(event.getKv()));
+        }
+      }
+      complete = Math.clamp(reached, complete, last);
+    }
+  }
+}

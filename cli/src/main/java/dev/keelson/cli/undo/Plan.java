@@ -1,0 +1,81 @@
+package dev.keelson.cli.undo;
+
+import java.util.Optional;
+
+/** What an undo will do, decided from the keys of one revision. */
+final class Plan implements AutoCloseable {
+  private final long revision;
+  private final Scope scope;
+  private final Optional<History.Gap> gap;
+  private final SortedSpool<Step> writes;
+  private final KeyList keys;
+  private long writeBytes;
+  private long unchanged;
+
+  /**
+   * An empty plan.
+   *
+   * @param gap later revisions that could not be searched for deletes
+   */
+  Plan(long revision, Scope scope, Optional<History.Gap> gap, SortedSpool.Space space) {
+    this.revision = revision;
+    this.scope = scope;
+    this.gap = gap;
+    this.writes = new SortedSpool<>(space, Step.WRITE_ORDER, Step::read);
+    this.keys = new KeyList(space);
+  }
+
+  void add(Step step) {
+    keys.add(step);
+    if (step.action().writes()) {
+      writes.add(step);
+      writeBytes += Batch.bytes(step);
+    }
+  }
+
+  void addUnchanged() {
+    unchanged++;
+  }
+
+  long revision() {
+    return revision;
+  }
+
+  Scope scope() {
+    return scope;
+  }
+
+  Optional<History.Gap> gap() {
+    return gap;
+  }
+
+  /** In the order in which they are written. */
+  Iterable<Step> writes() {
+    return writes;
+  }
+
+  long writeCount() {
+    return keys.count(Action::writes);
+  }
+
+  KeyList keys() {
+    return keys;
+  }
+
+  /** The keys that already have the wanted state. */
+  long unchanged() {
+    return unchanged;
+  }
+
+  /** Whether all writes fit one transaction of at most this many keys. */
+  boolean isAtomic(int batchKeys) {
+    return writeCount() <= 1 || (writeCount() <= batchKeys && writeBytes <= Batch.MAX_BYTES);
+  }
+
+  @Override
+  public void close() {
+    try (keys) {
+      writes.close();
+    }
+  }
+}

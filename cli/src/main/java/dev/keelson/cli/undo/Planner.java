@@ -1,0 +1,233 @@
+package dev.keelson.cli.undo;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.cli.ctl.CtlException;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one plan: collects the versions of the keys, sorts them by key, and decides each key. */
+final class Planner implements AutoCloseable {
+  private final Goal goal;
+  private final LiveStore store;
+  private final History history;
+  private final SortedSpool.Space space;
+  private final SortedSpool<Fact> facts;
+  private long sequence;
+  private boolean revertsDeletes;
+
+  /**
+   * A version from the history, or the current one.
+   *
+   * @param sequence orders the changes of one revision; {@link #CURRENT} for the current version
+   */
+  private record Fact(Version version, long sequence) implements SortedSpool.Item {
+    static final long CURRENT = Long.MAX_VALUE;
+
+    static final Comparator<Fact> ORDER =
+        Comparator.comparing((Fact fact) -> fact.version.key(), Version.KEY_ORDER)
+            .thenComparingLong(fact -> fact.version.revision())
+            .thenComparingLong(Fact::sequence);
+
+    @Override
+    public int bytes() {
+      return version.bytes();
+    }
+
+    @Override
+    public void write(DataOutputStream out) throws IOException {
+      version.write(out);
+      out.writeLong(sequence);
+    }
+
+    static Fact read(DataInputStream in) throws IOException {
+      return new Fact(Version.read(in), in.readLong());
+    }
+  }
+
+  Planner(Goal goal, LiveStore store, History history, SortedSpool.Space space) {
+    this.goal = goal;
+    this.store = store;
+    this.history = history;
+    this.space = space;
+    this.facts = new SortedSpool<>(space, Fact.ORDER, Fact::read);
+  }
+
+  /** Empty if a compaction removed the current keys while they were read. */
+  Optional<Plan> plan() throws CtlException {
+    Scope scope = goal instanceof Goal.Revert revert ? changedBy(revert) : goal.scope();
+    history.state(scope, goal.base(), this::add);
+    // Only now, because the backups may have taken minutes.
+    long revision = store.revision(scope);
+    for (Span span : scope.read()) {
+      boolean complete =
+          store.range(
+              span,
+              revision,
+              version -> {
+                if (scope.contains(version.key())) {
+                  facts.add(new Fact(version, Fact.CURRENT));
+                }
+              });
+      if (!complete) {
+        return Optional.empty();
+      }
+    }
+    var plan = new Plan(revision, scope, laterChanges(scope, revision), space);
+    try {
+      decide(plan);
+      return Optional.of(plan);
+    } catch (CtlException | RuntimeException e) {
+      plan.close();
+      throw e;
+    }
+  }
+
+  private void add(Version version) {
+    facts.add(new Fact(version, sequence++));
+  }
+
+  private Scope changedBy(Goal.Revert revert) throws CtlException {
+    Revisions revisions = revert.revisions();
+    var changed = new ChangedKeys();
+    history.allChanges(
+        revert.scope(),
+        revert.base(),
+        revisions.last(),
+        version -> {
+          if (revisions.contains(version.revision())) {
+            changed.add(version.key());
+            revertsDeletes |= !version.exists();
+            add(version.withoutValue());
+          }
+        });
+    if (changed.isEmpty()) {
+      throw new CtlException(CtlException.FAILED, "no matching key changed at " + revisions.text());
+    }
+    Scope scope = changed.scope();
+    if (revisions.words().size() > 1) {
+      history.allChanges(
+          scope,
+          revisions.first(),
+          revisions.last(),
+          version -> {
+            if (!revisions.contains(version.revision())) {
+              add(version);
+            }
+          });
+    }
+    return scope;
+  }
+
+  /** A deleted key does not show when it last changed, so the history must. */
+  private Optional<History.Gap> laterChanges(Scope scope, long revision) throws CtlException {
+    long after =
+        switch (goal) {
+          case Goal.Revert revert -> revertsDeletes ? revert.revisions().last() : revision;
+          case Goal.Rewind rewind -> rewind.keepAfter();
+        };
+    return history.changes(
+        scope,
+        after,
+        revision,
+        version -> {
+          if (!version.exists()) {
+            add(version);
+          }
+        });
+  }
+
+  private void decide(Plan plan) throws CtlException {
+    KeyPast past = null;
+    for (Fact fact : facts) {
+      if (past != null && !past.current.key().equals(fact.version().key())) {
+        past.decide(plan);
+        past = null;
+      }
+      if (past == null) {
+        past = new KeyPast(fact.version().key());
+      }
+      past.add(fact);
+    }
+    if (past != null) {
+      past.decide(plan);
+    }
+  }
+
+  @Override
+  public void close() {
+    facts.close();
+  }
+
+  /** What the versions of one key add up to. */
+  private final class KeyPast {
+    private Version wanted;
+    private Version current;
+
+    /** The last of the changes that are reverted. */
+    private @Nullable Version reverted;
+
+    /** The last change that must not be overwritten. */
+    private @Nullable Version newer;
+
+    KeyPast(ByteString key) {
+      wanted = Version.deleted(key, 0);
+      current = wanted;
+    }
+
+    void add(Fact fact) {
+      Version version = fact.version();
+      if (fact.sequence() == Fact.CURRENT) {
+        current = version;
+      } else if (version.revision() <= goal.base()) {
+        wanted = version;
+      } else if (!(goal instanceof Goal.Revert revert)) {
+        newer = version;
+      } else if (revert.revisions().contains(version.revision())) {
+        reverted = version;
+      } else if (reverted == null) {
+        wanted = version;
+      } else {
+        newer = version;
+      }
+    }
+
+    void decide(Plan plan) throws CtlException {
+      if (goal instanceof Goal.Revert && reverted == null) {
+        return;
+      }
+      if (!current.hasContentOf(wanted)) {
+        Version found = current.exists() || newer == null ? current : newer;
+        plan.add(new Step(action(), wanted, found.withoutValue()));
+      } else if (current.exists() || reverted != null) {
+        plan.addUnchanged();
+      }
+    }
+
+    private Action action() throws CtlException {
+      if (!wanted.exists() && goal instanceof Goal.Rewind rewind && !rewind.prune()) {
+        return Action.KEEP;
+      }
+      if (newer != null || isCurrentNewer()) {
+        return Action.CONFLICT;
+      }
+      if (!wanted.exists()) {
+        return Action.DELETE;
+      }
+      if (!store.hasLease(wanted.kv().getLease())) {
+        return Action.LEASE_ENDED;
+      }
+      return current.exists() ? Action.OVERWRITE : Action.RESTORE;
+    }
+
+    private boolean isCurrentNewer() {
+      if (reverted != null) {
+        return current.revision() != (reverted.exists() ? reverted.revision() : 0);
+      }
+      return goal instanceof Goal.Rewind rewind && current.revision() > rewind.keepAfter();
+    }
+  }
+}

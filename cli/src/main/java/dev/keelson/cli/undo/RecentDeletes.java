@@ -1,0 +1,61 @@
+package dev.keelson.cli.undo;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.cli.ctl.CtlException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The keys that were deleted since the plan. A transaction cannot compare the revision of a delete,
+ * so its guard holds for a key that was created and deleted again.
+ */
+final class RecentDeletes {
+  private static final long MAX_BYTES = 64 << 20;
+
+  private final LiveStore store;
+  private final History history;
+  private final Scope scope;
+  private final Revisions own;
+  private final Map<ByteString, Long> deletes = new HashMap<>();
+  private long bytes;
+  private long checked;
+
+  /**
+   * @param own the revisions that the undo is known to have written
+   */
+  RecentDeletes(LiveStore store, History history, Plan plan, Revisions own) {
+    this.store = store;
+    this.history = history;
+    this.scope = plan.scope();
+    this.own = own;
+    this.checked = plan.revision();
+  }
+
+  /** Reads the changes up to now. */
+  void update() throws CtlException {
+    long now = store.revision(scope);
+    while (own.contains(checked + 1)) {
+      checked++;
+    }
+    history.allChanges(scope, checked, now, this::add);
+    checked = now;
+    if (bytes > MAX_BYTES) {
+      throw new CtlException(
+          CtlException.FAILED, "another client is deleting many of these keys: stop it first");
+    }
+  }
+
+  private void add(Version version) {
+    if (!version.exists()
+        && !own.contains(version.revision())
+        && bytes <= MAX_BYTES
+        && deletes.put(version.key(), version.revision()) == null) {
+      bytes += version.bytes();
+    }
+  }
+
+  /** The revision of the key's last delete since the plan; 0 if there was none. */
+  long revisionOf(ByteString key) {
+    return deletes.getOrDefault(key, 0L);
+  }
+}

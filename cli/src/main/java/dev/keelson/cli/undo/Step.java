@@ -1,0 +1,64 @@
+package dev.keelson.cli.undo;
+
+import com.google.protobuf.ByteString;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Comparator;
+
+/**
+ * The plan for one key.
+ *
+ * @param wanted the key's earlier state
+ * @param found its last known change, without the value; revision 0 if that is not known
+ */
+record Step(Action action, Version wanted, Version found) implements SortedSpool.Item {
+  /**
+   * Keys are written in the order of their creation, so that an owner exists before what it owns.
+   * Deletes follow, in the opposite order.
+   */
+  static final Comparator<Step> WRITE_ORDER =
+      Comparator.comparingLong(
+              (Step step) ->
+                  step.wanted.exists()
+                      ? step.wanted.kv().getCreateRevision()
+                      : Long.MAX_VALUE - step.found.kv().getCreateRevision())
+          .thenComparing(Step::key, Version.KEY_ORDER);
+
+  static final Comparator<Step> LIST_ORDER =
+      Comparator.comparing(Step::action).thenComparing(Step::key, Version.KEY_ORDER);
+
+  ByteString key() {
+    return wanted.key();
+  }
+
+  long lease() {
+    return wanted.kv().getLease();
+  }
+
+  /** The key's revision as a transaction compares it: 0 for a key that does not exist. */
+  long guard() {
+    return found.exists() ? found.revision() : 0;
+  }
+
+  /** The same key for a list, which needs no value. */
+  Step listed(Action as, Version seen) {
+    return new Step(as, wanted.withoutValue(), seen.withoutValue());
+  }
+
+  @Override
+  public int bytes() {
+    return wanted.bytes() + found.bytes();
+  }
+
+  @Override
+  public void write(DataOutputStream out) throws IOException {
+    out.writeUTF(action.name());
+    wanted.write(out);
+    found.write(out);
+  }
+
+  static Step read(DataInputStream in) throws IOException {
+    return new Step(Action.valueOf(in.readUTF()), Version.read(in), Version.read(in));
+  }
+}

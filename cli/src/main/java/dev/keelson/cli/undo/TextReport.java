@@ -1,0 +1,142 @@
+package dev.keelson.cli.undo;
+
+import dev.keelson.cli.ctl.print.Escaped;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+
+/** Prints a plan and its outcome for people. It never prints a value. */
+final class TextReport {
+  /** Of each action, on a terminal. */
+  static final long SHORT_LIST = 20;
+
+  private final Consumer<String> out;
+  private final long listed;
+
+  /**
+   * @param listed how many keys are named for each action
+   */
+  TextReport(Consumer<String> out, long listed) {
+    this.out = out;
+    this.listed = listed;
+  }
+
+  void plan(String title, Plan plan, int batchKeys) {
+    out.accept(title);
+    list(plan.keys());
+    out.accept("");
+    if (plan.unchanged() > 0) {
+      out.accept("Already in the earlier state: " + keys(plan.unchanged()) + ".");
+    }
+    plan.gap()
+        .ifPresent(
+            gap ->
+                out.accept(
+                    ("Warning: the backups lack %s. A key that was deleted again in that time is"
+                            + " restored.")
+                        .formatted(gap.text())));
+    if (plan.writeCount() == 0) {
+      out.accept("Nothing to write.");
+    } else if (plan.isAtomic(batchKeys)) {
+      out.accept("This changes %s in one atomic transaction.".formatted(keys(plan.writeCount())));
+    } else {
+      out.accept(
+          ("This changes %s in several transactions. It is NOT atomic: clients see the keys change"
+                  + " in parts.")
+              .formatted(keys(plan.writeCount())));
+    }
+  }
+
+  private void list(KeyList keys) {
+    Action section = null;
+    long shown = 0;
+    for (Step step : keys) {
+      long count = keys.count(step.action());
+      if (step.action() != section) {
+        section = step.action();
+        shown = 0;
+        out.accept("");
+        out.accept(heading(section).formatted(keys(count)));
+      }
+      if (shown < listed) {
+        out.accept("  " + Escaped.line(step.key()) + detail(step));
+      } else if (shown == listed) {
+        out.accept("  ... and %s more (--dry-run lists all)".formatted(number(count - listed)));
+      }
+      shown++;
+    }
+  }
+
+  private static String heading(Action action) {
+    return switch (action) {
+      case RESTORE -> "Restore %s:";
+      case OVERWRITE -> "OVERWRITE the current value of %s:";
+      case DELETE -> "DELETE %s that did not exist before:";
+      case KEEP -> "Keep %s that did not exist before (add --prune to delete):";
+      case CONFLICT -> "Skip %s with a newer change:";
+      case LEASE_ENDED -> "Skip %s whose lease has expired or was revoked:";
+      case TOO_LARGE -> "Skip %s above the members' --max-request-bytes:";
+    };
+  }
+
+  private static String detail(Step step) {
+    Version found = step.found();
+    if (step.action() == Action.LEASE_ENDED) {
+      return "  (lease %016x)".formatted(step.lease());
+    }
+    if (step.action() == Action.RESTORE || step.action() == Action.TOO_LARGE) {
+      return "";
+    }
+    if (!found.exists()) {
+      return found.revision() == 0
+          ? "  (deleted)"
+          : "  (deleted at revision " + found.revision() + ")";
+    }
+    long created = found.kv().getCreateRevision();
+    boolean isAnother = step.wanted().exists() && created != step.wanted().kv().getCreateRevision();
+    String creation = (isAnother ? "deleted, then " : "") + "created at revision " + created;
+    if (created == found.revision()) {
+      return "  (" + creation + ")";
+    }
+    return "  (%schanged at revision %d)"
+        .formatted(isAnother ? creation + ", " : "", found.revision());
+  }
+
+  /** What was written, and what was skipped in addition to the plan's keys. */
+  void outcome(Plan plan, Outcome outcome) {
+    if (outcome.skipped().count(Action::skips) > 0) {
+      out.accept("");
+      out.accept("Some planned keys could not be written.");
+      list(outcome.skipped());
+      out.accept("");
+    }
+    var parts = new ArrayList<String>();
+    addCount(parts, outcome.written(Action.RESTORE), "restored");
+    addCount(parts, outcome.written(Action.OVERWRITE), "overwritten");
+    addCount(parts, outcome.written(Action.DELETE), "deleted");
+    addCount(parts, outcome.unchanged(), "already changed back by another client");
+    addCount(parts, skipped(plan, outcome), "SKIPPED");
+    long left = plan.writeCount() - outcome.done();
+    addCount(parts, left, outcome.isUncertain() ? "not confirmed" : "not written");
+    out.accept((left == 0 ? "Done: " : "Stopped: ") + String.join(", ", parts) + ".");
+  }
+
+  static long skipped(Plan plan, Outcome outcome) {
+    return plan.keys().count(Action::skips) + outcome.skipped().count(Action::skips);
+  }
+
+  private static void addCount(List<String> parts, long count, String what) {
+    if (count > 0) {
+      parts.add((parts.isEmpty() ? keys(count) : number(count)) + " " + what);
+    }
+  }
+
+  static String keys(long count) {
+    return number(count) + (count == 1 ? " key" : " keys");
+  }
+
+  static String number(long count) {
+    return String.format(Locale.ROOT, "%,d", count);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.keelson.cli.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.keelson.cli.ctl.Run;
+import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.backup.AgeKey;
+import dev.keelson.server.backup.BackupDirectory;
+import dev.keelson.server.backup.SavedRevisions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which backups {@code undo} accepts, and what users without the root role can undo. */
+class UndoBackupsTest {
+  @TempDir private Path directory;
+
+  private TestStore start(String backups) {
+    Path location = directory.resolve(backups);
+    var store =
+        new TestStore(
+            EmbeddedCluster.builder()
+                .onDisk(directory.resolve(backups + "-data"))
+                .flag("backup-dir", location.toString())
+                .flag("bcrypt-cost", "4"),
+            directory);
+    store.awaitBackup(location);
+    return store;
+  }
+
+  private void compactAndAwaitSaved(TestStore store, String backups, long revision) {
+    store.compact(revision);
+    var place = new BackupDirectory(new PosixDisk(), directory.resolve(backups));
+    await()
+        .atMost(TestStore.LONG)
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> SavedRevisions.candidates(place).getFirst().lastRevision() >= revision);
+  }
+
+  private Path copy(String backups, String name) throws IOException {
+    Path copy = Files.createDirectory(directory.resolve(name));
+    try (var files = Files.list(directory.resolve(backups))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(file.getFileName()));
+      }
+    }
+    return copy;
+  }
+
+  /** Does not wait for backups to grow. */
+  private Run undo(TestStore store, String line) {
+    var space = new SortedSpool.Space(directory, 1 << 20);
+    return store.undo(
+        line + " --yes", new UndoCommand.Tuning(space, TestStore.LONG, Duration.ZERO, r -> r));
+  }
+
+  @Test
+  @Tag("full")
+  void onlyBackupsOfThisClusterAreUsed() throws IOException {
+    try (var store = start("own");
+        var other = start("other")) {
+      store.put("/a", "own");
+      other.put("/a", "other");
+      store.delete("/a");
+      compactAndAwaitSaved(store, "own", 3);
+      compactAndAwaitSaved(other, "other", other.delete("/a"));
+      String foreign = "undo 3 --backups=" + directory.resolve("other");
+
+      assertThat(undo(store, foreign).said()).contains("nothing shows that the backups");
+
+      store.put("/b", "own");
+      compactAndAwaitSaved(other, "other", other.put("/b", "other"));
+
+      assertThat(undo(store, foreign).said()).contains("belong to another cluster");
+      assertThat(store.values("/a")).isEmpty();
+
+      Path mixed = copy("own", "mixed");
+      try (var files = Files.list(directory.resolve("other"))) {
+        for (Path file : files.toList()) {
+          Files.copy(file, mixed.resolve(file.getFileName()));
+        }
+      }
+
+      assertThat(undo(store, "undo 3 --backups=" + mixed).exitCode()).isZero();
+      assertThat(store.values("/a")).isEqualTo(Map.of("/a", "own"));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void backupsThatEndEarlyGiveAnErrorOrAWarning() throws IOException {
+    try (var store = start("own")) {
+      store.put("/a", "v");
+      long saved = store.delete("/a");
+      compactAndAwaitSaved(store, "own", saved);
+      Path old = copy("own", "old");
+      store.put("/b", "v");
+      long later = store.delete("/b");
+      store.compact(store.put("/c", "v"));
+
+      assertThat(undo(store, "undo " + later + " --backups=" + old).said())
+          .contains("no usable backup", "cover revisions 1 to 3");
+      assertThat(undo(store, "undo " + (later - 1) + " --backups=" + old).said())
+          .contains("lack revision 4.");
+      assertThat(undo(store, "undo " + saved + " --backups=" + old).said())
+          .contains("Warning: the backups lack revisions 4 to 5", "1 key restored");
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void encryptedBackupsNeedTheIdentity() throws IOException {
+    var key = AgeKey.generate(directory.resolve("key"));
+    var wrong = AgeKey.generate(directory.resolve("wrong"));
+    Path backups = directory.resolve("own");
+    var builder =
+        EmbeddedCluster.builder()
+            .onDisk(directory.resolve("data"))
+            .flag("backup-dir", backups.toString())
+            .flag("backup-encrypt-to", key.publicKey());
+    try (var store = new TestStore(builder, directory)) {
+      store.awaitBackup(backups);
+      store.put("/a", "v");
+      compactAndAwaitSaved(store, "own", store.delete("/a"));
+
+      assertThat(undo(store, "undo 3").said()).contains("--identity");
+      assertThat(undo(store, "undo 3 --identity=" + wrong.file()).exitCode()).isOne();
+      assertThat(store.values("/a")).isEmpty();
+      assertThat(undo(store, "undo 3 --identity=" + key.file()).exitCode()).isZero();
+      assertThat(store.values("/a")).isEqualTo(Map.of("/a", "v"));
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void userUndoesOnlyWithinItsPermissions() {
+    try (var store = start("own")) {
+      store.put("/app/a", "v");
+      store.put("/read/a", "v");
+      long deleted = store.delete("/");
+      store.put("/app/later", "v");
+      compactAndAwaitSaved(store, "own", deleted + 1);
+      for (String line :
+          new String[] {
+            "user add root:pw",
+            "user grant-role root root",
+            "user add app:pw",
+            "role add app",
+            "role grant-permission app readwrite /app/ --prefix",
+            "role grant-permission app read /read/ --prefix",
+            "user grant-role app app",
+            "auth enable"
+          }) {
+        assertThat(store.run(line).exitCode()).as(line).isZero();
+      }
+      String undo = "undo " + deleted + " --user=app:pw";
+      String backups = " --backups=" + directory.resolve("own");
+
+      assertThat(undo(store, undo).said()).contains("permission denied", "--prefix=PREFIX");
+      assertThat(undo(store, undo + " --prefix=/app/").said()).contains("Add --backups=LOCATION");
+      assertThat(undo(store, undo + " --prefix=/read/" + backups).said())
+          .contains("permission denied: undo must write");
+      assertThat(undo(store, undo + " --prefix=/app/" + backups).said())
+          .contains("Done: 1 key restored.", "--prefix=/app/", "--user=app\n")
+          .doesNotContain("pw");
+    }
+  }
+}

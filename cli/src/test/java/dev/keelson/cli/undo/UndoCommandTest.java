@@ -1,0 +1,257 @@
+package dev.keelson.cli.undo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.api.etcdserverpb.RequestOp;
+import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.cli.ctl.Run;
+import dev.keelson.embedded.EmbeddedCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The messages of {@code undo}, on a member with low request limits and no backups. */
+@Tag("full")
+class UndoCommandTest {
+  @TempDir private static Path directory;
+  private static TestStore store;
+
+  @BeforeAll
+  static void start() {
+    var builder =
+        EmbeddedCluster.builder().flag("max-txn-ops", "12").flag("max-request-bytes", "10000");
+    store = new TestStore(builder, directory);
+  }
+
+  @AfterAll
+  static void stop() {
+    store.close();
+  }
+
+  private static void fill(String prefix, int keys, String value) {
+    IntStream.range(0, keys).forEach(key -> store.put(prefix + key, value));
+  }
+
+  @Test
+  void planNamesEveryKeyAndNoValue() {
+    long lease = store.grant();
+    store.write(List.of(TestStore.putOf("/plan/leased", "secret", lease)));
+    store.put("/plan/\u001b[2J", "secret");
+    store.put("/plan/changed", "secret");
+    store.put("/plan/same", "secret");
+    long to = store.put("/plan/again", "secret");
+    store.delete("/plan/\u001b");
+    store.delete("/plan/again");
+    store.revoke(lease);
+    store.put("/plan/again", "secret too");
+    store.put("/plan/changed", "secret too");
+    long last = store.put("/plan/new", "secret too");
+    var before = store.range("/plan/");
+
+    Run run = store.run("undo /plan/ --dry-run --to=" + to);
+
+    assertThat(run.said())
+        .startsWith("Return /plan/ to revision " + to + " (")
+        .doesNotContain("secret")
+        .endsWith(
+            """
+
+            Restore 1 key:
+              /plan/\\x1b[2J
+
+            OVERWRITE the current value of 2 keys:
+              /plan/again  (deleted, then created at revision %d)
+              /plan/changed  (changed at revision %d)
+
+            Keep 1 key that did not exist before (add --prune to delete):
+              /plan/new  (created at revision %d)
+
+            Skip 1 key whose lease has expired or was revoked:
+              /plan/leased  (lease %016x)
+
+            Already in the earlier state: 1 key.
+            This changes 3 keys in one atomic transaction.
+            Dry run: nothing was changed. To apply this plan: keelson undo /plan/ \
+            --to=%d --keep-after=%d
+            """
+                .formatted(last - 2, last - 1, last, lease, to, last));
+    assertThat(run.exitCode()).isEqualTo(UndoCommand.SKIPPED);
+    assertThat(store.range("/plan/")).isEqualTo(before);
+  }
+
+  @Test
+  void printedCommandUndoesTheUndo() {
+    fill("/twice/", 3, "v");
+    long deleted = store.delete("/twice/");
+
+    Run run = store.run("undo " + deleted + " --yes");
+
+    assertThat(run.exitCode()).isZero();
+    assertThat(run.said())
+        .endsWith(
+            "Done: 3 keys restored.\nTo undo this undo: keelson undo " + (deleted + 1) + "\n");
+    assertThat(store.values("/twice/")).hasSize(3);
+    assertThat(store.run("undo " + deleted + " --yes").said()).endsWith("Nothing to write.\n");
+    assertThat(store.run("undo " + (deleted + 1) + " --yes").exitCode()).isZero();
+    assertThat(store.values("/twice/")).isEmpty();
+  }
+
+  @Test
+  void timeSelectsTheRevisionAndNamesTheZone() {
+    long revision = store.put("/time/a", "v");
+
+    assertThat(store.run("undo /time/ --dry-run --to=" + Instant.now().plusSeconds(50)).said())
+        .startsWith("Return /time/ to 2")
+        .contains(" UTC (revision " + revision + ")");
+    assertThat(store.run("undo " + (revision + 1) + " --yes").said())
+        .contains("does not exist: the cluster is at revision " + revision);
+  }
+
+  @Test
+  void keyThatChangedTwiceInOneRevisionGetsItsEarlierValue() {
+    store.put("/nested/a", "old");
+    var put = TxnRequest.newBuilder().addSuccess(TestStore.putOf("/nested/a", "new", 0));
+    var delete =
+        TxnRequest.newBuilder()
+            .addSuccess(TestStore.deleteOf(Span.of(TestStore.bytes("/nested/a"))));
+    long revision =
+        store.write(
+            List.of(
+                RequestOp.newBuilder().setRequestTxn(put).build(),
+                RequestOp.newBuilder().setRequestTxn(delete).build()));
+
+    assertThat(store.run("undo " + revision + " --yes").exitCode()).isZero();
+    assertThat(store.values("/nested/")).isEqualTo(Map.of("/nested/a", "old"));
+  }
+
+  @Test
+  void atomicPlanIsNotSplitWithoutConsent() {
+    fill("/many/", 300, "v");
+    long deleted = store.delete("/many/");
+
+    Run refused = store.run("undo " + deleted + " --yes");
+
+    assertThat(refused.exitCode()).isOne();
+    assertThat(refused.said()).contains("--max-txn-ops", "Add --batch-size=150");
+    assertThat(store.values("/many/")).isEmpty();
+
+    Run run = store.run("undo " + deleted + " --yes --batch-size=150");
+
+    assertThat(run.said()).contains("NOT atomic", "150 of 300 keys (50%)", "300 keys restored.");
+    assertThat(store.values("/many/")).hasSize(300);
+  }
+
+  @Test
+  void keyThatIsTooLargeWithItsGuardIsListed() {
+    String key = "/large/" + "k".repeat(3_000);
+    store.put(key, "v".repeat(6_000));
+    fill("/large/", 3, "v".repeat(4_000));
+    long deleted = store.delete("/large/");
+
+    Run run = store.run("undo " + deleted + " --yes --batch-size=3");
+
+    assertThat(run.exitCode()).isEqualTo(UndoCommand.SKIPPED);
+    assertThat(run.said()).contains("Skip 1 key above the members' --max-request-bytes:\n  " + key);
+    assertThat(store.values("/large/")).hasSize(3);
+  }
+
+  @Test
+  void outageEndsWithTheCommandThatResumes() {
+    fill("/outage/", 4, "v");
+    long deleted = store.delete("/outage/");
+    var sent = new AtomicInteger();
+    var space = new SortedSpool.Space(directory, 1 << 20);
+    UnaryOperator<PlanWriter.Sender> failing =
+        real ->
+            request -> {
+              if (sent.getAndIncrement() > 0) {
+                throw TestStore.timeout();
+              }
+              return real.send(request);
+            };
+
+    Run run =
+        store.undo(
+            "undo " + deleted + " --yes --batch-size=3",
+            new UndoCommand.Tuning(space, Duration.ZERO, Duration.ZERO, failing));
+
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.said())
+        .contains(
+            "Stopped: 3 keys restored, 1 not confirmed.",
+            "may have been applied",
+            "To resume: keelson undo " + deleted + " --batch-size=3\n",
+            "Error: the cluster was unavailable");
+  }
+
+  @Test
+  void missingTemporaryDirectoryIsReportedBeforeAnyWrite() {
+    store.put("/spool/a", "v");
+    long deleted = store.delete("/spool/");
+    var space = new SortedSpool.Space(directory.resolve("missing"), 0);
+
+    Run run =
+        store.undo(
+            "undo " + deleted + " --yes",
+            new UndoCommand.Tuning(space, TestStore.LONG, Duration.ZERO, real -> real));
+
+    assertThat(run.said()).contains("Set TMPDIR");
+    assertThat(store.values("/spool/")).isEmpty();
+  }
+
+  @Test
+  void compactedRevisionNeedsBackups() {
+    store.put("/compacted/a", "v");
+    long deleted = store.delete("/compacted/");
+    store.compact(deleted);
+
+    assertThat(store.run("undo " + deleted + " --yes").said())
+        .contains("has compacted revision " + (deleted - 1), "its members write no backups");
+    assertThat(store.run("undo " + deleted + " --yes --backups=" + directory).said())
+        .contains("is not a directory with backups");
+  }
+
+  @Test
+  void patternWithoutMatchIsAnError() {
+    long revision = store.put("/typo/a", "v");
+
+    Run run = store.run("undo /typo --yes --to=" + revision);
+
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.said()).contains("no key matches", "ends with a slash");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "undo|needs a revision, or patterns and --to",
+        "undo 2|needs a terminal",
+        "undo /a/ --yes|add --to=TIME",
+        "undo 1 --yes|the first change has revision 2",
+        "undo 9-5 --yes|write the lower one first",
+        "undo 5 --prune --yes|--prune needs --to",
+        "undo /a* --to=1 --yes|* must be a whole segment",
+        "undo /a/ --to=soon --yes|--to=soon",
+        "undo /a/ --to=1 --prefix=/a --yes|--prefix applies to revisions",
+        "undo 5 --batch-size=0 --yes|between 1 and 4032"
+      })
+  void invalidArgumentsAreRefused(String line, String message) {
+    Run run = store.run(line);
+
+    assertThat(run.said()).contains(message);
+    assertThat(run.exitCode()).isEqualTo(128);
+  }
+}

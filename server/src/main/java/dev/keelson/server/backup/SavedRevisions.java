@@ -1,0 +1,180 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.api.backup.SavedChange;
+import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.etcd.store.ChangeConsumer;
+import dev.keelson.etcd.store.StoredChange;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * The keys' history in one stream of backups and change files, for readers that need no leases,
+ * users or alarms. Used by one thread.
+ */
+public final class SavedRevisions implements Closeable {
+  private final SavedStream stream;
+  private final OpenBackup backup;
+
+  /** A stream of a location, before any of its backups is opened. */
+  public static final class Candidate {
+    private final SavedStream stream;
+    private final SavedStream.Moment end;
+
+    private Candidate(SavedStream stream) throws IOException {
+      this.stream = stream;
+      this.end = stream.end();
+    }
+
+    /** The id in the names of its files. */
+    public String id() {
+      return stream.id();
+    }
+
+    /** The revision of its oldest backup, which may also hold earlier revisions. */
+    public long firstRevision() {
+      return stream.backups().getFirst().revision();
+    }
+
+    public long lastRevision() {
+      return end.revision();
+    }
+
+    public Instant lastWritten() {
+      return end.time();
+    }
+
+    /** The numbers of the data directories of the members that wrote it. */
+    public Set<Long> writers() {
+      return stream.writers();
+    }
+
+    /** Reads the changes of its last files, which may repeat or lack some. */
+    public void lastChanges(ChangeConsumer consumer) throws IOException {
+      stream.forEachPart(
+          end.revision() - 1,
+          part -> {
+            for (SavedChange change : part.content().getChangesList()) {
+              consumer.change(parse(change));
+            }
+            return true;
+          });
+    }
+
+    /**
+     * Opens a backup from which the keys of a revision, and the changes after it, can be read.
+     *
+     * @param temporary receives the copy of a remote or encrypted backup, which is unlinked once it
+     *     is open
+     * @param skipped is told of each unusable backup
+     */
+    public Optional<SavedRevisions> open(
+        long revision, BackupDirectory temporary, Consumer<Problem> skipped) throws IOException {
+      // The nearest earlier backup comes first. The next later one may not have compacted it yet.
+      var files = new ArrayDeque<BackupFile>();
+      for (BackupFile file : stream.backups()) {
+        if (file.revision() > revision) {
+          files.addLast(file);
+          break;
+        }
+        files.addFirst(file);
+      }
+      var opener = new OpenBackup.Opener(stream.place(), temporary, _ -> {});
+      var found = opener.first(List.copyOf(files), skipped);
+      if (found.isEmpty()) {
+        return Optional.empty();
+      }
+      var backup = found.get();
+      try {
+        temporary.delete(backup.file().name());
+        if (backup.store().compactedRevision() <= revision) {
+          return Optional.of(new SavedRevisions(stream, backup));
+        }
+      } catch (IOException e) {
+        backup.close();
+        throw e;
+      }
+      backup.close();
+      return Optional.empty();
+    }
+  }
+
+  private SavedRevisions(SavedStream stream, OpenBackup backup) {
+    this.stream = stream;
+    this.backup = backup;
+  }
+
+  /** The streams that have a backup, the most recently written first. */
+  public static List<Candidate> candidates(BackupPlace place) throws IOException {
+    var found = new ArrayList<Candidate>();
+    for (SavedStream stream : SavedStream.all(place, _ -> {})) {
+      if (!stream.backups().isEmpty()) {
+        found.add(new Candidate(stream));
+      }
+    }
+    found.sort(Comparator.comparing(Candidate::lastWritten).reversed());
+    return found;
+  }
+
+  /**
+   * Reads the changes after one revision and up to another, oldest first. From revision 0, they
+   * include the version of every key that is current at the revision for which this was opened.
+   *
+   * @param enough ends the read early
+   * @return the revision up to which all changes were read; below {@code last} at a gap or the end
+   */
+  public long read(long after, long last, ChangeConsumer consumer, BooleanSupplier enough)
+      throws IOException {
+    ChangeConsumer within =
+        change -> {
+          if (change.main() > after && change.main() <= last) {
+            consumer.change(change);
+          }
+        };
+    long base = backup.file().revision();
+    if (after < base) {
+      backup.store().changes(within);
+    }
+    var cursor = new ChangeCursor(base);
+    if (base < last) {
+      // Files that were added since the stream was listed count too.
+      current()
+          .forEachPart(
+              base,
+              part -> {
+                for (SavedChange change : cursor.accept(part).orElse(List.of())) {
+                  if (change.getMain() > after) {
+                    within.change(parse(change));
+                  }
+                }
+                return cursor.complete() < last && !enough.getAsBoolean();
+              });
+    }
+    return Math.min(cursor.complete(), last);
+  }
+
+  private SavedStream current() throws IOException {
+    return SavedStream.all(stream.place(), _ -> {}).stream()
+        .filter(listed -> listed.id().equals(stream.id()))
+        .findFirst()
+        .orElse(stream);
+  }
+
+  private static StoredChange parse(SavedChange change) throws IOException {
+    var keyValue = KeyValue.parseFrom(change.getKeyValue());
+    return new StoredChange(change.getMain(), change.getSub(), change.getDelete(), keyValue);
+  }
+
+  @Override
+  public void close() throws IOException {
+    backup.close();
+  }
+}
