@@ -11,6 +11,8 @@ import dev.keelson.cli.history.TreeCommand;
 import dev.keelson.cli.migrate.MigrateCommand;
 import dev.keelson.cli.recover.RecoverCommand;
 import dev.keelson.cli.undo.UndoCommand;
+import dev.keelson.cli.usage.DuCommand;
+import dev.keelson.cli.usage.TopCommand;
 import java.util.List;
 
 /** The client commands that etcdctl does not have. */
@@ -18,7 +20,8 @@ public final class KeelsonCommands implements ExtraCommands {
   @Override
   public List<String> names() {
     return List.of(
-        "tree", "log", "history", "diff", "undo", "status", "doctor", "migrate", "recover");
+        "tree", "log", "history", "diff", "undo", "status", "doctor", "du", "top", "migrate",
+        "recover");
   }
 
   @Override
@@ -30,6 +33,8 @@ public final class KeelsonCommands implements ExtraCommands {
       case "diff" -> new DiffCommand();
       case "status" -> new StatusCommand();
       case "doctor" -> new DoctorCommand();
+      case "du" -> new DuCommand();
+      case "top" -> new TopCommand();
       case "migrate" -> new MigrateCommand();
       case "recover" -> new RecoverCommand();
       case "undo" -> new UndoCommand();

@@ -8,6 +8,7 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.api.audit.AuditLog;
 import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallDecorator;
+import dev.keelson.server.api.call.CallLoad;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.port.ClientPort;
@@ -29,6 +30,9 @@ import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.config.TlsFlags;
 import dev.keelson.server.maintenance.certificates.CertificateWatch;
 import dev.keelson.server.maintenance.scrub.Scrub;
+import dev.keelson.server.maintenance.usage.LoadTables;
+import dev.keelson.server.maintenance.usage.MemberUsage;
+import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.observability.metrics.MemberMetrics;
 import dev.keelson.server.observability.metrics.MetricSources;
 import dev.keelson.server.observability.tracing.Tracing;
@@ -478,8 +482,11 @@ public final class KeelsonServer implements AutoCloseable {
 
   private Monitoring monitoring(
       MemberCore core, Watchdog watchdog, Scrub scrub, Optional<Backups> backups) {
-    boolean timed = config.metrics() == ServerConfig.Metrics.EXTENSIVE;
-    var calls = new CallMeasures(timed ? Optional.of(machine.clock()) : Optional.empty());
+    var usage = startUsage(core);
+    var calls =
+        new CallMeasures(
+            config.metrics().extensive() ? Optional.of(machine.clock()) : Optional.empty(),
+            new CallLoad(usage.load(), machine.clock()));
     var health = new HealthMeasures();
     var sources =
         new MetricSources(
@@ -495,6 +502,8 @@ public final class KeelsonServer implements AutoCloseable {
             health,
             watchdog::stalls,
             scrub,
+            usage.space(),
+            config.metrics().prefixes(),
             backups,
             audit,
             certificates(),
@@ -510,7 +519,22 @@ public final class KeelsonServer implements AutoCloseable {
     closeStack.add(overview);
     overview.start();
     var audited = audit.isPresent() ? audit.get() : CallAudit.NONE;
-    return new Monitoring(calls, health, metrics, standstill, Optional.of(overview), audited);
+    return new Monitoring(
+        calls, health, metrics, standstill, Optional.of(overview), audited, Optional.of(usage));
+  }
+
+  /** The watchdog does not watch the scan, because a member can serve without it. */
+  private MemberUsage startUsage(MemberCore core) {
+    var scan =
+        new SpaceScan(
+            core.store(),
+            core.space()::reportedBytes,
+            machine.clock(),
+            cause -> memberFailed(SpaceScan.WORKER, cause));
+    var worker = machine.workers().worker(SpaceScan.WORKER);
+    closeStack.add(worker);
+    worker.start(scan);
+    return new MemberUsage(scan, new LoadTables(machine.clock().nanoTime()), core.survey());
   }
 
   private void startClientPort(MemberCore core, Monitoring monitoring) throws StartException {

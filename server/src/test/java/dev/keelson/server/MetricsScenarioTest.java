@@ -64,6 +64,7 @@ class MetricsScenarioTest {
     // These flags enable the optional metrics: request durations, backups and certificates.
     start(
         "--metrics=extensive",
+        "--metrics-prefixes",
         "--backup-dir=" + directory.resolve("backups"),
         "--listen-metrics-urls=https://127.0.0.1:0",
         "--auto-tls");
@@ -79,6 +80,7 @@ class MetricsScenarioTest {
     await().untilAsserted(() -> assertIsEtcds(Scrape.of(cluster.clientPort(0))));
 
     int port = cluster.clientPort(0);
+    await().until(() -> Scrape.of(port).labels("keelson_usage_keys").contains("prefix"));
     var etcd = list().collect(Collectors.toMap(Known::name, Known::missing));
     MetricsPage.assertIsCurrent(MetricsPage.generate(port, Scrape.of(port)::labels, etcd));
   }

@@ -251,7 +251,7 @@ public final class Arguments {
     return parseNumber(text(name));
   }
 
-  Duration duration(String name) {
+  public Duration duration(String name) {
     return Duration.ofNanos(GoDuration.parse(text(name)).orElseThrow());
   }
 

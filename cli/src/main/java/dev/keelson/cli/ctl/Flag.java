@@ -35,7 +35,7 @@ public record Flag(String name, String shorthand, Kind kind, String initial, Str
     return new Flag(name, "", Kind.NUMBER, Long.toString(initial), help);
   }
 
-  static Flag duration(String name, String initial, String help) {
+  public static Flag duration(String name, String initial, String help) {
     return new Flag(name, "", Kind.DURATION, initial, help);
   }
 

@@ -18,7 +18,8 @@ public final class FinishDistribution {
    */
   private static final Pattern OF_COMMANDS =
       Pattern.compile(
-          "(keelson-(api|cli|client|etcd-files|server|tls)|grpc-(api|protobuf|protobuf-lite|stub)"
+          "(keelson-(api|cli|client|etcd-files|raft|server|storage|tls)"
+              + "|grpc-(api|protobuf|protobuf-lite|stub)"
               + "|protobuf-java|guava|failureaccess|java-diff-utils)-\\d");
 
   private FinishDistribution() {}

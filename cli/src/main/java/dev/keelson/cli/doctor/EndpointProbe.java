@@ -1,10 +1,14 @@
 package dev.keelson.cli.doctor;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.usage.Forecast;
+import dev.keelson.api.usage.UsageRequest;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Endpoints;
 import dev.keelson.cli.ctl.MemberPages;
@@ -153,13 +157,27 @@ final class EndpointProbe {
           Optional.of(status),
           status.getIsLearner() ? List.of() : members(session),
           pages,
-          Optional.empty());
+          Optional.empty(),
+          forecast());
     } catch (KeelsonException e) {
       failure = ConnectionFailures.of(e);
     } catch (CtlException e) {
       failure = new Failure(Kind.ERROR, e.line());
     }
     return new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.of(failure));
+  }
+
+  private Optional<Forecast> forecast() {
+    // Every response has the forecast, so ask for a prefix that is almost certainly empty.
+    var request =
+        UsageRequest.newBuilder().setPrefix(ByteString.copyFromUtf8("\0")).setCached(true).build();
+    try {
+      var call = session.client().raw().readLocally(InspectGrpc.getUsageMethod(), request);
+      var store = session.await(call).getStore();
+      return store.hasForecast() ? Optional.of(store.getForecast()) : Optional.empty();
+    } catch (KeelsonException | CtlException e) {
+      return Optional.empty(); // etcd, an older release, or a user who may not read all keys
+    }
   }
 
   /** The member list as any endpoint of the session knows it; needs no leader. */

@@ -91,9 +91,10 @@ final class ConfigBuilder {
   }
 
   private ServerConfig.Metrics metrics() throws ConfigException {
+    boolean prefixes = typed.isOn(Flag.METRICS_PREFIXES);
     return switch (typed.word(Flag.METRICS)) {
-      case "basic" -> ServerConfig.Metrics.BASIC;
-      case "extensive" -> ServerConfig.Metrics.EXTENSIVE;
+      case "basic" -> new ServerConfig.Metrics(false, prefixes);
+      case "extensive" -> new ServerConfig.Metrics(true, prefixes);
       default -> throw settings.refuse(Flag.METRICS, "must be 'basic' or 'extensive'");
     };
   }

@@ -468,6 +468,11 @@ public enum Flag {
       "comma-separated key prefixes whose reads and watches are also written to the audit log"),
   METRICS(
       Section.LOG, "metrics", "basic", "'basic', or 'extensive' to add gRPC latency histograms"),
+  METRICS_PREFIXES(
+      Section.LOG,
+      "metrics-prefixes",
+      "false",
+      "export the names and sizes of the 20 largest prefixes at /metrics, which anyone may read"),
   ENABLE_DISTRIBUTED_TRACING(
       Section.LOG,
       "enable-distributed-tracing",

@@ -218,11 +218,14 @@ public record ServerConfig(
     public static final Security PLAIN = new Security(TlsSettings.NONE, TlsSettings.NONE, false);
   }
 
-  /** How much is measured. */
-  public enum Metrics {
-    BASIC,
-    /** The duration of calls, too. */
-    EXTENSIVE
+  /**
+   * Which optional metrics are exported.
+   *
+   * @param extensive the duration of calls
+   * @param prefixes the sizes of the largest prefixes
+   */
+  public record Metrics(boolean extensive, boolean prefixes) {
+    public static final Metrics BASIC = new Metrics(false, false);
   }
 
   /**

@@ -131,6 +131,11 @@ public final class StoreContent {
     return KeyCodec.changeKey(revision() + 1, 0);
   }
 
+  /** The sizes of all versions, in key order. */
+  public VersionSizes sizes() {
+    return new VersionSizes(reader, state.writtenBytes());
+  }
+
   /** Visits all leases, by id as an unsigned number. */
   public void forEachLease(Consumer<StoredLease> visitor) {
     PendingLeases.forEachStored(reader, visitor);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** What is counted of calls, by method. Thread-safe; made for many writers and a rare reader. */
 public final class CallMeasures {
@@ -18,6 +19,7 @@ public final class CallMeasures {
   private final RateMeasures rates = new RateMeasures();
 
   private final Optional<Clock> clock;
+  private final @Nullable CallLoad load;
   private volatile IntSupplier waiting = () -> 0;
   private volatile Optional<Admission> budget = Optional.empty();
 
@@ -32,7 +34,17 @@ public final class CallMeasures {
    * @param clock empty to measure none, which costs nothing
    */
   public CallMeasures(Optional<Clock> clock) {
+    this(clock, null);
+  }
+
+  /** As above, and the load by client and key. */
+  public CallMeasures(Optional<Clock> clock, @Nullable CallLoad load) {
     this.clock = clock;
+    this.load = load;
+  }
+
+  @Nullable CallLoad load() {
+    return load;
   }
 
   Optional<Clock> clock() {

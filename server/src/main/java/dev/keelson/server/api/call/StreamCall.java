@@ -181,6 +181,10 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
         onlyRequest = request;
         var _ = client(); // its token may expire before the stream ends
       }
+      var load = environment.measures().load();
+      if (load != null) {
+        load.received(this, request, bytes.length);
+      }
       receiver.message(request);
     } else {
       close(environment.admission().exhausted());
@@ -296,6 +300,10 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     method.measures().messageSent(message);
     if (readCost != null) {
       readCost.accept(EncodedAnswer.sizeOf(message));
+    }
+    var load = environment.measures().load();
+    if (load != null) {
+      load.sent(this, message);
     }
     call.sendMessage(message);
   }

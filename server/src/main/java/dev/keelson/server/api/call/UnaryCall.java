@@ -78,6 +78,8 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   private Object asked = "";
 
   private volatile int answered;
+  private int receivedBytes;
+  private long sentBytes;
 
   /** Set on first use; threads that race compute equal values. */
   private @Nullable Client client;
@@ -124,6 +126,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       begin = () -> failTooLarge(size);
     } else if (unstarted.set(size)) {
       all.measures().messageReceived(size);
+      receivedBytes = size;
       message = bytes;
       begin = this::parse;
     } else {
@@ -358,6 +361,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       return;
     }
     reads.releaseMemory();
+    sentBytes = size;
     reads.charge(size);
     if ((large && !holdResult(size)) || !settle(Status.OK, response)) {
       return;
@@ -410,6 +414,10 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     boolean listened = !call.isCancelled();
     var end = listened ? status.getCode() : Status.Code.CANCELLED;
     all.measures().callEnded(end, startedNanos);
+    var load = environment.measures().load();
+    if (load != null) {
+      load.ended(this, method.name(), asked, end, begunNanos, receivedBytes, sentBytes);
+    }
     environment.slowCalls().ended(method.name(), begunNanos, asked, call.getAttributes(), end);
     audit(status, response);
     return listened;
@@ -453,6 +461,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       }
       all.measures().messageSent(part);
       reads.charge(part.size());
+      sentBytes += part.size();
       ((ServerCall<InputStream, Object>) call).sendMessage(part);
       if (part.isLast()) {
         close(Status.OK);

@@ -14,6 +14,7 @@ import dev.keelson.server.api.inspect.InspectCalls;
 import dev.keelson.server.api.inspect.InspectService;
 import dev.keelson.server.api.inspect.LeasesCall;
 import dev.keelson.server.api.inspect.RightsCall;
+import dev.keelson.server.api.inspect.UsageService;
 import dev.keelson.server.backup.ReadRate;
 import dev.keelson.server.config.ServerConfig;
 import io.grpc.MethodDescriptor;
@@ -53,6 +54,12 @@ public final class ClientServices implements AutoCloseable {
             services(member, limits, admission, headers, reads),
             inspectServices(member, limits, headers))
         .flatMap(List::stream)
+        .forEach(method -> byName.put(method.name(), method));
+    member.monitoring().usage().stream()
+        .map(
+            usage ->
+                new UsageService(inspect, usage, member.members(), headers::now, member.clock()))
+        .flatMap(service -> service.methods().stream())
         .forEach(method -> byName.put(method.name(), method));
     new ReflectionService(byName.values())
         .methods()

@@ -5,6 +5,7 @@ import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.http.HttpEndpoint;
 import dev.keelson.server.api.inspect.ClusterInsight;
+import dev.keelson.server.maintenance.usage.MemberUsage;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -14,6 +15,7 @@ import java.util.function.Supplier;
  * @param endpoint answers GET /metrics
  * @param standstill why this member cannot serve though it lives; empty if it can
  * @param cluster empty in a simulation
+ * @param usage empty in a simulation
  */
 public record Monitoring(
     CallMeasures calls,
@@ -21,10 +23,18 @@ public record Monitoring(
     HttpEndpoint endpoint,
     Supplier<Optional<String>> standstill,
     Optional<ClusterInsight> cluster,
-    CallAudit audit) {
+    CallAudit audit,
+    Optional<MemberUsage> usage) {
 
   /** Of a member without a watchdog and an audit log. */
   public Monitoring(CallMeasures calls, HealthMeasures health, HttpEndpoint endpoint) {
-    this(calls, health, endpoint, Optional::empty, Optional.empty(), CallAudit.NONE);
+    this(
+        calls,
+        health,
+        endpoint,
+        Optional::empty,
+        Optional.empty(),
+        CallAudit.NONE,
+        Optional.empty());
   }
 }

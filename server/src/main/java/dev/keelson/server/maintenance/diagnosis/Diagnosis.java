@@ -69,6 +69,7 @@ public final class Diagnosis {
     var found = new ArrayList<>(Alarms.of(cluster));
     found.addAll(ClusterChecks.of(cluster));
     found.addAll(QuotaChecks.of(cluster));
+    Growth.of(cluster).ifPresent(found::add);
     for (var member : cluster.members()) {
       member.probe().ifPresent(probe -> found.addAll(MemberChecks.of(member.name(), probe)));
     }

@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.usage.Forecast;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -12,13 +13,15 @@ import java.util.OptionalLong;
  *
  * @param members the member list; empty if the endpoint did not return one
  * @param failure why there is no status; empty if there is one, or if the pages give the reason
+ * @param forecast empty unless the store is growing and the user may read all keys
  */
 public record Probe(
     String endpoint,
     Optional<StatusResponse> status,
     List<Member> members,
     Pages pages,
-    Optional<Failure> failure) {
+    Optional<Failure> failure,
+    Optional<Forecast> forecast) {
 
   /**
    * What the endpoint serves over HTTP, which needs no user.
@@ -38,6 +41,16 @@ public record Probe(
 
   public Probe {
     members = List.copyOf(members);
+  }
+
+  /** An endpoint without a forecast. */
+  public Probe(
+      String endpoint,
+      Optional<StatusResponse> status,
+      List<Member> members,
+      Pages pages,
+      Optional<Failure> failure) {
+    this(endpoint, status, members, pages, failure, Optional.empty());
   }
 
   /** An endpoint that has reported nothing. */

@@ -8,6 +8,7 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.lease.LeaseStats;
 import dev.keelson.server.maintenance.certificates.CertificateWatch;
 import dev.keelson.server.maintenance.scrub.Scrub;
+import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.observability.watchdog.Stall;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.replica.PendingProposals;
@@ -42,6 +43,8 @@ public record MetricSources(
     HealthMeasures health,
     Supplier<List<Stall>> stalls,
     Scrub scrub,
+    SpaceScan usage,
+    boolean exportsPrefixes,
     Optional<Backups> backups,
     Optional<AuditLog> audit,
     CertificateWatch certificates,

@@ -242,7 +242,8 @@ final class ClusterPicture {
             Optional.of(statusOf(report)),
             idOf(report) == idOf(own) ? memberList() : List.of(),
             pages,
-            Optional.empty()));
+            Optional.empty(),
+            report.hasForecast() ? Optional.of(report.getForecast()) : Optional.empty()));
   }
 
   private List<dev.keelson.api.etcdserverpb.Member> memberList() {

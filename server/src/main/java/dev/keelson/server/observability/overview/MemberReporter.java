@@ -81,6 +81,7 @@ final class MemberReporter {
             .setUnhealthy(sources.unhealthy().get().orElse(""))
             .setAllowsAnyOrigin(http.gateway() && http.origins().contains(HttpPolicy.ANY))
             .addAllLoad(load.steps(request.getSeriesSeconds(), now / 1_000));
+    member.usage().forecast().ifPresent(report::setForecast);
     for (var peer : member.peers().get()) {
       if (peer.connected()) {
         report.putLinks(peer.peer(), peer.roundTripNanos() / 1_000);

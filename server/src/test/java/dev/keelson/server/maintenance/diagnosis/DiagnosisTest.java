@@ -3,9 +3,11 @@ package dev.keelson.server.maintenance.diagnosis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.usage.Forecast;
 import dev.keelson.server.maintenance.diagnosis.Failure.Kind;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
@@ -84,6 +86,45 @@ class DiagnosisTest {
   @Test
   void aHealthyClusterHasNoFinding() {
     assertThat(diagnose(well(1), well(2), well(3))).isEmpty();
+  }
+
+  private List<Finding> growing(long secondsUntilFull, String prefix) {
+    var forecast =
+        Forecast.newBuilder()
+            .setBytesPerHour(2_000_000_000)
+            .setSecondsUntilFull(secondsUntilFull)
+            .setPrefix(ByteString.copyFromUtf8(prefix))
+            .setPrefixBytesPerHour(1_900_000_000)
+            .build();
+    var one = well(1);
+    return diagnose(
+        new Probe(url(1), one.status(), members, one.pages(), one.failure(), Optional.of(forecast)),
+        well(2),
+        well(3));
+  }
+
+  @Test
+  void aGrowingStoreIsReportedWithItsPrefixAndTheHoursLeft() {
+    assertThat(growing(19_800, "/registry/events/"))
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.level()).isEqualTo(Level.WARNING);
+              assertThat(one.problem())
+                  .isEqualTo(
+                      "will reach its storage quota in about 5.5 hours: it grows by 2.0 GB per"
+                          + " hour, 1.9 GB of it under /registry/events/");
+              assertThat(one.advice()).contains("`keelson du /registry/events/`");
+            });
+    assertThat(growing(600, "/\033[2J/"))
+        .singleElement()
+        .satisfies(
+            one -> {
+              assertThat(one.level()).isEqualTo(Level.ACT_NOW);
+              assertThat(one.problem()).endsWith("under /\\033[2J/");
+              assertThat(one.advice()).contains("`keelson du`");
+            });
+    assertThat(growing(10_000_000, "/slow/")).isEmpty();
   }
 
   @Test

@@ -55,6 +55,7 @@ enum Load {
   LARGE("one member with 20 GB"),
   DELETES("deletes of a large prefix"),
   UNDO("undo of a large delete"),
+  DU("du of a large store"),
   FAULTS("kills, restarts and pauses"),
   DISK_LOST("the leader loses its disk"),
   QUORUM_LOST("two members lose their disks"),

@@ -102,7 +102,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
   double secondsOf(Load load) {
     boolean starts = load.fromStart() || load.equals(loads.getFirst());
     return switch (load) {
-      case DELETES, TREE -> MILLION_SECONDS;
+      case DELETES, TREE, DU -> MILLION_SECONDS;
       case LEADER_KILLED -> START_SECONDS + kills() * KILL_SECONDS;
       case MILLION -> MILLION_SECONDS + 3 * measuredSeconds(load);
       case LARGE -> LARGE_SECONDS;

@@ -39,7 +39,8 @@ final class Scenarios {
         || (load != Load.SNAPSHOTS_PACED
             && load != Load.UP
             && load != Load.UNDO
-            && load != Load.TREE);
+            && load != Load.TREE
+            && load != Load.DU);
   }
 
   void run(Load scenario) throws SuiteException {
@@ -52,6 +53,7 @@ final class Scenarios {
         case LARGE -> grow();
         case DELETES -> new LargeDeletes(run).run();
         case UNDO -> new LargeUndo(run).run();
+        case DU -> new DiskUsage(run).measure();
         case FAULTS -> outages.temporaryFaults();
         case DISK_LOST -> outages.loseDisk();
         case QUORUM_LOST -> outages.loseQuorum();

@@ -1,0 +1,138 @@
+package dev.keelson.cli.usage;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.usage.Space;
+import dev.keelson.api.usage.UsageRequest;
+import dev.keelson.api.usage.UsageResponse;
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
+import dev.keelson.cli.history.InspectClient;
+import dev.keelson.server.maintenance.usage.Breakdown;
+import java.io.File;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code du}: the keys and bytes under each child of a prefix, in a cluster or a snapshot file. */
+public final class DuCommand implements CtlCommand {
+  private static final Flag SNAPSHOT =
+      Flag.text("snapshot", "", "read this snapshot file of etcd or Keelson instead of a cluster");
+  private static final Flag LIMIT =
+      Flag.number("limit", Breakdown.DEFAULT_LIMIT, "number of child prefixes to list, up to 1000");
+  private static final Flag ALL = Flag.on("all", "list every child prefix, in key order");
+  private static final Flag KEYS =
+      Flag.on("keys", "also list the 20 largest and the 20 most rewritten keys");
+  private static final Flag CACHED =
+      Flag.on("cached", "accept the figures of the last background scan; works without quorum");
+
+  private static final ByteString SLASH = ByteString.copyFromUtf8("/");
+  private static final int HEAP_SHARE = 3;
+
+  @Override
+  public String name() {
+    return "du";
+  }
+
+  @Override
+  public String synopsis() {
+    return "[PREFIX]";
+  }
+
+  @Override
+  public String summary() {
+    return "show keys, bytes and growth for each child of a prefix";
+  }
+
+  @Override
+  public List<Flag> flags() {
+    return List.of(SNAPSHOT, LIMIT, ALL, KEYS, CACHED);
+  }
+
+  @Override
+  public List<Format> formats() {
+    return List.of(Format.SIMPLE, Format.JSON, Format.TABLE);
+  }
+
+  @Override
+  public int run(Arguments arguments, Session session) throws CtlException {
+    var request = request(arguments);
+    String word = RawText.of(request.getPrefix());
+    boolean fromFile = arguments.isGiven(SNAPSHOT.name());
+    if (!fromFile && RawText.isAscii(word) && new File(word).isFile()) {
+      session
+          .terminal()
+          .say("Note: the argument is a key prefix. To read a file, use du --snapshot FILE.");
+    }
+    var usage = read(request, arguments, session);
+    var below = request.getPrefix().concat(SLASH);
+    if (isOnlyChild(below, usage)) {
+      usage = read(request.toBuilder().setPrefix(below).build(), arguments, session);
+    }
+    var report = new DuReport(usage, fromFile, request.getKeys());
+    if (session.settings().format() == Format.JSON) {
+      session.out().line(report.json());
+    } else {
+      report.lines().forEach(session.out()::line);
+    }
+    return 0;
+  }
+
+  private static UsageRequest request(Arguments arguments) throws CtlException {
+    if (arguments.words().size() > 1) {
+      throw new CtlException(CtlException.BAD_ARGS, "du takes at most one prefix");
+    }
+    long limit = arguments.number(LIMIT.name());
+    if (limit < 1 || limit > Breakdown.MAX_LIMIT) {
+      throw new CtlException(
+          CtlException.BAD_ARGS, "--limit must be from 1 to 1000; use --all for every prefix");
+    }
+    boolean all = arguments.isOn(ALL.name());
+    if (all && arguments.isGiven(LIMIT.name())) {
+      throw new CtlException(CtlException.BAD_ARGS, "--all and --limit cannot be used together");
+    }
+    if (arguments.isGiven(SNAPSHOT.name()) && arguments.text(SNAPSHOT.name()).isEmpty()) {
+      throw new CtlException(CtlException.BAD_ARGS, "--snapshot needs the name of a file");
+    }
+    return UsageRequest.newBuilder()
+        .setPrefix(RawText.bytes(arguments.words().stream().findFirst().orElse("")))
+        .setLimit(all ? Breakdown.MAX_LIMIT : (int) limit)
+        .setAll(all)
+        .setKeys(arguments.isOn(KEYS.name()))
+        .setCached(arguments.isOn(CACHED.name()))
+        .build();
+  }
+
+  /** Whoever asks for {@code /registry} wants the children of {@code /registry/}. */
+  private static boolean isOnlyChild(ByteString prefix, UsageResponse usage) {
+    return usage.getChildrenCount() == 1
+        && usage.getChildren(0).getPrefix().equals(prefix)
+        && DuReport.bytes(usage.getChildren(0)) == DuReport.bytes(usage.getTotal());
+  }
+
+  private static UsageResponse read(UsageRequest request, Arguments arguments, Session session)
+      throws CtlException {
+    if (arguments.isGiven(SNAPSHOT.name())) {
+      long memory = Runtime.getRuntime().maxMemory() / HEAP_SHARE;
+      return SnapshotUsage.read(arguments.text(SNAPSHOT.name()), request, memory);
+    }
+    var client = new InspectClient(session, !request.getCached());
+    var children = new ArrayList<Space>();
+    var cursor = ByteString.EMPTY;
+    while (true) {
+      var page =
+          client.call(InspectGrpc.getUsageMethod(), request.toBuilder().setCursor(cursor).build());
+      cursor = page.getCursor();
+      if (request.getAll() || cursor.isEmpty()) {
+        children.addAll(page.getChildrenList());
+      }
+      if (cursor.isEmpty()) {
+        return page.toBuilder().clearChildren().addAllChildren(children).build();
+      }
+    }
+  }
+}
