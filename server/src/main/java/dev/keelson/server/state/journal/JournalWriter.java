@@ -19,6 +19,9 @@ public final class JournalWriter {
 
   private static final int MAX_TRIMMED_PAGES_PER_BATCH = 1_024;
 
+  /** Trimming goes this far below the limit, so that few batches pay for an iterator. */
+  private static final long MAX_TRIM_MARGIN_BYTES = 16 << 10;
+
   /** What the engine stores for a page in addition to its notes. */
   private static final int PAGE_OVERHEAD_BYTES = 32;
 
@@ -103,6 +106,7 @@ public final class JournalWriter {
 
   private void trim() {
     trimmedPages = 0;
+    long target = maxBytes - Math.min(maxBytes / 16, MAX_TRIM_MARGIN_BYTES);
     store
         .notes()
         .forEach(
@@ -113,7 +117,7 @@ public final class JournalWriter {
               head.setFirstPage(JournalPage.numberOf(name) + 1);
               head.setBytes(head.getBytes() - sizeOf(bytes));
               headChanged = true;
-              return head.getBytes() > maxBytes && ++trimmedPages < MAX_TRIMMED_PAGES_PER_BATCH;
+              return head.getBytes() > target && ++trimmedPages < MAX_TRIMMED_PAGES_PER_BATCH;
             });
     timeline.trimmedBefore(head.getFirstPage() * JournalPage.REVISIONS);
   }
