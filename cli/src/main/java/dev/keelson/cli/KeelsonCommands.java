@@ -10,6 +10,7 @@ import dev.keelson.cli.history.LogCommand;
 import dev.keelson.cli.history.TreeCommand;
 import dev.keelson.cli.migrate.MigrateCommand;
 import dev.keelson.cli.recover.RecoverCommand;
+import dev.keelson.cli.ui.UiCommand;
 import dev.keelson.cli.undo.UndoCommand;
 import dev.keelson.cli.usage.DuCommand;
 import dev.keelson.cli.usage.TopCommand;
@@ -21,7 +22,7 @@ public final class KeelsonCommands implements ExtraCommands {
   public List<String> names() {
     return List.of(
         "tree", "log", "history", "diff", "undo", "status", "doctor", "du", "top", "migrate",
-        "recover");
+        "recover", "ui");
   }
 
   @Override
@@ -38,6 +39,7 @@ public final class KeelsonCommands implements ExtraCommands {
       case "migrate" -> new MigrateCommand();
       case "recover" -> new RecoverCommand();
       case "undo" -> new UndoCommand();
+      case "ui" -> new UiCommand();
       default -> throw new IllegalArgumentException("unknown command " + name);
     };
   }

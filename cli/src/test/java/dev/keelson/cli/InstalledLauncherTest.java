@@ -46,6 +46,7 @@ class InstalledLauncherTest {
     "--endpoints e:1 doctor, member.jvm, keelson.aot, store.jar, false",
     "bench put, bench.jvm, keelson.aot, store.jar, false",
     "up, command.jvm, keelson.aot, store.jar, false",
+    "--endpoints e:1 ui, command.jvm, keelson.aot, store.jar, false",
     "get a, command.jvm, command.aot, cli.jar, false",
     "snapshot save f, save.jvm, command.aot, cli.jar, true",
     "migrate, command.jvm, command.aot, cli.jar, true"

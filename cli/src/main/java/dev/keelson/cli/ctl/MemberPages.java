@@ -62,6 +62,24 @@ public record MemberPages(Settings settings) {
     }
   }
 
+  /** Connects to a {@code host:port} endpoint, and completes the TLS handshake if it has one. */
+  public Socket open(String endpoint) throws IOException, CtlException {
+    String authority = Security.bare(endpoint);
+    var tls = settings.security().of(endpoint);
+    var plain = connect(authority);
+    try {
+      plain.setTcpNoDelay(true);
+      var socket = secured(plain, authority, tls);
+      if (socket instanceof SSLSocket secure) {
+        secure.startHandshake();
+      }
+      return socket;
+    } catch (IOException e) {
+      plain.close();
+      throw e;
+    }
+  }
+
   private Page request(String endpoint, String path, String headers)
       throws IOException, CtlException {
     String authority = Security.bare(endpoint);

@@ -1,6 +1,9 @@
 package dev.keelson.cli.up;
 
 import dev.keelson.cli.ExitCode;
+import dev.keelson.cli.up.ClusterPlan.PlannedMember;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.Tls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -74,8 +77,9 @@ public final class UpCommand {
     var supervisor =
         new Supervisor(directory, MemberJvm.command(System.getenv()), options, console);
     var besides = new CopyOnWriteArrayList<Process>();
+    var demo = new CopyOnWriteArrayList<Demo>();
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> end(supervisor, besides, console), "stop-members"));
+        .addShutdownHook(new Thread(() -> end(supervisor, besides, demo, console), "stop-members"));
     try {
       supervisor.start();
       supervisor.awaitServing();
@@ -83,16 +87,23 @@ public final class UpCommand {
       greet(directory, leader, Duration.ofNanos(System.nanoTime() - start), console);
       supervisor.reportAlarm();
       onceServing.get().ifPresent(besides::add);
+      if (options.demo()) {
+        demo.add(new Demo(client(directory), console::line));
+        demo.forEach(Demo::start);
+      }
       supervisor.watch();
       return ExitCode.OK;
     } finally {
+      demo.forEach(Demo::close);
       besides.forEach(UpCommand::end);
       supervisor.stop();
     }
   }
 
-  private static void end(Supervisor supervisor, List<Process> besides, Console console) {
+  private static void end(
+      Supervisor supervisor, List<Process> besides, List<Demo> demo, Console console) {
     boolean failed = supervisor.isStopping();
+    demo.forEach(Demo::close);
     besides.forEach(UpCommand::end);
     supervisor.stop();
     if (!failed) {
@@ -111,6 +122,20 @@ public final class UpCommand {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static KeelsonClient client(ClusterDirectory directory) {
+    var builder =
+        KeelsonClient.builder()
+            .endpoints(directory.plan().members().stream().map(PlannedMember::clientUrl).toList());
+    directory
+        .certificates()
+        .ifPresent(
+            files ->
+                builder.tls(
+                    Tls.trusting(files.authority())
+                        .showing(files.client().certificate(), files.client().key())));
+    return builder.build();
   }
 
   private static void greet(

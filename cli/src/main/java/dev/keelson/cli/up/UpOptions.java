@@ -24,6 +24,7 @@ record UpOptions(
     boolean tls,
     boolean restart,
     String cors,
+    boolean demo,
     boolean help) {
   static final String USAGE =
       """
@@ -38,6 +39,7 @@ record UpOptions(
         --tls                use TLS for all connections, with certificates generated in DIR/tls
         --cors=ORIGIN,...    web origins to allow in addition to the console, as
                              scheme://host[:port], 'loopback' or '*'
+        --demo               load sample data into an empty store, and run a light workload
         --no-restart         do not restart a member that exits
         --help               show this help
 
@@ -52,6 +54,7 @@ record UpOptions(
           Flag.text("port-base", "", ""),
           Flag.on("tls", ""),
           Flag.list("cors", "", ""),
+          Flag.on("demo", ""),
           Flag.on("no-restart", ""),
           Flag.on("help", ""),
           Flag.on("h", ""));
@@ -84,6 +87,7 @@ record UpOptions(
         given.isOn("tls"),
         !given.isOn("no-restart"),
         given.isGiven("cors") ? corsWith(given.text("cors")) : HttpPolicy.NONE,
+        given.isOn("demo"),
         given.isOn("help") || given.isOn("h"));
   }
 

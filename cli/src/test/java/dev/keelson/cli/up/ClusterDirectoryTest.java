@@ -182,11 +182,11 @@ class ClusterDirectoryTest {
   }
 
   private static UpOptions options(Path root, int members, int portBase) {
-    return new UpOptions(members, portBase, root, false, true, "loopback", false);
+    return new UpOptions(members, portBase, root, false, true, "none", false, false);
   }
 
   private static UpOptions withTls(Path root) {
-    return new UpOptions(1, 3000, root, true, true, "loopback", false);
+    return new UpOptions(1, 3000, root, true, true, "none", false, false);
   }
 
   private static void assertRefused(UpOptions options, String line) {

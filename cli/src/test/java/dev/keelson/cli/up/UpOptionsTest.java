@@ -13,7 +13,7 @@ class UpOptionsTest {
   @Test
   void nothingToldLeavesTheChoiceToWhatTheDirectoryHolds() throws UpException {
     assertThat(UpOptions.parse(List.of()))
-        .isEqualTo(new UpOptions(0, 0, Path.of("keelson-data"), false, true, "none", false));
+        .isEqualTo(new UpOptions(0, 0, Path.of("keelson-data"), false, true, "none", false, false));
   }
 
   @Test
@@ -26,7 +26,8 @@ class UpOptionsTest {
         UpOptions.parse(
             List.of("--members=5", "--port-base=100", "-data-dir=d", "-tls", "-no-restart"));
 
-    assertThat(spaced).isEqualTo(new UpOptions(5, 100, Path.of("d"), true, false, "none", false));
+    assertThat(spaced)
+        .isEqualTo(new UpOptions(5, 100, Path.of("d"), true, false, "none", false, false));
     assertThat(joined).isEqualTo(spaced);
   }
 

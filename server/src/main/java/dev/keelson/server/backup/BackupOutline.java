@@ -67,6 +67,8 @@ public final class BackupOutline {
     for (var stream : SavedStream.all(place, _ -> {})) {
       if (!stream.backups().isEmpty()) {
         spans.addAll(spans(stream));
+        listing.setEncrypted(
+            listing.getEncrypted() || stream.backups().stream().anyMatch(BackupFile::encrypted));
         stream.problems().stream()
             .filter(problem -> !problem.harmless() && listing.getProblemsCount() < MAX_ROWS)
             .forEach(problem -> listing.addProblems(problem.line()));

@@ -63,6 +63,7 @@ enum Load {
   UNPAGED_RANGE("one range of all keys"),
   FLOODS("a light client during floods"),
   TREE("levels of the key tree"),
+  CONSOLE("puts with an open console"),
   SNAPSHOTS("snapshot save and restore"),
   SNAPSHOTS_PACED("snapshots limited to 50 MB/s"),
   COMMANDS("client commands"),

@@ -40,7 +40,8 @@ final class Scenarios {
             && load != Load.UP
             && load != Load.UNDO
             && load != Load.TREE
-            && load != Load.DU);
+            && load != Load.DU
+            && load != Load.CONSOLE);
   }
 
   void run(Load scenario) throws SuiteException {
@@ -61,6 +62,7 @@ final class Scenarios {
         case UNPAGED_RANGE -> new UnpagedRange(run).measure();
         case FLOODS -> new Floods(run, plan.seconds()).measure();
         case TREE -> new TreeLevels(run).measure();
+        case CONSOLE -> new OpenConsole(run, plan.seconds()).measure();
         case SNAPSHOTS -> snapshots("snapshot");
         case SNAPSHOTS_PACED -> snapshots("paced snapshot", "--snapshot-save-rate-bytes=50000000");
         case COMMANDS -> commands();

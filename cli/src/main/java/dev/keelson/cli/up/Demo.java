@@ -1,0 +1,192 @@
+package dev.keelson.cli.up;
+
+import dev.keelson.api.quota.QuotaGrpc;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.api.quota.QuotaSetRequest;
+import dev.keelson.client.Delete;
+import dev.keelson.client.Get;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.client.KeptLease;
+import dev.keelson.client.KeyRange;
+import dev.keelson.client.Op;
+import dev.keelson.client.Put;
+import dev.keelson.client.Txn;
+import dev.keelson.client.WatchSpec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * {@code keelson up --demo}: loads sample data into an empty store, and runs a light workload on a
+ * thread of its own ("demo") until it is closed.
+ */
+final class Demo implements AutoCloseable {
+  /** Marks a store as the demo's. It is put again when all sample data is loaded. */
+  static final String MARKER = "/demo";
+
+  private static final String NEXT_ORDER = "/tenants/next-order";
+  private static final long STEP_MILLIS = 400;
+  private static final int STEPS_PER_RELEASE = 50;
+  private static final int REPORTED_FAILURE = 10;
+  private static final int VERSIONS = 5;
+  private static final int PUTS_PER_TXN = 50;
+  private static final Duration TTL = Duration.ofSeconds(30);
+
+  private final KeelsonClient client;
+  private final Consumer<String> console;
+  private final ScheduledExecutorService thread =
+      Executors.newSingleThreadScheduledExecutor(
+          Thread.ofPlatform().name("demo").daemon().factory());
+  private final List<KeptLease> instances = new ArrayList<>();
+  private boolean needsQuota;
+  private long nextOrder;
+  private long failures;
+
+  /** Takes ownership of the client. */
+  Demo(KeelsonClient client, Consumer<String> console) {
+    this.client = client;
+    this.console = console;
+  }
+
+  /** Loads the data and starts the workload, or reports why it does neither. Does not block. */
+  void start() {
+    thread.execute(this::begin);
+  }
+
+  private void begin() {
+    try {
+      if (load()) {
+        var _ = client.watches().listen(WatchSpec.prefix("/config/"), _ -> {});
+        var _ = client.watches().listen(WatchSpec.prefix("/registry/deployments/"), _ -> {});
+        var _ = thread.scheduleWithFixedDelay(this::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (KeelsonException | RejectedExecutionException e) {
+      if (!thread.isShutdown()) {
+        console.accept("The demo failed to start: " + e.getMessage());
+      }
+    }
+  }
+
+  private boolean load() {
+    var kv = client.kv();
+    var mark = Put.of(MARKER, "Sample data of `keelson up --demo`. Delete this key to disable it.");
+    var _ = kv.run(Txn.when(KeyRange.all()).isAbsent().then(mark));
+    var marker = kv.get(MARKER).filter(found -> found.value().utf8().startsWith("Sample data of"));
+    if (marker.isEmpty()) {
+      console.accept(
+          "The store already has keys, so --demo writes nothing. Use a new --data-dir for the"
+              + " demo.");
+      return false;
+    }
+    boolean fresh = marker.get().version() == 1;
+    console.accept(
+        (fresh ? "Demo: loading sample data, and" : "Demo: keeping the data of the last run, and")
+            + " writing a few keys a second below "
+            + String.join(" ", DemoData.PREFIXES));
+    if (fresh) {
+      var puts = DemoData.initial();
+      for (int from = 0; from < puts.size(); from += PUTS_PER_TXN) {
+        var batch = puts.subList(from, Math.min(puts.size(), from + PUTS_PER_TXN));
+        var _ = kv.run(Txn.of(batch.toArray(Op<?>[]::new)));
+      }
+      for (int version = 2; version <= VERSIONS; version++) {
+        for (String service : DemoData.SERVICES) {
+          release(service, version);
+        }
+      }
+      var _ = kv.run(mark);
+    }
+    needsQuota = fresh;
+    nextOrder = DemoData.ORDERS + kv.get(NEXT_ORDER).map(counter -> counter.version()).orElse(0L);
+    return true;
+  }
+
+  private void release(String service, int version) {
+    var _ = client.kv().run(DemoData.deployment(service, version));
+    var _ = client.kv().run(DemoData.settings(service, version));
+  }
+
+  private void step() {
+    try {
+      if (instances.isEmpty() || !instances.stream().allMatch(KeptLease::isAlive)) {
+        register();
+      }
+      placeOrder();
+      String service =
+          DemoData.SERVICES.get((int) (nextOrder / STEPS_PER_RELEASE % DemoData.SERVICES.size()));
+      if (nextOrder % STEPS_PER_RELEASE == 0) {
+        release(service, (int) (nextOrder / STEPS_PER_RELEASE));
+      }
+      var _ = client.kv().run(Get.prefix("/services/" + service + "/"));
+      var _ = client.kv().run(Get.prefix("/config/shop/"));
+      var _ = client.kv().get(DemoData.orderKey(nextOrder - 1));
+      setQuota();
+      failures = 0;
+    } catch (RuntimeException e) {
+      // The next step retries, so a failover needs no message.
+      if (++failures == REPORTED_FAILURE && !thread.isShutdown()) {
+        console.accept("The demo's workload is failing, and keeps retrying: " + e.getMessage());
+      }
+    }
+  }
+
+  private void placeOrder() {
+    var _ =
+        client
+            .kv()
+            .run(
+                Txn.of(
+                    DemoData.order(nextOrder),
+                    Delete.key(DemoData.orderKey(nextOrder - DemoData.ORDERS)),
+                    Put.of(NEXT_ORDER, Long.toString(nextOrder + 1))));
+    nextOrder++;
+  }
+
+  /** Each service has an instance with a lease. They queue for a lock and stand in an election. */
+  private void register() {
+    while (!instances.isEmpty()) {
+      instances.removeLast().close();
+    }
+    for (String service : DemoData.SERVICES) {
+      var lease = client.leases().keep(TTL);
+      instances.add(lease);
+      String place = "/" + Long.toString(lease.id(), 16);
+      String address = "{\"address\":\"10.0.1." + (10 + instances.size()) + ":8443\"}";
+      var _ =
+          client
+              .kv()
+              .run(
+                  Txn.of(
+                      Put.of("/services/" + service + "/instance-1", address).withLease(lease.id()),
+                      Put.of("/locks/nightly-export" + place, "").withLease(lease.id()),
+                      Put.of("/elections/scheduler" + place, service + "-1")
+                          .withLease(lease.id())));
+    }
+  }
+
+  /** In the workload, because a new cluster accepts quotas only after its members have agreed. */
+  private void setQuota() {
+    if (needsQuota) {
+      var rule =
+          QuotaRule.newBuilder().setPattern("/tenants/*/").setMaxKeys(500).setMaxBytes(1 << 20);
+      var _ =
+          client
+              .raw()
+              .change(QuotaGrpc.getSetMethod(), QuotaSetRequest.newBuilder().setRule(rule).build())
+              .join();
+      needsQuota = false;
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+    client.close();
+  }
+}
