@@ -6,6 +6,8 @@ enum CallKind {
    * Changes nothing, and needs the cluster's latest state: asks only members that have a leader.
    */
   LINEARIZABLE_READ,
+  /** The same for the check of the connection, which observers do not see. */
+  PROBE,
   /** Changes nothing, and any member may answer from its own state. */
   LOCAL_READ,
   /** A change that has the same effect when it is made twice. */
@@ -14,7 +16,11 @@ enum CallKind {
   WRITE;
 
   boolean isRead() {
-    return this == LINEARIZABLE_READ || this == LOCAL_READ;
+    return this == LINEARIZABLE_READ || this == PROBE || this == LOCAL_READ;
+  }
+
+  boolean asksForLeader() {
+    return this == LINEARIZABLE_READ || this == PROBE;
   }
 
   boolean isRepeatable() {

@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Makes calls: chooses the member, adds the token, and limits time and attempts. Thread-safe. */
 final class Calls implements AutoCloseable {
@@ -35,6 +36,9 @@ final class Calls implements AutoCloseable {
 
   /** Calls that wait for a token or for their next attempt. */
   private final Set<UnaryCall<?, ?, ?>> waiting = ConcurrentHashMap.newKeySet();
+
+  private final AtomicInteger lateWatches = new AtomicInteger();
+  private final Connection connection = new Connection(this);
 
   private volatile boolean closed;
 
@@ -71,6 +75,17 @@ final class Calls implements AutoCloseable {
 
   LeaderFinder leader() {
     return leader;
+  }
+
+  Connection connection() {
+    return connection;
+  }
+
+  /**
+   * Counts watches that were returned without a start revision. Writes wait, so that they see them.
+   */
+  AtomicInteger lateWatches() {
+    return lateWatches;
   }
 
   Set<UnaryCall<?, ?, ?>> waiting() {
@@ -215,6 +230,7 @@ final class Calls implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    connection.update(Connection.State.CLOSED);
     waiting.forEach(UnaryCall::giveUp); // their timers end with the loop
     pool.close();
     if (!loop.isCurrent()) {

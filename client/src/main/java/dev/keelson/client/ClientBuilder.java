@@ -1,13 +1,9 @@
 package dev.keelson.client;
 
 import dev.keelson.client.ClientConfig.Timing;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -131,7 +127,7 @@ public final class ClientBuilder {
    * client does not shut the executor down.
    *
    * <p>By default, each task runs on a new virtual thread. If the JVM has no virtual threads, the
-   * default is the common pool, and listeners should not block.
+   * default is a pool of eight threads, which grows while listeners wait for calls of the client.
    *
    * <p>If the executor has few threads, its tasks must not wait for other work that needs one of
    * those threads, such as a future from {@link Kv#async} or a listener.
@@ -150,8 +146,15 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Replaces all observers with the given one. */
   public ClientBuilder observer(ClientObserver clientObserver) {
     this.observer = clientObserver;
+    return this;
+  }
+
+  /** Adds an observer, so that metrics and tracing can be combined. */
+  public ClientBuilder addObserver(ClientObserver another) {
+    this.observer = observer.andThen(another);
     return this;
   }
 
@@ -162,7 +165,7 @@ public final class ClientBuilder {
    *     configuration is missing, invalid or combined with a custom transport
    */
   public KeelsonClient build() {
-    Executor callbacks = executor == null ? defaultExecutor() : executor;
+    Executor callbacks = executor == null ? DefaultExecutor.create() : executor;
     Supplier<Transport> source = transport;
     if (source == null) {
       Tls material = tls;
@@ -182,23 +185,5 @@ public final class ClientBuilder {
       throw new IllegalArgumentException("duration must be positive: " + duration);
     }
     return duration;
-  }
-
-  /** Virtual threads came after Java 17, so they are looked up by name. */
-  @SuppressWarnings("IllegalCatch") // a method handle declares no less
-  private static Executor defaultExecutor() {
-    try {
-      var method =
-          MethodHandles.publicLookup()
-              .findStatic(
-                  java.util.concurrent.Executors.class,
-                  "newVirtualThreadPerTaskExecutor",
-                  MethodType.methodType(ExecutorService.class));
-      return (ExecutorService) method.invokeExact();
-    } catch (NoSuchMethodException e) {
-      return new CompletableFuture<Void>().defaultExecutor();
-    } catch (Throwable e) {
-      throw new IllegalStateException(e);
-    }
   }
 }

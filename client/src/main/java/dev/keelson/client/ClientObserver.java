@@ -26,6 +26,34 @@ public interface ClientObserver {
   /** Called when a lease that the client was keeping alive is lost. */
   default void leaseLost(long lease) {}
 
+  /** Returns an observer that notifies this observer and then the given one. */
+  default ClientObserver andThen(ClientObserver second) {
+    ClientObserver first = this;
+    return new ClientObserver() {
+      @Override
+      public Observation callStarted(String method) {
+        Observation one = first.callStarted(method);
+        Observation other = second.callStarted(method);
+        return report -> {
+          one.ended(report);
+          other.ended(report);
+        };
+      }
+
+      @Override
+      public void watchersResumed(int watchers) {
+        first.watchersResumed(watchers);
+        second.watchersResumed(watchers);
+      }
+
+      @Override
+      public void leaseLost(long lease) {
+        first.leaseLost(lease);
+        second.leaseLost(lease);
+      }
+    };
+  }
+
   /** Receives the outcome of one call. */
   @FunctionalInterface
   interface Observation {

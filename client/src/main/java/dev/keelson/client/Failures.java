@@ -19,6 +19,14 @@ final class Failures {
    * @param sent whether any of it may have left this process
    */
   static KeelsonException of(Status status, CallKind kind, boolean sent) {
+    KeelsonException failure = classify(status, kind, sent);
+    if (status.getCause() != null) {
+      failure.initCause(status.getCause());
+    }
+    return failure;
+  }
+
+  private static KeelsonException classify(Status status, CallKind kind, boolean sent) {
     String message = text(status);
     StatusCode code = codeOf(status);
     if (isOverload(status)) {

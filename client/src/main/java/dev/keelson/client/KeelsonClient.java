@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import java.time.Duration;
+
 /**
  * A client for a Keelson or etcd cluster. This class is thread-safe, so create one client and share
  * it within your application.
@@ -18,10 +20,17 @@ public final class KeelsonClient implements AutoCloseable {
   private final Namespace namespace;
   private final WatchStreams streams;
   private final LeaseKeepAlives keepAlives;
+  private final Duration timeout;
   private final Kv kv;
 
   KeelsonClient(Calls calls, Namespace namespace) {
-    this(calls, new WatchStreams(calls), new LeaseKeepAlives(calls), namespace, true);
+    this(
+        calls,
+        new WatchStreams(calls),
+        new LeaseKeepAlives(calls),
+        namespace,
+        calls.config().timing().call(),
+        true);
   }
 
   private KeelsonClient(
@@ -29,13 +38,15 @@ public final class KeelsonClient implements AutoCloseable {
       WatchStreams streams,
       LeaseKeepAlives keepAlives,
       Namespace namespace,
+      Duration timeout,
       boolean owner) {
+    this.timeout = timeout;
     this.calls = calls;
     this.streams = streams;
     this.keepAlives = keepAlives;
     this.owner = owner;
     this.namespace = namespace;
-    this.kv = new Kv(calls, new Requests(namespace, calls.config().timing().call()));
+    this.kv = new Kv(calls, new Requests(namespace, timeout));
   }
 
   public static ClientBuilder builder() {
@@ -56,7 +67,7 @@ public final class KeelsonClient implements AutoCloseable {
   }
 
   public Leases leases() {
-    return new Leases(calls, keepAlives, kv, namespace);
+    return new Leases(calls, keepAlives, kv, namespace, timeout);
   }
 
   public Cluster cluster() {
@@ -83,7 +94,18 @@ public final class KeelsonClient implements AutoCloseable {
    * resources with this client and is closed with it. Closing the view has no effect.
    */
   public KeelsonClient namespace(String prefix) {
-    return new KeelsonClient(calls, streams, keepAlives, namespace.within(Bytes.of(prefix)), false);
+    return new KeelsonClient(
+        calls, streams, keepAlives, namespace.within(Bytes.of(prefix)), timeout, false);
+  }
+
+  /** Returns a view, like {@link #namespace}, whose key and lease calls have another timeout. */
+  public KeelsonClient within(Duration callTimeout) {
+    return new KeelsonClient(calls, streams, keepAlives, namespace, callTimeout, false);
+  }
+
+  /** Returns the state of the connection to the cluster. */
+  public Connection connection() {
+    return calls.connection();
   }
 
   /**

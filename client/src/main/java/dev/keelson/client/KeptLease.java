@@ -92,18 +92,14 @@ public final class KeptLease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys, and waits for the response. If the revocation fails
-   * or times out, the lease expires after its TTL.
+   * Revokes the lease, which deletes its keys, and waits up to three seconds for the response. The
+   * revocation then continues in the background. If it fails, the lease expires after its TTL.
    */
   @Override
   public void close() {
     if (!ended.get()) {
       keepAlives.forget(this, End.CLOSED);
-      try {
-        boolean unused = leases.revoke(id);
-      } catch (KeelsonException e) {
-        keepAlives.logUnrevoked(id, e);
-      }
+      leases.release(id);
     }
   }
 

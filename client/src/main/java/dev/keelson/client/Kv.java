@@ -16,6 +16,9 @@ import java.util.stream.StreamSupport;
  * timeout expires. A write is applied at most once. If its outcome is unknown, the call throws
  * {@link IndefiniteException}.
  *
+ * <p>{@link #put} detaches a key from its lease, as in etcd. {@link #replace}, {@link
+ * #compareAndSet} and {@link #update} keep the lease.
+ *
  * <p>If the calling thread is interrupted, the call fails immediately with a {@link
  * DefiniteException} or an {@link IndefiniteException}, depending on what is known about its
  * outcome. The thread's interrupt status remains set.
@@ -138,7 +141,7 @@ public final class Kv {
       Txn txn =
           Txn.when(key)
               .modRevisionIs(seen.map(KeyValue::modRevision).orElse(0L))
-              .then(Put.of(key, next))
+              .then(seen.isPresent() ? Put.of(key, next).keepingLease() : Put.of(key, next))
               .orElse(now);
       TxnResult result = run(txn);
       if (result.succeeded()) {

@@ -32,7 +32,7 @@ public final class LeasedKey implements AutoCloseable {
   private Bytes value;
   private volatile KeptLease lease;
   private volatile boolean registered;
-  private boolean closed;
+  private volatile boolean closed;
 
   private LeasedKey(Leases leases, Kv kv, Calls calls, Registration first) {
     this.leases = leases;
@@ -112,6 +112,10 @@ public final class LeasedKey implements AutoCloseable {
       // The old lease is gone with its key, so a key that exists now belongs to another client.
       KeptLease next = leases.keep(ttl);
       lease = next;
+      if (closed) {
+        next.close(); // close() may have seen the old lease
+        return;
+      }
       Put put = Put.of(key, value).withLease(next.id());
       if (!kv.run(Txn.when(key).isAbsent().then(put)).succeeded()) {
         LOG.log(Level.WARNING, "not recreating leased key {0}: another client has created it", key);
@@ -143,13 +147,9 @@ public final class LeasedKey implements AutoCloseable {
   /** Deletes the key by revoking its lease. */
   @Override
   public void close() {
-    lock.lock();
-    try {
-      closed = true;
-      registered = false;
-      lease.close();
-    } finally {
-      lock.unlock();
-    }
+    // Without the lock, which is held for a whole call timeout during an outage.
+    closed = true;
+    registered = false;
+    lease.close();
   }
 }

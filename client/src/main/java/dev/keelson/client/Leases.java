@@ -25,8 +25,10 @@ public final class Leases {
   private final LeaseKeepAlives keepAlives;
   private final Kv kv;
   private final Namespace namespace;
+  private final Duration timeout;
 
-  Leases(Calls calls, LeaseKeepAlives keepAlives, Kv kv, Namespace namespace) {
+  Leases(Calls calls, LeaseKeepAlives keepAlives, Kv kv, Namespace namespace, Duration timeout) {
+    this.timeout = timeout;
     this.calls = calls;
     this.keepAlives = keepAlives;
     this.kv = kv;
@@ -47,7 +49,7 @@ public final class Leases {
               LeaseGrpc.getLeaseGrantMethod(),
               LeaseGrantRequest.newBuilder().setTTL(seconds(ttl)).setID(id).build(),
               CallKind.REPEATABLE_WRITE,
-              calls.config().timing().call(),
+              timeout,
               null,
               response -> new LeaseGrant(response.getID(), Duration.ofSeconds(response.getTTL()))));
     } catch (InvalidRequestException e) {
@@ -106,17 +108,37 @@ public final class Leases {
    */
   public boolean revoke(long id) {
     try {
-      return calls.await(
-          new Call<>(
-              LeaseGrpc.getLeaseRevokeMethod(),
-              LeaseRevokeRequest.newBuilder().setID(id).build(),
-              CallKind.REPEATABLE_WRITE,
-              calls.config().timing().call(),
-              null,
-              response -> true));
+      return calls.await(revocation(id, timeout));
     } catch (NotFoundException e) {
       return false;
     }
+  }
+
+  /**
+   * Revokes a lease that is being closed. During an outage, the call continues in the background.
+   */
+  void release(long id) {
+    var revoked =
+        calls
+            .start(revocation(id, calls.config().timing().call()))
+            .whenComplete(
+                (result, failure) -> {
+                  if (failure instanceof KeelsonException known
+                      && !(known instanceof NotFoundException)) {
+                    keepAlives.logUnrevoked(id, known);
+                  }
+                });
+    boolean unused = calls.connection().awaitRelease(revoked);
+  }
+
+  private static Call<?, ?, Boolean> revocation(long id, Duration limit) {
+    return new Call<>(
+        LeaseGrpc.getLeaseRevokeMethod(),
+        LeaseRevokeRequest.newBuilder().setID(id).build(),
+        CallKind.REPEATABLE_WRITE,
+        limit,
+        null,
+        response -> true);
   }
 
   /** Returns the state and keys of a lease, or an empty optional if the lease does not exist. */
@@ -126,7 +148,7 @@ public final class Leases {
             LeaseGrpc.getLeaseTimeToLiveMethod(),
             LeaseTimeToLiveRequest.newBuilder().setID(id).setKeys(true).build(),
             CallKind.LINEARIZABLE_READ,
-            calls.config().timing().call(),
+            timeout,
             null,
             this::state));
   }
@@ -138,7 +160,7 @@ public final class Leases {
             LeaseGrpc.getLeaseLeasesMethod(),
             LeaseLeasesRequest.getDefaultInstance(),
             CallKind.LOCAL_READ,
-            calls.config().timing().call(),
+            timeout,
             null,
             response -> response.getLeasesList().stream().map(LeaseStatus::getID).toList()));
   }

@@ -82,11 +82,11 @@ record Requests(Namespace namespace, Duration timeout) {
   }
 
   static Txn replace(KeyValue seen, Bytes value) {
-    return Txn.when(seen.key()).isStill(seen).then(Put.of(seen.key(), value));
+    return Txn.when(seen.key()).isStill(seen).then(Put.of(seen.key(), value).keepingLease());
   }
 
   static Txn compareAndSet(Bytes key, Bytes expected, Bytes value) {
-    return Txn.when(key).valueIs(expected).then(Put.of(key, value));
+    return Txn.when(key).valueIs(expected).then(Put.of(key, value).keepingLease());
   }
 
   static Txn deleteIfUnchanged(KeyValue seen) {

@@ -2,6 +2,8 @@ package dev.keelson.client;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +44,52 @@ public final class TypedKv<K, V> {
 
   public boolean compareAndSet(K key, V expected, V value) {
     return kv.compareAndSet(keys.encode(key), values.encode(expected), values.encode(value));
+  }
+
+  /** Returns the value with its revision, for {@link #replace} and for transactions. */
+  public Optional<Versioned<V>> getVersioned(K key) {
+    return kv.get(keys.encode(key)).map(this::decode);
+  }
+
+  /** Sets the value if the key has not been modified since {@code seen} was read. */
+  public boolean replace(Versioned<V> seen, V value) {
+    return kv.replace(seen.stored(), values.encode(value));
+  }
+
+  /** Deletes the key if it has not been modified since {@code seen} was read. */
+  public boolean deleteIfUnchanged(Versioned<V> seen) {
+    return kv.deleteIfUnchanged(seen.stored());
+  }
+
+  /** Atomically applies a function, like {@link Kv#update}, and returns the new value. */
+  public V update(K key, Function<Optional<V>, V> change) {
+    return values.decode(
+        kv.update(
+            keys.encode(key), before -> values.encode(change.apply(before.map(values::decode)))));
+  }
+
+  /** Returns an operation for a transaction that sets the value of a key. */
+  public Put putOperation(K key, V value) {
+    return Put.of(keys.encode(key), values.encode(value));
+  }
+
+  /** Decodes a key-value pair from a transaction or a watch. */
+  public Versioned<V> decode(KeyValue stored) {
+    return new Versioned<>(stored, values.decode(stored.value()));
+  }
+
+  /**
+   * Returns a listener for {@link Watches#listen} that passes on each changed key with its new
+   * value, or with an empty optional if it was deleted. A value that cannot be decoded ends the
+   * watch.
+   */
+  public WatchListener listener(BiConsumer<K, Optional<Versioned<V>>> consumer) {
+    return changes ->
+        changes
+            .changes()
+            .forEach(
+                change ->
+                    consumer.accept(keys.decode(change.key()), change.current().map(this::decode)));
   }
 
   /** Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}. */

@@ -45,7 +45,8 @@ final class UnaryCall<Q, R, T> {
     this.withToken = withToken;
     this.started = calls.loop().nanoTime();
     this.deadline = started + call.timeout().toNanos();
-    this.observation = calls.config().observer().callStarted(call.method().getFullMethodName());
+    var observer = call.kind() == CallKind.PROBE ? ClientObserver.NONE : calls.config().observer();
+    this.observation = observer.callStarted(call.method().getFullMethodName());
     future.onAbort(this::abort);
   }
 
@@ -134,6 +135,10 @@ final class UnaryCall<Q, R, T> {
       end();
       return;
     }
+    if (withToken && !call.kind().isRead() && calls.lateWatches().get() > 0) {
+      IoLoop.Timer unused = await(calls.pauseAfter(0), this::start);
+      return;
+    }
     int number = begin();
     Endpoint endpoint;
     try {
@@ -149,8 +154,7 @@ final class UnaryCall<Q, R, T> {
             .withStreamTracerFactory(probe);
     ClientCall<Q, R> attempt = endpoint.channel().newCall(call.method(), options);
     attempt.start(
-        new Answer(endpoint, probe, token),
-        Calls.headers(token, call.kind() == CallKind.LINEARIZABLE_READ));
+        new Answer(endpoint, probe, token), Calls.headers(token, call.kind().asksForLeader()));
     attempt.request(2);
     attempt.sendMessage(call.request());
     attempt.halfClose();
@@ -184,7 +188,11 @@ final class UnaryCall<Q, R, T> {
   /** The limit for one attempt at a read, which leaves time to ask another member. */
   private long attemptNanos(long left) {
     boolean another = call.kind().isRepeatable() && call.endpoint() == null;
-    return another ? Math.min(left, calls.config().timing().readAttempt().toNanos()) : left;
+    long limit =
+        call.kind() == CallKind.PROBE
+            ? call.timeout().toNanos() / 3
+            : calls.config().timing().readAttempt().toNanos();
+    return another ? Math.min(left, limit) : left;
   }
 
   private void abort() {
@@ -274,6 +282,7 @@ final class UnaryCall<Q, R, T> {
       fail(e, endpoint); // thrown by a user's codec
       return;
     }
+    updateConnection(Connection.State.CONNECTED);
     report(StatusCode.OK, false, endpoint);
     future.complete(value);
   }
@@ -281,12 +290,26 @@ final class UnaryCall<Q, R, T> {
   private void fail(Throwable cause, String endpoint) {
     Throwable failure = cause;
     if (mayBeDone && cause instanceof DefiniteException refusal && !dependsOnState(refusal)) {
-      failure = new IndefiniteException(refusal.code(), String.valueOf(refusal.getMessage()));
+      failure =
+          new IndefiniteException(refusal.code(), String.valueOf(refusal.getMessage()))
+              .initCause(refusal);
+    }
+    if (cause instanceof KeelsonException known && !aborted) {
+      boolean silent =
+          known.code() == StatusCode.UNAVAILABLE || known.code() == StatusCode.DEADLINE_EXCEEDED;
+      updateConnection(silent ? Connection.State.DISCONNECTED : Connection.State.CONNECTED);
     }
     StatusCode code =
         failure instanceof KeelsonException known ? known.code() : StatusCode.INTERNAL;
     report(code, failure instanceof IndefiniteException, endpoint);
     future.completeExceptionally(failure);
+  }
+
+  /** Local reads and calls to one member say nothing about the cluster. */
+  private void updateConnection(Connection.State state) {
+    if (call.kind() != CallKind.LOCAL_READ && call.endpoint() == null) {
+      calls.connection().update(state);
+    }
   }
 
   /**

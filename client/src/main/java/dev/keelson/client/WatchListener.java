@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import java.lang.System.Logger.Level;
+
 /**
  * Receives the events of a watch. Methods are called one at a time on the client's executor, and
  * may block.
@@ -25,6 +27,13 @@ public interface WatchListener {
    *   <li>An exception thrown by {@link #changed}, or by the executor when it rejected the
    *       listener. An {@link Error} is wrapped in an {@link IllegalStateException}.
    * </ul>
+   *
+   * <p>The default implementation logs the failure, unless the client was closed.
    */
-  default void failed(RuntimeException failure) {}
+  default void failed(RuntimeException failure) {
+    if (!(failure instanceof ClientClosedException)) {
+      System.getLogger(WatchListener.class.getName())
+          .log(Level.WARNING, "watch failed and delivers no more changes", failure);
+    }
+  }
 }

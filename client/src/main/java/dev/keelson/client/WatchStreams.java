@@ -19,8 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +63,18 @@ final class WatchStreams {
       return;
     }
     loop().execute(() -> begin(watch));
+  }
+
+  /** Waits for a watch's start. If that takes too long, writes wait for it instead. Thread-safe. */
+  void awaitStart(CompletableFuture<Boolean> started) {
+    if (!loop().isCurrent() && calls.lateWatches().get() == 0) {
+      long nanos = calls.config().timing().readAttempt().toNanos();
+      Boolean unused = started.copy().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join();
+    }
+    if (!started.isDone()) {
+      calls.lateWatches().incrementAndGet();
+      var unused = started.thenRun(calls.lateWatches()::decrementAndGet);
+    }
   }
 
   /** Thread-safe. */
@@ -108,6 +122,7 @@ final class WatchStreams {
       return;
     }
     if (watch.isCancelled()) {
+      watch.state(State.ENDED);
       return;
     }
     all.add(watch);
@@ -141,7 +156,9 @@ final class WatchStreams {
                               } else if (calls.isClosed()) {
                                 leave(watch, State.ENDED);
                                 watch.end(null);
-                              } else if (failure instanceof UnavailableException) {
+                              } else if (failure instanceof UnavailableException
+                                  || failure instanceof OverloadedException) {
+                                watch.interrupted();
                                 findStart(watch);
                               } else {
                                 fail(watch, (RuntimeException) failure);
@@ -303,6 +320,7 @@ final class WatchStreams {
     int resumed = 0;
     for (WatchSubscription watch : all) {
       if (watch.state() == State.ACTIVE || watch.state() == State.CREATING) {
+        watch.interrupted();
         watch.state(State.WAITING);
         resumed++;
       }

@@ -7,6 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.RejectedExecutionException;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class WatchSubscription implements Flow.Subscription {
   private static final int OVERHEAD_BYTES = 100;
+
+  /** A failover takes less, and is no outage. */
+  private static final long OUTAGE_NANOS = 2_000_000_000L;
 
   /** The watch's state at the server. Confined to the loop. */
   enum State {
@@ -38,6 +42,9 @@ final class WatchSubscription implements Flow.Subscription {
   private final Namespace namespace;
   private final Flow.Subscriber<? super Changes> subscriber;
 
+  /** Completes when the start revision is known, or the watch has ended. */
+  private final CompletableFuture<Boolean> started = new CompletableFuture<>();
+
   // Confined to the loop.
   private State state = State.WAITING;
   private long id;
@@ -54,6 +61,9 @@ final class WatchSubscription implements Flow.Subscription {
   private volatile boolean cancelled;
   private volatile boolean ended;
   private volatile boolean parked;
+  private volatile boolean interrupted;
+  private volatile long interruptedAt;
+  private volatile boolean invalid;
   private volatile @Nullable Throwable failure;
 
   WatchSubscription(
@@ -68,8 +78,17 @@ final class WatchSubscription implements Flow.Subscription {
     this.next = spec.startRevision();
   }
 
+  /** Waits for the start revision: a change that the caller makes next must be delivered. */
   void begin() {
+    boolean needsStart = !hasStart();
     streams.add(this);
+    if (needsStart) {
+      streams.awaitStart(started);
+    }
+  }
+
+  boolean isInOutage() {
+    return interrupted && streams.loop().nanoTime() - interruptedAt > OUTAGE_NANOS;
   }
 
   // ---- on the loop
@@ -81,6 +100,9 @@ final class WatchSubscription implements Flow.Subscription {
   void state(State now) {
     state = now;
     parked = now == State.PARKED;
+    if (now == State.ENDED) {
+      started.complete(true);
+    }
     if (now != State.ACTIVE) {
       fragments.clear();
     }
@@ -91,7 +113,16 @@ final class WatchSubscription implements Flow.Subscription {
     state(State.ACTIVE);
     seen = Math.max(seen, Math.min(next - 1, revision)); // it may begin in the future
     id = watchId;
+    interrupted = false;
     refusals = 0;
+  }
+
+  /** The stream has broken, or the cluster did not respond. */
+  void interrupted() {
+    if (!interrupted) {
+      interruptedAt = streams.loop().nanoTime();
+      interrupted = true;
+    }
   }
 
   long id() {
@@ -111,6 +142,7 @@ final class WatchSubscription implements Flow.Subscription {
   void startAfter(long revision) {
     seen = revision;
     next = revision + 1;
+    started.complete(true);
   }
 
   /** Counts a refused token; returns how many were refused in a row. */
@@ -119,7 +151,7 @@ final class WatchSubscription implements Flow.Subscription {
   }
 
   boolean isCancelled() {
-    return cancelled;
+    return cancelled || invalid;
   }
 
   /** A read of one key for which permission to read the range is enough. */
@@ -196,14 +228,10 @@ final class WatchSubscription implements Flow.Subscription {
   @Override
   public void request(long count) {
     if (count <= 0) {
-      streams
-          .loop()
-          .execute(
-              () ->
-                  streams.fail(
-                      this,
-                      new IllegalArgumentException(
-                          "requested number of elements must be positive: " + count)));
+      // Reactive Streams rule 3.9: the error does not wait behind buffered changes.
+      invalid = true;
+      streams.remove(this);
+      drain();
       return;
     }
     demand.accumulateAndGet(count, (a, b) -> a + b < 0 ? Long.MAX_VALUE : a + b);
@@ -237,10 +265,16 @@ final class WatchSubscription implements Flow.Subscription {
   private void deliver() {
     int seen = 1;
     do {
-      while (!cancelled && demand.get() > 0 && !waiting.isEmpty()) {
+      while (!cancelled && !invalid && demand.get() > 0 && !waiting.isEmpty()) {
         deliverNext(waiting.remove());
       }
-      if (!cancelled && ended && waiting.isEmpty()) {
+      if (!cancelled && invalid) {
+        waiting.clear();
+        failure =
+            new IllegalArgumentException(
+                "requested number of elements must be positive (rule 3.9)");
+      }
+      if (!cancelled && (invalid || (ended && waiting.isEmpty()))) {
         deliverEnd();
         return; // with drains above 0, so that nothing is delivered any more
       }

@@ -2,6 +2,11 @@ package dev.keelson.client;
 
 /** A handle to an active watch. */
 public interface Watcher extends AutoCloseable {
+  /** Returns whether the watch has been waiting for a connection for more than two seconds. */
+  default boolean isInOutage() {
+    return false;
+  }
+
   /** Cancels the watch. No listener call starts after this method returns. */
   @Override
   void close();

@@ -13,6 +13,11 @@ import org.jspecify.annotations.Nullable;
  * exactly once and in order, until the watch is cancelled, the client is closed, or history that
  * the watch needs is compacted. All watches of a client share one stream, and a watch does not
  * occupy a thread.
+ *
+ * <p>A watch without {@link WatchSpec#fromRevision} delivers every change that is made after {@link
+ * #listen} or {@code subscribe} has returned. These methods therefore wait for the current
+ * revision. During an outage, they return after {@link ClientBuilder#readAttemptTimeout}. The watch
+ * then starts when the cluster is back, before any later write of this client.
  */
 public final class Watches {
   private final WatchStreams streams;
@@ -111,6 +116,11 @@ public final class Watches {
       if (!closed) {
         reportFailure(new ClientClosedException());
       }
+    }
+
+    @Override
+    public boolean isInOutage() {
+      return subscription.get() instanceof WatchSubscription watch && watch.isInOutage();
     }
 
     @Override

@@ -13,8 +13,11 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
 /** Keys and certificates for a test, made by the JDK's keytool. */
@@ -66,6 +69,20 @@ final class Certificates {
 
   /** The context of a server with this key pair that trusts the authority. */
   SSLContext server(String alias) {
+    return withManagers(
+        alias,
+        (keys, trust) -> {
+          try {
+            var context = SSLContext.getInstance("TLS");
+            context.init(keys, trust, null);
+            return context;
+          } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+          }
+        });
+  }
+
+  <T> T withManagers(String alias, BiFunction<KeyManager[], TrustManager[], T> use) {
     try {
       var own = KeyStore.getInstance("PKCS12");
       own.load(null, PASSWORD);
@@ -78,9 +95,7 @@ final class Certificates {
       trusted.setCertificateEntry(AUTHORITY, store().getCertificate(AUTHORITY));
       var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(trusted);
-      var context = SSLContext.getInstance("TLS");
-      context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
-      return context;
+      return use.apply(keys.getKeyManagers(), trust.getTrustManagers());
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException(e);
     }

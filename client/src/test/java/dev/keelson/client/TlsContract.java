@@ -96,6 +96,15 @@ abstract class TlsContract extends Contract {
   }
 
   @Test
+  void keyAndTrustManagersAreUsedAndTheHostIsVerified() {
+    Tls tls = ours.withManagers("service", Tls::of);
+    try (var front = front("server", true)) {
+      isServed(front, tls, "managers");
+      areNotServed(front, others.withManagers("service", Tls::of), tls.serverName("other.example"));
+    }
+  }
+
+  @Test
   void materialThatCannotBeReadIsRefusedAtOnce() {
     try (var front = front("server", false)) {
       var unreadable = Tls.trusting(ours.key("service"));

@@ -32,6 +32,27 @@ abstract class WatchContract extends Contract {
   }
 
   @Test
+  void anInvalidRequestFailsAWatchThatHasBufferedChanges() {
+    long revision = client.kv().put("buffered", "1");
+    var collected = new Collected(0);
+    var witness = Collected.all();
+    for (var subscriber : List.of(collected, witness)) {
+      client
+          .watches()
+          .publisher(WatchSpec.key("buffered").fromRevision(revision))
+          .subscribe(subscriber);
+    }
+    await().atMost(ofSeconds(60)).until(() -> !witness.told().isEmpty());
+
+    collected.request(-1);
+
+    await()
+        .atMost(ofSeconds(60))
+        .until(() -> collected.failure() instanceof IllegalArgumentException);
+    assertThat(collected.told()).isEmpty();
+  }
+
+  @Test
   void putsAndDeletesAreToldInOrder() {
     long start = client.kv().put("a", "0");
     Collected collected = watch(WatchSpec.key("a").fromRevision(start + 1));

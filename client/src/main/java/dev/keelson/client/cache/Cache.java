@@ -3,6 +3,7 @@ package dev.keelson.client.cache;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Change;
 import dev.keelson.client.Changes;
+import dev.keelson.client.ClientClosedException;
 import dev.keelson.client.Codec;
 import dev.keelson.client.CompactedException;
 import dev.keelson.client.Get;
@@ -12,6 +13,7 @@ import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.UnavailableException;
+import dev.keelson.client.Versioned;
 import dev.keelson.client.WatchListener;
 import dev.keelson.client.WatchSpec;
 import dev.keelson.client.Watcher;
@@ -63,6 +65,7 @@ public final class Cache<V> implements AutoCloseable {
   private @Nullable RuntimeException failure;
   private @Nullable Watcher watcher;
   private boolean closed;
+  private volatile boolean reloadFails;
 
   /** A key with its decoded value. */
   record Entry<V>(KeyValue key, V value) {}
@@ -92,6 +95,18 @@ public final class Cache<V> implements AutoCloseable {
 
   public Optional<V> get(String key) {
     return get(Bytes.of(key));
+  }
+
+  /** Returns the cached value with its revision, so that you can replace it conditionally. */
+  public Optional<Versioned<V>> getVersioned(Bytes key) {
+    return read(
+        () ->
+            Optional.ofNullable(entries.get(key))
+                .map(entry -> new Versioned<>(entry.key(), entry.value())));
+  }
+
+  public Optional<Versioned<V>> getVersioned(String key) {
+    return getVersioned(Bytes.of(key));
   }
 
   /** Returns a copy of all entries at one revision, in key order. */
@@ -128,9 +143,14 @@ public final class Cache<V> implements AutoCloseable {
   }
 
   /**
-   * Returns whether the cache still receives updates. If it does not, its contents become stale.
+   * Returns whether the cache receives updates. It does not during an outage, after which it
+   * catches up, and after it has failed or was closed.
    */
   public boolean isFollowing() {
+    return isOpen() && read(() -> !reloadFails && (watcher == null || !watcher.isInOutage()));
+  }
+
+  private boolean isOpen() {
     return read(() -> failure == null && !closed);
   }
 
@@ -217,11 +237,13 @@ public final class Cache<V> implements AutoCloseable {
     }
     LOG.log(
         Level.INFO, "reloading cache of {0}: the watched history has been compacted", range.key());
-    while (isFollowing()) {
+    while (isOpen()) {
       try {
         follow(list());
+        reloadFails = false;
         return;
       } catch (UnavailableException | OverloadedException e) {
+        reloadFails = e instanceof UnavailableException;
         if (Thread.currentThread().isInterrupted()) {
           fail(e); // every further call would fail at once
           return;
@@ -247,6 +269,9 @@ public final class Cache<V> implements AutoCloseable {
       }
     } finally {
       lock.writeLock().unlock();
+    }
+    if (!(cause instanceof ClientClosedException)) {
+      LOG.log(Level.WARNING, "cache of " + range.key() + " failed and is no longer updated", cause);
     }
     notifyListeners(List.of(listener -> listener.failed(cause)));
   }
@@ -300,6 +325,7 @@ public final class Cache<V> implements AutoCloseable {
       value = codec.decode(kv.value());
     } catch (RuntimeException e) {
       remove(kv.key(), kv.modRevision(), news);
+      LOG.log(Level.WARNING, "failed to decode {0}: {1}", kv.key(), e.getClass().getName());
       news.add(listener -> listener.unreadable(kv, e));
       return;
     }

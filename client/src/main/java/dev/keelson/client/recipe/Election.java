@@ -10,7 +10,7 @@ import dev.keelson.client.KeyValue;
 import dev.keelson.client.cache.Cache;
 import dev.keelson.client.cache.CacheListener;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -81,20 +81,27 @@ public final class Election {
 
   /** Returns the current leader, or an empty optional if there is none. */
   public Optional<Leader> leader() {
-    Get first = Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION).limit(1);
-    return client.kv().run(first).first().map(Leader::of);
+    Get all = Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION);
+    return first(prefix, client.kv().run(all).keyValues());
+  }
+
+  private static Optional<Leader> first(Bytes prefix, Collection<KeyValue> candidates) {
+    return candidates.stream()
+        .filter(kv -> QueuedSession.belongsTo(prefix, kv))
+        .findFirst()
+        .map(Leader::of);
   }
 
   /**
    * Calls the observer with the current leader, and again whenever the leader or its proclaimed
-   * value changes. An empty optional means that there is no longer a leader. Calls are made one at
-   * a time, and changes are delivered on the client's executor.
+   * value changes. An empty optional means that there is no leader. Calls are made one at a time,
+   * and changes are delivered on the client's executor.
    *
    * @return a handle that stops the observation when it is closed
    */
   public AutoCloseable observe(Consumer<Optional<Leader>> observer) {
     return Cache.of(client, KeyRange.prefix(prefix), Codec.BYTES)
-        .listener(new Line(observer))
+        .listener(new Line(prefix, observer))
         .start();
   }
 
@@ -102,9 +109,12 @@ public final class Election {
   private static final class Line implements CacheListener<Bytes> {
     private final Consumer<Optional<Leader>> observer;
     private final TreeMap<Long, KeyValue> candidates = new TreeMap<>();
+    private final Bytes prefix;
     private Optional<Leader> delivered = Optional.empty();
+    private boolean begun;
 
-    Line(Consumer<Optional<Leader>> observer) {
+    Line(Bytes prefix, Consumer<Optional<Leader>> observer) {
+      this.prefix = prefix;
       this.observer = observer;
     }
 
@@ -128,9 +138,9 @@ public final class Election {
     /** Only now, as changes may arrive before those that precede them in the queue. */
     @Override
     public void complete(long revision) {
-      Optional<Leader> first =
-          Optional.ofNullable(candidates.firstEntry()).map(Map.Entry::getValue).map(Leader::of);
-      if (!first.equals(delivered)) {
+      Optional<Leader> first = first(prefix, candidates.values());
+      if (!begun || !first.equals(delivered)) {
+        begun = true;
         delivered = first;
         observer.accept(first);
       }

@@ -7,6 +7,8 @@ import dev.keelson.client.KeptLease;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ownership of a lock, permit or leadership. This class is thread-safe.
@@ -27,13 +29,25 @@ public final class Ownership implements AutoCloseable {
   private final KeptLease session;
   private final Bytes key;
   private final long token;
-  private volatile boolean closed;
+  private final @Nullable Runnable release;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
   Ownership(KeelsonClient client, KeptLease session, Bytes key, long token) {
+    this(client, session, key, token, null);
+  }
+
+  /** With a release that ends a session which serves only this ownership. */
+  Ownership(
+      KeelsonClient client, KeptLease session, Bytes key, long token, @Nullable Runnable release) {
+    this.release = release;
     this.client = client;
     this.session = session;
     this.key = key;
     this.token = token;
+  }
+
+  KeptLease session() {
+    return session;
   }
 
   /** Returns the fencing token, which is greater than the token of every previous owner. */
@@ -51,7 +65,7 @@ public final class Ownership implements AutoCloseable {
    * result may be outdated by the time you use it.
    */
   public boolean isHeld() {
-    return !closed && session.isAlive();
+    return !closed.get() && session.isAlive();
   }
 
   /** Returns a transaction condition that holds as long as this ownership is valid. */
@@ -75,13 +89,18 @@ public final class Ownership implements AutoCloseable {
   }
 
   /**
-   * Releases this ownership. Blocks until the release is confirmed or the session is lost, even if
-   * the thread is interrupted. Otherwise, other processes could wait for as long as the session is
-   * alive.
+   * Releases this ownership. Waits up to three seconds for the confirmation, even if the thread is
+   * interrupted. During an outage, the release continues in the background.
    */
   @Override
   public void close() {
-    closed = true;
-    QueueKeyRemoval.of(client, session, key, guard());
+    if (closed.getAndSet(true)) {
+      return;
+    }
+    if (release == null) {
+      QueueKeyRemoval.of(client, session, key, guard());
+    } else {
+      release.run();
+    }
   }
 }

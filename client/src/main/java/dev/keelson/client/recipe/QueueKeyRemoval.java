@@ -7,58 +7,83 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.Txn;
-import dev.keelson.client.TxnResult;
-import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
-/** Removes a session's key from a queue in which others may wait for it. */
+/**
+ * Removes a session's key from a queue in which others may wait for it. While the session lives no
+ * other process would remove the key, so the removal is retried until it is certain. That always
+ * ends: a cluster that does not respond does not renew the session either.
+ */
 final class QueueKeyRemoval {
-  private QueueKeyRemoval() {}
+  private static final Map<Place, CompletableFuture<Void>> PENDING = new ConcurrentHashMap<>();
+
+  private final KeelsonClient client;
+  private final Place place;
+  private final Txn removal;
+  private final CompletableFuture<Void> done = new CompletableFuture<>();
+
+  private record Place(KeptLease session, Bytes key) {}
+
+  private QueueKeyRemoval(KeelsonClient client, Place place, Txn removal) {
+    this.client = client;
+    this.place = place;
+    this.removal = removal;
+  }
 
   /**
-   * Returns when the key is removed, or will be with its session. While the session lives no other
-   * process would remove it, so this retries until it is certain. Repeating does no harm, because
-   * of the condition. It always ends: a cluster that does not answer does not renew the session
-   * either.
+   * Waits briefly for the removal, which continues in the background during an outage.
    *
-   * @param own true while the key is the one that is meant
+   * @param own true while the key is the one that is meant, which makes repeating harmless
    */
   static void of(KeelsonClient client, KeptLease session, Bytes key, Condition... own) {
-    Txn removal = Txn.when(own).then(Delete.key(key));
-    boolean interrupted = Thread.interrupted(); // otherwise no call would wait for its answer
+    var removal =
+        new QueueKeyRemoval(client, new Place(session, key), Txn.when(own).then(Delete.key(key)));
+    PENDING.put(removal.place, removal.done);
+    removal.attempt();
+    boolean unused = client.connection().awaitRelease(removal.done);
+  }
+
+  /** Waits until no earlier removal of this key is pending; false if the deadline passes first. */
+  static boolean awaitPending(KeptLease session, Bytes key, Deadline deadline)
+      throws InterruptedException {
+    var pending = PENDING.get(new Place(session, key));
     try {
-      while (!isCertain(client, session, key, removal)) {
-        Retries.pause();
-        interrupted |= Thread.interrupted();
+      if (pending != null) {
+        Void unused = pending.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
       }
-    } finally {
-      if (interrupted) {
-        Thread.currentThread().interrupt();
-      }
+      return true;
+    } catch (TimeoutException | ExecutionException e) {
+      return false;
     }
   }
 
-  private static boolean isCertain(
-      KeelsonClient client, KeptLease session, Bytes key, Txn removal) {
-    try {
-      TxnResult unused = client.kv().run(removal);
-      return true;
-    } catch (KeelsonException e) {
-      if (Retries.mayHelp(e) && session.isAlive()) {
-        return false;
-      }
-      log()
+  private void attempt() {
+    var unused = client.kv().async().run(removal).whenComplete((result, failure) -> ended(failure));
+  }
+
+  private void ended(@Nullable Throwable failure) {
+    if (failure instanceof KeelsonException known
+        && Retries.mayHelp(known)
+        && place.session.isAlive()) {
+      Retries.later(this::attempt);
+      return;
+    }
+    if (failure != null) {
+      System.getLogger(QueueKeyRemoval.class.getName())
           .log(
               Level.WARNING,
               "failed to delete {0}, which may remain until its lease expires: {1}",
-              key,
-              e.getMessage());
-      return true;
+              place.key,
+              failure.getMessage());
     }
-  }
-
-  /** Created at the first log line: looking up a logger takes longer than a call. */
-  private static Logger log() {
-    return System.getLogger(QueueKeyRemoval.class.getName());
+    PENDING.remove(place, done);
+    done.complete(null);
   }
 }

@@ -19,12 +19,15 @@ import dev.keelson.client.WatchSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * A session's place in a queue of keys under a prefix, ordered by their create revisions. Its key
  * is deleted with its session, so that others do not wait for a dead process.
  */
 final class QueuedSession {
+  private static final Pattern OWN_KEY = Pattern.compile("[^/]*(/read|/write)?");
+
   private final KeelsonClient client;
   private final KeptLease session;
   private final Bytes prefix;
@@ -68,6 +71,9 @@ final class QueuedSession {
    * @return empty if the time is over before the turn comes
    */
   Optional<Ownership> enter(Mark mark, Rule rule, Deadline deadline) throws InterruptedException {
+    if (!QueueKeyRemoval.awaitPending(session, key, deadline)) {
+      return Optional.empty();
+    }
     try {
       Optional<Ownership> place = stand(mark, deadline).map(this::owned);
       return place.isPresent() && staysUntilTurn(place.get(), rule, deadline)
@@ -160,7 +166,8 @@ final class QueuedSession {
         throw new OwnershipLostException(
             "session " + hex(session) + " was lost while waiting for ownership");
       }
-      List<KeyValue> earlier = all.stream().filter(kv -> !kv.key().equals(key)).toList();
+      List<KeyValue> earlier =
+          all.stream().filter(kv -> !kv.key().equals(key) && belongsTo(prefix, kv)).toList();
       Optional<KeyRange> blocking = rule.blockedBy(earlier);
       if (blocking.isEmpty()) {
         return true;
@@ -171,6 +178,11 @@ final class QueuedSession {
       var deletion = WatchSpec.of(blocking.get()).fromRevision(seen.revision() + 1).withoutPuts();
       NextChange.await(client, deletion, session::endedOr, deadline);
     }
+  }
+
+  /** False for the keys of a longer name: those of "orders/42" are under the prefix of "orders". */
+  static boolean belongsTo(Bytes prefix, KeyValue entry) {
+    return OWN_KEY.matcher(entry.key().from(prefix.size()).utf8()).matches();
   }
 
   static String hex(KeptLease session) {

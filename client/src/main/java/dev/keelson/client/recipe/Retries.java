@@ -6,6 +6,7 @@ import dev.keelson.client.KeelsonException;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.SpaceExceededException;
 import dev.keelson.client.UnavailableException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -32,5 +33,11 @@ final class Retries {
    */
   static void pause() {
     LockSupport.parkNanos(PAUSE_NANOS);
+  }
+
+  /** Runs a task that does not block after the same pause. */
+  static void later(Runnable retry) {
+    CompletableFuture.delayedExecutor(PAUSE_NANOS, TimeUnit.NANOSECONDS, Runnable::run)
+        .execute(retry);
   }
 }

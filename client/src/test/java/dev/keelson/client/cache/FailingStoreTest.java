@@ -127,10 +127,10 @@ class FailingStoreTest {
   @Test
   void itIsListedAgainWhenTheStoreHasTimeForIt() {
     try (var cache = Cache.of(client, KeyRange.single("a"), Codec.UTF8).start()) {
-      await().atMost(ofSeconds(60)).until(() -> watches.get() == 2 || !cache.isFollowing());
+      await().atMost(ofSeconds(60)).until(() -> watches.get() == 2 && cache.isFollowing());
 
       assertThat(cache.get("a")).contains("at 9");
-      assertThat(cache.isFollowing()).isTrue();
+
       assertThat(overloads).hasValue(1);
 
       client.close();

@@ -1,6 +1,8 @@
 package dev.keelson.client.guide;
 
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.StoreUnderTest;
@@ -52,6 +54,9 @@ class ClientGuideTest {
       assertThat(client.kv().get("schedule")).isPresent();
       examples.quotas(client);
       assertThat(said).contains("tenants/a/ has 1");
+      var selector = examples.selector(client);
+      await().atMost(ofSeconds(60)).until(() -> client.kv().get("poller").isPresent());
+      selector.close();
       examples.services(client);
       assertThat(said).contains("10.0.0.7:8080");
     }

@@ -14,11 +14,13 @@ import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.WatchSpec;
 import dev.keelson.client.cache.Cache;
+import dev.keelson.client.recipe.DistributedLock;
 import dev.keelson.client.recipe.Election;
-import dev.keelson.client.recipe.FencedMutex;
+import dev.keelson.client.recipe.LeaderSelector;
 import dev.keelson.client.recipe.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /** The code of docs/start/java-client.md, which contains each part between marks word for word. */
@@ -134,13 +136,26 @@ final class GuideExamples {
 
   void mutex(KeelsonClient client) throws InterruptedException {
     // guide: mutex
-    try (var session = client.leases().keep(Duration.ofSeconds(10));
-        var owner = new FencedMutex(client, session, "locks/report").lock()) {
+    var lock = new DistributedLock(client, "locks/report");
+    try (var owner = lock.acquire()) {
       owner.run(Txn.of(Put.of("report", "written with token " + owner.token())));
     } catch (OwnershipLostException e) {
       out.accept("someone else writes the report now");
     }
     // end
+  }
+
+  LeaderSelector selector(KeelsonClient client) {
+    // guide: selector
+    var selector =
+        LeaderSelector.of(client, "leaders/poller")
+            .start(
+                leadership -> {
+                  leadership.ownership().run(Txn.of(Put.of("poller", "host-1")));
+                  new CountDownLatch(1).await(); // leads until the thread is interrupted
+                });
+    // end
+    return selector;
   }
 
   void election(KeelsonClient client) throws Exception {

@@ -5,6 +5,7 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.KVGrpc;
@@ -152,14 +153,14 @@ class FailingStoreTest {
 
     held.close();
 
+    await().atMost(ofSeconds(60)).until(() -> line.withdrawn.get() == 1);
     assertThat(failed).isNotEmpty();
-    assertThat(line.withdrawn).hasValue(1);
   }
 
   @Test
   void whoCannotBeSureToStandInLineLeavesItInTime() throws Exception {
     assertThat(new FencedMutex(client, session, "m").tryLock(ofMillis(100))).isEmpty();
-    assertThat(line.withdrawn).hasValue(1);
+    await().atMost(ofSeconds(60)).until(() -> line.withdrawn.get() == 1);
   }
 
   @Test
@@ -169,7 +170,7 @@ class FailingStoreTest {
     assertThatThrownBy(mutex::lock).isInstanceOf(SpaceExceededException.class);
     line.entering = EtcdError.CORRUPT;
     assertThatThrownBy(mutex::lock).isInstanceOf(IndefiniteException.class);
-    assertThat(line.withdrawn).hasValue(2);
+    await().atMost(ofSeconds(60)).until(() -> line.withdrawn.get() == 2);
   }
 
   @Test

@@ -272,7 +272,8 @@ abstract class RecipeContract extends Contract {
       second.close();
       await()
           .atMost(ofSeconds(60))
-          .untilAsserted(() -> assertThat(seen).containsExactly("a", "a2", "b", "nobody"));
+          .untilAsserted(
+              () -> assertThat(seen).containsExactly("nobody", "a", "a2", "b", "nobody"));
     }
   }
 

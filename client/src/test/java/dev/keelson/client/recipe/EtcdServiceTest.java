@@ -1,0 +1,13 @@
+package dev.keelson.client.recipe;
+
+import dev.keelson.client.StoreUnderTest;
+import org.junit.jupiter.api.Tag;
+
+/** {@link ServiceContract} on Etcd. */
+@Tag("extended")
+class EtcdServiceTest extends ServiceContract {
+  @Override
+  protected StoreUnderTest open() {
+    return StoreUnderTest.etcd(1);
+  }
+}
