@@ -31,7 +31,8 @@ public final class Growth {
         .map(Growth::finding);
   }
 
-  private static Finding finding(Forecast forecast) {
+  /** The finding for a forecast. */
+  public static Finding finding(Forecast forecast) {
     long seconds = forecast.getSecondsUntilFull();
     String prefix = TextFormat.escapeBytes(forecast.getPrefix());
     String problem =

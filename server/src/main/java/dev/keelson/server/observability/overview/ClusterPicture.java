@@ -1,5 +1,6 @@
 package dev.keelson.server.observability.overview;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.console.ClusterResponse;
 import dev.keelson.api.console.Finding;
 import dev.keelson.api.console.MemberReport;
@@ -8,9 +9,11 @@ import dev.keelson.api.console.MemberState.Contact;
 import dev.keelson.api.console.MemberState.Role;
 import dev.keelson.api.console.Verdict;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.usage.Forecast;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.maintenance.diagnosis.Diagnosis;
 import dev.keelson.server.maintenance.diagnosis.Failure;
+import dev.keelson.server.maintenance.diagnosis.Growth;
 import dev.keelson.server.maintenance.diagnosis.MetricsPage;
 import dev.keelson.server.maintenance.diagnosis.Probe;
 import dev.keelson.server.replication.PeerSurvey.Status;
@@ -196,6 +199,10 @@ final class ClusterPicture {
 
   private List<Finding> findings() {
     var probes = members.stream().flatMap(heard -> probe(heard).stream()).toList();
+    var prefixes =
+        probes.stream()
+            .flatMap(probe -> probe.forecast().stream())
+            .collect(Collectors.toMap(Growth::finding, Forecast::getPrefix, (first, _) -> first));
     return Diagnosis.of(probes).stream()
         .map(
             found ->
@@ -204,6 +211,7 @@ final class ClusterPicture {
                     .setAbout(found.about())
                     .setProblem(found.problem())
                     .setAdvice(found.advice())
+                    .setPrefix(prefixes.getOrDefault(found, ByteString.EMPTY))
                     .addAllCommands(
                         COMMAND.matcher(found.advice()).results().map(one -> one.group(1)).toList())
                     .build())

@@ -3,6 +3,7 @@ package dev.keelson.server.observability.overview;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.console.ClusterResponse;
 import dev.keelson.api.console.Finding;
 import dev.keelson.api.console.MemberReport;
@@ -117,6 +118,18 @@ class ClusterPictureTest {
     assertThat(cluster.getVerdict().getState()).isEqualTo(State.WRITES_REFUSED);
     assertThat(cluster.getFindings(0).getCommandsList())
         .containsExactly("keelson alarm disarm --endpoints=http://m1:2379");
+  }
+
+  @Test
+  void growthLeadsToItsPrefix() {
+    var growing = report(1);
+    growing
+        .getForecastBuilder()
+        .setSecondsUntilFull(7_200)
+        .setPrefix(ByteString.copyFromUtf8("/events/"));
+
+    assertThat(picture(heard(growing)).getFindings(0).getPrefix().toStringUtf8())
+        .isEqualTo("/events/");
   }
 
   @Test
