@@ -1,5 +1,7 @@
 package dev.keelson.simulation;
 
+import dev.keelson.storage.mvcc.StoredLease;
+
 /**
  * LE-max, once the faults are over: a lease that no client renews is gone when its TTL has passed
  * since the last request for it, or since the current leader was elected, which starts every TTL
@@ -22,6 +24,7 @@ final class LeaseDeadline {
   private long ledSince;
   private long held;
   private long grewAt;
+  private long freshEpoch;
 
   LeaseDeadline(World world) {
     this.world = world;
@@ -31,6 +34,13 @@ final class LeaseDeadline {
     long recorded = load.leasesAreRecorded() ? RECORD_NANOS : 0;
     long pace = SLOWEST * (speeds.syncNanos() + speeds.threadNanos());
     this.allowedNanos = life + GRACE_NANOS + recorded + pace;
+  }
+
+  /** The number of leases does not show a late renewal, or a late grant while another expires. */
+  private void notice(StoredLease lease) {
+    if (lease.remainingSeconds() == 0) {
+      freshEpoch = Math.max(freshEpoch, lease.epoch());
+    }
   }
 
   /**
@@ -53,7 +63,9 @@ final class LeaseDeadline {
     held = core.leases().stats().leases();
     // The member that took the request may have been paused: time counts from when the lease
     // exists.
-    grewAt = held > before ? now : grewAt;
+    long freshBefore = freshEpoch;
+    core.store().current().forEachLease(this::notice);
+    grewAt = held > before || freshEpoch > freshBefore ? now : grewAt;
     long since =
         Math.max(Math.max(ledSince, possibleSince), Math.max(grewAt, world.leaseAskedAt()));
     if (held > 0 && now - since > allowedNanos) {

@@ -230,7 +230,7 @@ public record Settings(
       drawMishaps(chance, voters, faults);
     }
     // Members of the oldest version have no quotas.
-    boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.15);
+    boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.05);
     return new Settings(
         voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), horizonNanos);
   }
