@@ -80,6 +80,7 @@ class QuotaCommandTest {
   }
 
   @Test
+  @Tag("extended")
   void setWaitsUntilMoreKeysThanOneStepAreCounted() {
     for (int batch = 0; batch < 101; batch++) {
       var txn = TxnRequest.newBuilder();

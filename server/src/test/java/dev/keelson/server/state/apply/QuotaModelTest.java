@@ -60,6 +60,11 @@ class QuotaModelTest {
       assertThat(run.counted(run.plain.usage())).isEqualTo(run.counted(run.model.usage()));
     }
     assertThat(run.rejections).isPositive();
+    run.batching.commit();
+    try (var audit = run.batching.store.auditContent()) {
+      var _ = audit.step(Long.MAX_VALUE);
+      assertThat(audit.difference()).as("the scrub's recomputed hash").isEmpty();
+    }
   }
 
   @ParameterizedTest(name = "seed {0}")
