@@ -14,16 +14,13 @@ import java.util.Optional;
 
 /** An argument that may name the backups of members instead of a snapshot file. */
 public final class BackupArgument {
-  public static final Flag IDENTITY =
-      Flag.list(
-          "identity", "", "file with the age private key for encrypted backups; can be repeated");
 
   private BackupArgument() {}
 
   public static Identities identities(Arguments arguments) throws CtlException {
     try {
       return Identities.read(
-          arguments.list(IDENTITY.name()).stream()
+          arguments.list(BackupFlags.IDENTITY.name()).stream()
               .filter(name -> !name.isEmpty())
               .map(RawText::path)
               .toList());

@@ -89,7 +89,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     flags.addAll(OF_MEMBER);
     flags.addAll(
         List.of(REVISION, TIME, HISTORY, ALLOW_STALE_STATE, SOURCE_WAL_DIR, INCLUDE_UNCOMMITTED));
-    flags.add(BackupArgument.IDENTITY);
+    flags.add(BackupFlags.IDENTITY);
     flags.addAll(List.of(SKIP_HASH_CHECK, BUMP_REVISION, MARK_COMPACTED, MEMORY_MAP));
     return flags;
   }

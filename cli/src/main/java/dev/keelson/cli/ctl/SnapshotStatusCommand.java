@@ -39,7 +39,7 @@ final class SnapshotStatusCommand implements LocalCommand {
   public List<Flag> flags() {
     return List.of(
         Flag.duration("timeout", "10s", "ignored; the file is read without a lock"),
-        BackupArgument.IDENTITY);
+        BackupFlags.IDENTITY);
   }
 
   @Override

@@ -33,7 +33,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(BackupArgument.IDENTITY);
+    return List.of(BackupFlags.IDENTITY);
   }
 
   @Override

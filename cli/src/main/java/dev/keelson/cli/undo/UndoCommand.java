@@ -2,7 +2,7 @@ package dev.keelson.cli.undo;
 
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.cli.ctl.Arguments;
-import dev.keelson.cli.ctl.BackupArgument;
+import dev.keelson.cli.ctl.BackupFlags;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
@@ -95,7 +95,7 @@ public final class UndoCommand implements CtlCommand {
             "",
             "directory or s3://BUCKET/PREFIX for compacted revisions, instead of the members'"
                 + " --backup-dir"),
-        BackupArgument.IDENTITY,
+        BackupFlags.IDENTITY,
         Flag.number("batch-size", Batch.MAX_KEYS, "maximum number of keys in one transaction"));
   }
 

@@ -1,11 +1,10 @@
 package dev.keelson.server.backup;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.server.support.age.Recipients;
-import io.netty.buffer.ByteBufOutputStream;
-import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
@@ -32,6 +31,11 @@ final class Parts {
 
   static final int HEADER_BYTES = 6 * Integer.BYTES;
 
+  @FunctionalInterface
+  private interface Content {
+    void write(CodedOutputStream out) throws IOException;
+  }
+
   private Parts() {}
 
   static byte[] encode(PartHead head, PartContent content, Recipients recipients)
@@ -47,15 +51,19 @@ final class Parts {
     }
     var encrypted = ByteString.newOutput();
     recipients.write(encrypted, content::writeTo);
-    return encode(ENCRYPTED_FORMAT, extended.build(), encrypted.size(), encrypted::writeTo);
+    return encode(
+        ENCRYPTED_FORMAT,
+        extended.build(),
+        encrypted.size(),
+        out -> out.writeRawBytes(encrypted.toByteString()));
   }
 
-  private static byte[] encode(
-      int format, PartHead head, int contentBytes, Recipients.Content content) throws IOException {
+  private static byte[] encode(int format, PartHead head, int contentBytes, Content content)
+      throws IOException {
     int headBytes = head.getSerializedSize();
 
     byte[] part = new byte[Math.addExact(HEADER_BYTES + headBytes, contentBytes)];
-    var out = new ByteBufOutputStream(Unpooled.wrappedBuffer(part).writerIndex(HEADER_BYTES));
+    var out = CodedOutputStream.newInstance(part, HEADER_BYTES, headBytes + contentBytes);
     head.writeTo(out);
     content.write(out);
     ByteBuffer.wrap(part)
