@@ -10,6 +10,8 @@ import java.util.stream.Collectors;
 record Screen(int lines, int columns) {
   private static final Screen DEFAULT = new Screen(24, 80);
   private static final Pattern SIZE = Pattern.compile("([1-9]\\d{0,3}) ([1-9]\\d{0,3})");
+  private static final int TAIL_SHARE = 5;
+  private static final String GAP = "..";
   private static final String HOME = "\u001b[H";
   private static final String CLEAR_LINE = "\u001b[K";
   private static final String CLEAR_BELOW = "\u001b[J";
@@ -41,9 +43,15 @@ record Screen(int lines, int columns) {
         .collect(Collectors.joining("", HOME, CLEAR_BELOW));
   }
 
+  /** Keeps the end of the line, because keys differ most there. */
   private String cut(String line) {
-    return line.codePointCount(0, line.length()) < columns
-        ? line
-        : line.substring(0, line.offsetByCodePoints(0, Math.max(0, columns - 2))) + ">";
+    if (line.codePointCount(0, line.length()) < columns) {
+      return line;
+    }
+    int tail = columns / TAIL_SHARE;
+    int head = Math.max(0, columns - 1 - GAP.length() - tail);
+    return line.substring(0, line.offsetByCodePoints(0, head))
+        + GAP
+        + line.substring(line.offsetByCodePoints(line.length(), -tail));
   }
 }

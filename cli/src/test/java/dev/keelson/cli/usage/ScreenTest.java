@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 class ScreenTest {
   @Test
   void aFrameNeitherWrapsNorScrolls() {
-    String frame = new Screen(3, 6).frame(List.of("short", "too long", "no space left"));
+    String frame = new Screen(3, 10).frame(List.of("short", "/keys/long/17", "no space left"));
 
-    assertThat(frame.replaceAll("\u001b\\[[HJK]", "")).isEqualTo("short\ntoo >\n");
+    assertThat(frame.replaceAll("\u001b\\[[HJK]", "")).isEqualTo("short\n/keys..17\n");
   }
 }
