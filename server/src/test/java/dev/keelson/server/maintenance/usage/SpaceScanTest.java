@@ -126,6 +126,16 @@ class SpaceScanTest {
   }
 
   @Test
+  void aCompactionAfterTheScanShowsAtOnce() {
+    everyMinute(2, _ -> store.put("/app/key", 1));
+    assertThat(store.ask(request("/app/").build()).getTotal().getHistoryBytes()).isPositive();
+
+    store.compactAndRemove();
+
+    assertThat(store.ask(request("/app/").build()).getTotal().getHistoryBytes()).isZero();
+  }
+
+  @Test
   void cachedFiguresStateTheirAge() {
     store.put("/app/a", 1);
     store.after(MINUTE);
