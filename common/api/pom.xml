@@ -14,12 +14,16 @@
     <java.module.name>dev.keelson.api</java.module.name>
     <!-- Services that embed the client may be older than the servers. -->
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- Generated code needs a runtime at least as new as its generator, and frameworks choose the
+         runtime. Code from 3.25 runs on 3.25 and on 4.x. All other modules use protobuf.version. -->
+    <protoc.version>3.25.9</protoc.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
+      <version>${protoc.version}</version>
     </dependency>
     <dependency>
       <groupId>io.grpc</groupId>
@@ -46,7 +50,7 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <protocVersion>${protobuf.version}</protocVersion>
+              <protocVersion>${protoc.version}</protocVersion>
               <binaryMavenPlugins>
                 <binaryMavenPlugin>
                   <groupId>io.grpc</groupId>

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Builds and runs the projects in examples/outside as their users do, and runs a program that was
-# compiled against a release with this build's libraries. Checks whose tools are missing are skipped.
+# compiled against a release with this build's libraries. Also runs the client on the class paths of
+# Spring Boot and Quarkus. Checks whose tools are missing are skipped.
 #
 #   tools/system-tests/scripts/outside-projects.sh [--all] [--built | GIT_URL]
 #
@@ -30,6 +31,7 @@ repository=$work/repository
 passed=0 failed=0 skipped=0
 cluster=
 source=$root
+class_path_goal=org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath
 # These JVMs exit too soon to benefit from the optimizing compiler.
 export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1'
 
@@ -166,6 +168,14 @@ start_cluster() {
   endpoints=$(grep -o '127\.0\.0\.1:.*' "$work/endpoints")
 }
 
+try_frameworks() {
+  local libraries
+  libraries=$(cat "$work/class-path")
+  maven "$class_path_goal" -Dmdep.outputFile=class-path &&
+    "$jdk25/bin/javac" -proc:none -d classes -cp "$libraries" src/*.java &&
+    "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED -cp "classes:$libraries" com.example.Frameworks ./*/class-path
+}
+
 jdk25=$(jdk 25)
 if [ -z "$jdk25" ]; then
   echo 'outside-projects.sh: JDK 25 is required but was not found' >&2
@@ -177,7 +187,7 @@ if ! install_libraries; then
   exit 2
 fi
 printf 'installed in %s s\n' $((SECONDS - since))
-cp -R "$root/examples/outside/." "$root/tools/system-tests/released" "$work"
+cp -R "$root/examples/outside/." "$root"/tools/system-tests/{released,frameworks} "$work"
 
 # expect_gradle: like expect, but only with --all, and only if a suitable Gradle is installed.
 expect_gradle() {
@@ -203,10 +213,11 @@ expect 'test kit, Maven, Java 25' '' "$jdk25" cluster maven test
 expect_gradle 'test kit, Gradle, Java 25' '' "$jdk25" cluster with_gradle test
 
 expect 'dependencies of all libraries, Maven' '' "$jdk25" released \
-  maven org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath "-Dmdep.outputFile=$work/class-path"
+  maven "$class_path_goal" "-Dmdep.outputFile=$work/class-path"
 for release in "${releases[@]}"; do
   try_released "$release"
 done
+expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
 
 if start_cluster; then
   printf 'ok       embedded cluster, Java 25\n'

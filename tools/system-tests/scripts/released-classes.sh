@@ -33,14 +33,14 @@ mkdir -p "$classes"
 # generator NAME GROUP_PATH VERSION_PROPERTY: Maven stores these programs without execute permission.
 generator() {
   local version
-  version=$(sed -n "s,.*<$3>\(.*\)</$3>.*,\1,p" "$root/pom.xml")
+  version=$(sed -n "s,.*<$3>\(.*\)</$3>.*,\1,p" "$root/pom.xml" "$root/common/api/pom.xml")
   install "${MAVEN_REPOSITORY:-$HOME/.m2/repository}/$2/$1/$version/"*.exe "$work/$1"
 }
 
 cd "$work/api/src/main/proto"
 mapfile -t changed < <(find . -name '*.proto' ! -exec cmp -s {} "$protos/{}" \; -print)
 if [ ${#changed[@]} -gt 0 ]; then
-  generator protoc com/google/protobuf protobuf.version
+  generator protoc com/google/protobuf protoc.version
   generator protoc-gen-grpc-java io/grpc grpc-generator.version
   "$work/protoc" -I. --java_out=../java "--plugin=$work/protoc-gen-grpc-java" \
     --grpc-java_out=@generated=omit:../java "${changed[@]}"

@@ -4,8 +4,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -29,9 +27,14 @@ final class NettyTransport implements Transport {
   NettyTransport(@Nullable Tls tls) {
     context = tls == null ? null : tls.context();
     serverName = tls == null ? null : tls.serverName();
-    var threads = new DefaultThreadFactory("keelson-java-client", true);
-    group = new MultiThreadIoEventLoopGroup(1, threads, NioIoHandler.newFactory());
+    group = newGroup();
     loop = group.next();
+  }
+
+  @SuppressWarnings("deprecation") // The replacement is missing in Netty 4.1.
+  private static EventLoopGroup newGroup() {
+    var threads = new DefaultThreadFactory("keelson-java-client", true);
+    return new io.netty.channel.nio.NioEventLoopGroup(1, threads);
   }
 
   @Override

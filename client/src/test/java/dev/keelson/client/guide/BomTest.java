@@ -15,7 +15,7 @@ class BomTest {
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Pattern VERSION = Pattern.compile("<([\\w-]+\\.version)>([^<]+)</\\1>");
   private static final Pattern OURS =
-      Pattern.compile("keelson-bom(?::|</artifactId>\\s*<version>)([\\w.-]+)");
+      Pattern.compile("keelson-(?:bom|client)(?::|</artifactId>\\s*<version>)([\\w.-]+)");
 
   @Test
   void theBomHasTheVersionsThatTheBuildUses() throws IOException {
