@@ -32,7 +32,9 @@ public final class WriteQueue {
   /** The cost of the proposals without an outcome. */
   private final AtomicLong inFlight = new AtomicLong();
 
+  /** Includes a write that has left the queue but may not be in the log yet. */
   private volatile int waiting;
+
   private volatile boolean timingOut;
 
   // Guarded by this.
@@ -40,7 +42,9 @@ public final class WriteQueue {
   private final WriteWindow window = new WriteWindow();
   private @Nullable Flow lastFlow;
   private long sharedUntilNanos;
-  private boolean draining;
+
+  /** The write that the draining thread has taken last; null while no thread drains. */
+  private @Nullable Write draining;
 
   /** The cost of the proposals that were sent although the window was full. */
   private long bypassing;
@@ -82,9 +86,11 @@ public final class WriteQueue {
       sharedUntilNanos = write.sinceNanos + SHARED_NANOS;
     }
     lastFlow = flow;
+    write.flow = flow;
     if (inFlight.get() >= window.size()
         && queue.fitsShare(flow, write.cost, MAX_BYPASSING / 2)
         && !queue.hasWaiting(flow)
+        && (draining == null || !draining.flow.equals(flow))
         && bypassing + write.cost <= MAX_BYPASSING) {
       write.bypasses = true;
       bypassing += write.cost;
@@ -118,16 +124,17 @@ public final class WriteQueue {
 
   /** Returns a write with a ticket to send, one without to fail, or null at the end. */
   private synchronized @Nullable Write next(boolean isDrainer) {
-    if (draining && !isDrainer) {
+    if (draining != null && !isDrainer) {
       return null;
     }
-    draining = queue.size() > 0 && inFlight.get() < window.size();
-    if (!draining) {
+    waiting = queue.size();
+    if (queue.size() == 0 || inFlight.get() >= window.size()) {
+      draining = null;
       return null;
     }
     var ticket = queue.next();
-    waiting = queue.size();
     var write = ticket.item();
+    draining = write;
     long nowNanos = clock.nanoTime();
     if (write.isCancelled() || (timingOut && nowNanos - write.sinceNanos > TIMEOUT_NANOS)) {
       queue.finish(ticket, 0);
@@ -156,6 +163,7 @@ public final class WriteQueue {
     /** Set once a write that went through the queue is sent. */
     private @Nullable Ticket<Write> ticket;
 
+    private Flow flow = Flow.NONE;
     private int round;
     private boolean bypasses;
 

@@ -8,13 +8,17 @@ import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.testing.ManualClock;
+import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.RecordingReplica;
+import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The queue in front of a simulated log, which commits everything that it has in one batch. */
 class WriteQueueTest {
@@ -137,6 +141,60 @@ class WriteQueueTest {
 
     assertThat(outcomes).hasSize(30_000);
     assertThat(queue.waiting()).isZero();
+  }
+
+  /** With an empty window the newcomer could skip the queue, and with a full one bypass it. */
+  @ParameterizedTest
+  @ValueSource(longs = {0, WriteWindow.MIN - WriteCost.COMMAND - 1_000})
+  void aWriteDoesNotOvertakeOneThatHasJustLeftTheQueue(long otherBytes) {
+    var first = put(1);
+    var second = put(2);
+    var slow = new InterruptedReplica(first);
+    var ordered = new WriteQueue(slow, clock);
+    slow.interruption = () -> ordered.propose(second, () -> FLOOD, outcomes::add);
+    ordered.propose(put((int) otherBytes), () -> LIGHT, outcomes::add);
+    ordered.propose(put(2 << 20), () -> FLOOD, outcomes::add);
+    ordered.propose(first, () -> FLOOD, outcomes::add);
+    assertThat(ordered.waiting()).isOne();
+
+    replica.waiting.removeLast().complete(new Outcome.Failure<>(EtcdError.CANCELED));
+    replica.waiting.removeFirst().complete(APPLIED);
+
+    assertThat(replica.commands.stream().skip(2)).containsExactly(first, second);
+    assertThat(ordered.waiting()).isZero();
+  }
+
+  /** Runs what another thread could do just before a command enters the log. */
+  private final class InterruptedReplica implements Replica {
+    private final Command interrupted;
+    private Runnable interruption = () -> {};
+
+    InterruptedReplica(Command interrupted) {
+      this.interrupted = interrupted;
+    }
+
+    @Override
+    public void propose(Command command, Completion<ApplyResult> completion) {
+      if (command.equals(interrupted)) {
+        interruption.run();
+      }
+      replica.propose(command, completion);
+    }
+
+    @Override
+    public void proposeAsLeader(Command command, Completion<ApplyResult> completion) {
+      replica.proposeAsLeader(command, completion);
+    }
+
+    @Override
+    public void awaitReadIndex(Completion<Long> completion) {
+      replica.awaitReadIndex(completion);
+    }
+
+    @Override
+    public RaftStatus status() {
+      return replica.status();
+    }
   }
 
   @Test
