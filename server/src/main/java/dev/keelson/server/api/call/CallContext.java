@@ -92,7 +92,7 @@ public interface CallContext extends Flow.Source {
 
   /**
    * The same call for work that must be done even if its client has gone meanwhile. What waits with
-   * {@link #resumeAfter} is given up all the same: nothing else could end it.
+   * {@link #resumeAfter} or {@link #delay} is given up all the same: nothing else could end it.
    */
   CallContext detached();
 

@@ -32,13 +32,7 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext 
 
   @Override
   public void delay(long millis, Runnable work) {
-    call.retainRequest();
-    lane.schedule(
-        millis,
-        () -> {
-          call.run(work);
-          call.releaseRequest();
-        });
+    call.delay(millis, work);
   }
 
   @Override

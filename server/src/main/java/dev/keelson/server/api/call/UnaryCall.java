@@ -263,7 +263,13 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public void delay(long millis, Runnable work) {
-    detached().delay(millis, () -> runUnlessCancelled(work));
+    retainRequest();
+    lane.schedule(
+        millis,
+        () -> {
+          runUnlessCancelled(work);
+          releaseRequest();
+        });
   }
 
   @Override

@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
+import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
@@ -14,11 +16,14 @@ import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.quota.QuotaGrpc;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
+import dev.keelson.api.v3lockpb.LockGrpc;
+import dev.keelson.api.v3lockpb.LockRequest;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.SignedIn;
 import dev.keelson.server.TestCluster;
 import io.grpc.Channel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -67,6 +72,8 @@ class RateScenarioTest {
   void onlyPermittedPutsUseTheWriteRateOfTheirPrefix() throws Exception {
     var stranger =
         KVGrpc.newBlockingStub(SignedIn.as(cluster.client(0).channel(), "stranger").channel());
+    double delayed = limitedWrites("delayed");
+    double rejected = limitedWrites("rejected");
     var delete = DeleteRangeRequest.newBuilder().setKey(bytes("/w/a/k")).build();
     for (int i = 0; i < 5; i++) {
       assertThatThrownBy(() -> stranger.put(put("/w/a/k", 1))).hasMessageContaining("denied");
@@ -74,7 +81,7 @@ class RateScenarioTest {
       kv.txn(txn(RequestOp.newBuilder().setRequestDeleteRange(delete)));
       kv.put(put("/w/other-" + i + "/k", 1));
     }
-    assertThat(limitedWrites("delayed") + limitedWrites("rejected")).isZero();
+    assertThat(limitedWrites("delayed") + limitedWrites("rejected")).isEqualTo(delayed + rejected);
 
     var nested = txn(RequestOp.newBuilder().setRequestPut(put("/w/a/k", 1)));
     var async = KVGrpc.newFutureStub(root);
@@ -88,8 +95,33 @@ class RateScenarioTest {
     assertThat(failed)
         .isNotEmpty()
         .allMatch(write -> REJECTED.equals(write.exceptionNow().getMessage()));
-    assertThat(limitedWrites("rejected")).isEqualTo(failed.size());
+    assertThat(limitedWrites("rejected")).isEqualTo(rejected + failed.size());
     assertThat(kv.range(range("/w/a/")).getKvs(0).getVersion()).isEqualTo(200 - failed.size());
+  }
+
+  /** On a slow machine the delay may end before the call does, so the attempt is repeated. */
+  @Test
+  void aLockThatIsCancelledWhileDelayedIsNotTaken() {
+    var ttl = LeaseGrantRequest.newBuilder().setTTL(3_600).build();
+    long lease = LeaseGrpc.newBlockingStub(root).leaseGrant(ttl).getID();
+
+    assertThat(IntStream.range(0, 10).anyMatch(n -> cancelsLock("/w/lock-" + n + "/", lease)))
+        .as("a cancelled lock has left no key")
+        .isTrue();
+  }
+
+  private static boolean cancelsLock(String prefix, long lease) {
+    double delayed = limitedWrites("delayed");
+    kv.put(put(prefix + "other", 1));
+    var request = LockRequest.newBuilder().setName(bytes(prefix + "name")).setLease(lease).build();
+    var lock = LockGrpc.newFutureStub(root).lock(request);
+    await()
+        .pollInterval(Duration.ofMillis(10))
+        .until(() -> lock.isDone() || limitedWrites("delayed") > delayed);
+    boolean cancelled = lock.cancel(true);
+    // Gets the token after the lock's, and so is proposed later.
+    await().ignoreExceptions().until(() -> kv.put(put(prefix + "other", 1)) != null);
+    return cancelled && kv.range(range(prefix + "name/")).getCount() == 0;
   }
 
   @Test
