@@ -43,6 +43,12 @@ final class WatchStreams {
   private boolean closed;
   private int failures;
 
+  /**
+   * Whether a wait for a start has timed out, and no start was found since. Otherwise new watches
+   * must wait: a steady supply of late ones would block writes long after the outage.
+   */
+  private volatile boolean startsAreLate;
+
   WatchStreams(Calls calls) {
     this.calls = calls;
     this.requests = new Requests(Namespace.NONE, calls.config().timing().call());
@@ -67,9 +73,12 @@ final class WatchStreams {
 
   /** Waits for a watch's start. If that takes too long, writes wait for it instead. Thread-safe. */
   void awaitStart(CompletableFuture<Boolean> started) {
-    if (!loop().isCurrent() && calls.lateWatches().get() == 0) {
+    boolean inOutage = startsAreLate && calls.lateWatches().get() > 0;
+    if (!loop().isCurrent() && !inOutage) {
       long nanos = calls.config().timing().readAttempt().toNanos();
-      Boolean unused = started.copy().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join();
+      if (!started.copy().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS).join()) {
+        startsAreLate = true;
+      }
     }
     if (!started.isDone()) {
       calls.lateWatches().incrementAndGet();
@@ -151,6 +160,7 @@ final class WatchStreams {
                                 return;
                               }
                               if (failure == null) {
+                                startsAreLate = false;
                                 watch.startAfter(result.revision());
                                 create(watch);
                               } else if (calls.isClosed()) {

@@ -30,6 +30,8 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -87,6 +89,44 @@ class WatchStreamsTest {
         .setWatchId(1)
         .addEvents(Event.newBuilder().setKv(kv.setVersion(1)))
         .build();
+  }
+
+  @Test
+  void oneLateWatchDoesNotMakeAllLaterOnesLate() {
+    var reads = new AtomicInteger();
+    var kv =
+        new KVGrpc.KVImplBase() {
+          @Override
+          public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+            if (!request.getKey().toStringUtf8().equals("late")) {
+              reads.set(Integer.parseInt(request.getKey().toStringUtf8()));
+              var header = ResponseHeader.newBuilder().setRevision(1);
+              answer.onNext(RangeResponse.newBuilder().setHeader(header).build());
+              answer.onCompleted();
+            }
+          }
+        };
+    var silent =
+        new Watching() {
+          @Override
+          void create(int stream, StreamObserver<WatchResponse> answer) {}
+        };
+    var builder = KeelsonClient.builder().readAttemptTimeout(Duration.ofMillis(300));
+    try (var member = new ScriptedMember(kv, silent);
+        var client = builder.endpoints(member.endpoint()).build()) {
+      client.watches().listen(WatchSpec.key("late"), changes -> {});
+
+      var watches = new AtomicInteger();
+      BooleanSupplier startsBeforeReturning =
+          () -> {
+            int number = watches.incrementAndGet();
+            client.watches().listen(WatchSpec.key("" + number), changes -> {});
+            return reads.get() == number;
+          };
+      await()
+          .atMost(PATIENCE)
+          .until(() -> IntStream.range(0, 20).allMatch(i -> startsBeforeReturning.getAsBoolean()));
+    }
   }
 
   @Test

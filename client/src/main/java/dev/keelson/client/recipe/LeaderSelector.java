@@ -8,7 +8,6 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
-import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.cache.Cache;
 import dev.keelson.client.cache.CacheListener;
 import java.lang.System.Logger;
@@ -179,7 +178,8 @@ public final class LeaderSelector implements AutoCloseable {
       task.lead(leadership);
       failed.complete(false);
     } catch (Exception e) {
-      boolean lost = e instanceof OwnershipLostException || !isLeading();
+      // An OwnershipLostException may concern another lock, so it does not prove a loss.
+      boolean lost = !isLeading();
       if (!lost) {
         LOG.log(Level.WARNING, "the leader task of " + name + " failed; resigning", e);
       }

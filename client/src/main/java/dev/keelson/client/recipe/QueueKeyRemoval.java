@@ -29,12 +29,16 @@ final class QueueKeyRemoval {
   private final Txn removal;
   private final CompletableFuture<Void> done = new CompletableFuture<>();
 
+  /** Not {@code isAlive}, which a renewal that arrives just after the deadline makes true again. */
+  private final CompletableFuture<?> sessionEnded;
+
   private record Place(KeptLease session, Bytes key) {}
 
   private QueueKeyRemoval(KeelsonClient client, Place place, Txn removal) {
     this.client = client;
     this.place = place;
     this.removal = removal;
+    this.sessionEnded = place.session.endedOr(done);
   }
 
   /**
@@ -71,7 +75,7 @@ final class QueueKeyRemoval {
   private void ended(@Nullable Throwable failure) {
     if (failure instanceof KeelsonException known
         && Retries.mayHelp(known)
-        && place.session.isAlive()) {
+        && !sessionEnded.isDone()) {
       Retries.later(this::attempt);
       return;
     }

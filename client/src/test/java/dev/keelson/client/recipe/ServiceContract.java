@@ -30,6 +30,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -177,6 +178,24 @@ abstract class ServiceContract extends Contract {
       assertThat(selector.isLeading()).isTrue();
     }
     soon(() -> interrupted.get() == 2 && election.leader().isEmpty());
+  }
+
+  @Test
+  void aTaskThatLosesAnotherLockIsLoggedAsFailed() {
+    var logged = new CopyOnWriteArrayList<String>();
+    var log = Logger.getLogger(LeaderSelector.class.getName());
+    log.setFilter(record -> !logged.add(record.getMessage()));
+    var selector =
+        LeaderSelector.of(client, "loser")
+            .start(
+                leadership -> {
+                  throw new OwnershipLostException("another lock");
+                });
+    try (selector) {
+      soon(() -> logged.contains("the leader task of loser failed; resigning"));
+    } finally {
+      log.setFilter(null);
+    }
   }
 
   @Test

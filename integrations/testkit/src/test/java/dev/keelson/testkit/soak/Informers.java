@@ -91,8 +91,8 @@ final class Informers implements Load {
               () -> {
                 assertThat(informer.cache().snapshot()).isEqualTo(new TreeMap<>(stored));
                 assertThat(informer.mirror().seen).isEqualTo(new TreeMap<>(stored));
+                assertThat(informer.cache().isFollowing()).isTrue();
               });
-      assertThat(informer.cache().isFollowing()).isTrue();
       assertThat(informer.mirror().contradictions).isEmpty();
       for (String kind : List.of("put", "txn")) {
         assertThat(informer.cache().lookup("kind", kind))
