@@ -102,6 +102,6 @@ public record Guide(Path page, List<Path> examples) {
     for (String line : lines) {
       text.append(line.isBlank() ? "" : line.substring(indent)).append('\n');
     }
-    return text.toString();
+    return text.toString().stripTrailing() + "\n";
   }
 }

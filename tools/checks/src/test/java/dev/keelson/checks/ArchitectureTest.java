@@ -105,6 +105,7 @@ class ArchitectureTest {
             "server",
             "client",
             "client.cache",
+            "client.controller",
             "client.recipe",
             "bench",
             "cli",

@@ -1,0 +1,13 @@
+package dev.keelson.client.controller;
+
+import dev.keelson.client.StoreUnderTest;
+import org.junit.jupiter.api.Tag;
+
+/** {@link ControllerContract} on etcd. */
+@Tag("extended")
+class EtcdControllerTest extends ControllerContract {
+  @Override
+  protected StoreUnderTest open() {
+    return StoreUnderTest.etcd(1);
+  }
+}
