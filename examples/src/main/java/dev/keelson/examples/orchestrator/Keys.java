@@ -1,5 +1,7 @@
 package dev.keelson.examples.orchestrator;
 
+import dev.keelson.client.KeyValue;
+
 /** The key layout of the orchestrator. */
 final class Keys {
   /** {@code apps/<application>}: the desired number of replicas. */
@@ -17,4 +19,9 @@ final class Keys {
   static final String CONTROLLER = "controller";
 
   private Keys() {}
+
+  /** Returns the key without its prefix. */
+  static String name(String prefix, KeyValue stored) {
+    return stored.key().utf8().substring(prefix.length());
+  }
 }

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.controller.Controller;
 import dev.keelson.examples.Stage;
 import dev.keelson.examples.Story;
 import java.time.Duration;
@@ -22,57 +23,56 @@ public final class OrchestratorStory implements Story {
 
   @Override
   public void play(Stage stage) throws Exception {
-    Map<String, Agent> agents = new HashMap<>();
+    // Each simulated process has its own client. Closing the client crashes the process.
+    Map<String, KeelsonClient> processes = new HashMap<>();
     Map<String, Controller> controllers = new HashMap<>();
     for (String name : List.of("agent-1", "agent-2", "agent-3")) {
-      agents.put(name, new Agent(stage.client(), name, TTL));
+      var own = processes.computeIfAbsent(name, _ -> stage.client());
+      Thread.ofVirtual().name(name).start(() -> Agent.run(own, name, TTL));
     }
     for (String name : List.of("controller-1", "controller-2")) {
-      controllers.put(name, new Controller(stage.client(), name, TTL));
+      var own = processes.computeIfAbsent(name, _ -> stage.client());
+      controllers.put(name, Scheduler.start(own, name, TTL));
     }
     try (var client = stage.client()) {
-      play(stage, client, agents, controllers);
+      play(stage, client, processes, controllers);
     } finally {
-      for (var controller : controllers.values()) {
-        controller.close();
-      }
-      for (var agent : agents.values()) {
-        agent.close();
-      }
+      controllers.values().forEach(Controller::close);
+      processes.values().forEach(KeelsonClient::close);
     }
   }
 
   private static void play(
       Stage stage,
       KeelsonClient client,
-      Map<String, Agent> agents,
+      Map<String, KeelsonClient> processes,
       Map<String, Controller> controllers)
       throws Exception {
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "4"));
     stage.surely(() -> client.kv().put(Keys.APPS + "batch", "2"));
     stage.await(
-        "4 web tasks and 2 batch tasks are running", () -> runs(client, 4, 2, agents.keySet()));
+        "4 web tasks and 2 batch tasks are running", () -> runs(client, 4, 2, processes.keySet()));
 
-    requireNonNull(agents.remove("agent-2")).crash();
+    requireNonNull(processes.remove("agent-2")).close();
     stage.say("agent-2 crashed");
     stage.await(
         "the tasks of agent-2 moved to the other two agents",
-        () -> runs(client, 4, 2, agents.keySet()));
+        () -> runs(client, 4, 2, processes.keySet()));
 
     String leader = awaitLeader(stage, controllers);
-    requireNonNull(controllers.remove(leader)).crash();
+    requireNonNull(processes.remove(leader)).close();
     stage.say(leader + " was the leading controller and crashed");
     stage.killLeader();
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "6"));
     stage.await(
         "the standby controller took over and scaled web to 6 tasks",
-        () -> runs(client, 6, 2, agents.keySet()));
+        () -> runs(client, 6, 2, processes.keySet()));
 
     stage.surely(() -> client.kv().delete(Keys.APPS + "batch"));
     stage.surely(() -> client.kv().put(Keys.APPS + "web", "1"));
     stage.await(
         "web was scaled down to 1 task and batch was deleted",
-        () -> runs(client, 1, 0, agents.keySet()));
+        () -> runs(client, 1, 0, processes.keySet()));
   }
 
   private static String awaitLeader(Stage stage, Map<String, Controller> controllers)
@@ -106,7 +106,7 @@ public final class OrchestratorStory implements Story {
   private static Map<String, String> read(KeelsonClient client, String prefix) {
     var found = new TreeMap<String, String>();
     try (var all = client.kv().stream(Get.prefix(prefix))) {
-      all.forEach(kv -> found.put(kv.key().utf8().substring(prefix.length()), kv.text()));
+      all.forEach(kv -> found.put(Keys.name(prefix, kv), kv.text()));
     }
     return found;
   }

@@ -1,11 +1,13 @@
 package dev.keelson.examples.orchestrator;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * Computes the steps that lead from the actual state to the desired state, without side effects.
@@ -25,25 +27,29 @@ public final class Plan {
   }
 
   /**
-   * Returns the steps that remove unwanted tasks, and assign new tasks and the tasks of failed
-   * agents to the least loaded agents. Other tasks are not moved.
+   * Returns the steps for one application: remove its unwanted tasks, and assign its new tasks and
+   * those of failed agents to the least loaded agents. Other tasks are not moved.
    *
-   * @param wanted the desired number of replicas, by application name
    * @param agents the live agents
-   * @param tasks the agent to which each task is assigned, whether or not that agent is alive
+   * @param tasks the agent of each task of all applications, whether or not that agent is alive
    */
   public static List<Step> of(
-      Map<String, Integer> wanted, Set<String> agents, Map<String, String> tasks) {
+      String application, long replicas, Set<String> agents, Map<String, String> tasks) {
     var steps = new ArrayList<Step>();
-    Set<String> names = names(wanted);
-    tasks.keySet().stream()
-        .filter(task -> !names.contains(task))
-        .sorted()
-        .forEach(task -> steps.add(new Step.Remove(task)));
-    Map<String, Integer> load = load(names, agents, tasks);
-    for (String task : names) {
+    var wanted = new TreeSet<String>();
+    LongStream.range(0, replicas).forEach(replica -> wanted.add(application + "/" + replica));
+    var load = new TreeMap<String, Integer>();
+    agents.forEach(agent -> load.put(agent, 0));
+    for (var task : new TreeMap<>(tasks).entrySet()) {
+      if (applicationOf(task.getKey()).equals(application) && !wanted.contains(task.getKey())) {
+        steps.add(new Step.Remove(task.getKey()));
+      } else {
+        load.computeIfPresent(task.getValue(), (_, count) -> count + 1);
+      }
+    }
+    for (String task : wanted) {
       if (!load.isEmpty() && !agents.contains(tasks.getOrDefault(task, ""))) {
-        String idlest = idlest(load);
+        String idlest = Collections.min(load.entrySet(), Map.Entry.comparingByValue()).getKey();
         steps.add(new Step.Assign(task, idlest));
         load.merge(idlest, 1, Integer::sum);
       }
@@ -51,35 +57,7 @@ public final class Plan {
     return List.copyOf(steps);
   }
 
-  private static Set<String> names(Map<String, Integer> wanted) {
-    var names = new TreeSet<String>();
-    wanted.forEach(
-        (application, replicas) -> {
-          for (int replica = 0; replica < replicas; replica++) {
-            names.add(application + "/" + replica);
-          }
-        });
-    return names;
-  }
-
-  private static Map<String, Integer> load(
-      Set<String> names, Set<String> agents, Map<String, String> tasks) {
-    var load = new TreeMap<String, Integer>();
-    agents.forEach(agent -> load.put(agent, 0));
-    tasks.forEach(
-        (task, agent) -> {
-          if (names.contains(task)) {
-            load.computeIfPresent(agent, (_, count) -> count + 1);
-          }
-        });
-    return load;
-  }
-
-  private static String idlest(Map<String, Integer> load) {
-    return load.entrySet().stream()
-        .min(
-            Map.Entry.<String, Integer>comparingByValue().thenComparing(Map.Entry.comparingByKey()))
-        .map(Map.Entry::getKey)
-        .orElseThrow();
+  static String applicationOf(String task) {
+    return task.substring(0, Math.max(0, task.lastIndexOf('/')));
   }
 }
