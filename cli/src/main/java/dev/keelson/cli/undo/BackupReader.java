@@ -69,11 +69,6 @@ final class BackupReader implements AutoCloseable {
     this.location = options.location();
   }
 
-  /** The location, if backups were read. */
-  Optional<String> used() {
-    return saved == null ? Optional.empty() : Optional.of(location);
-  }
-
   /**
    * Delivers the changes after one revision and up to another.
    *
@@ -90,6 +85,15 @@ final class BackupReader implements AutoCloseable {
           after, Math.min(last, trusted), change -> consumer.accept(version(change)), () -> false);
     } catch (IOException e) {
       throw failure("its backups in " + location + " cannot be read: " + describe(e));
+    }
+  }
+
+  /** As {@link #read}, but treats backups that cannot be used as a gap. */
+  long readIfPossible(long compactRevision, long after, long last, Consumer<Version> consumer) {
+    try {
+      return read(compactRevision, after, last, consumer);
+    } catch (CtlException e) {
+      return after;
     }
   }
 

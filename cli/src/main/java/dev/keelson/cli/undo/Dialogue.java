@@ -152,7 +152,7 @@ final class Dialogue {
         .raw("written", Long.toString(outcome.written()))
         .raw("skipped", Long.toString(TextReport.skipped(plan, outcome)))
         .raw("unchanged", Long.toString(plan.unchanged() + outcome.unchanged()))
-        .text("unchecked", plan.gap().map(History.Gap::text).orElse(""))
+        .text("unchecked", plan.gap().or(outcome::gap).map(History.Gap::text).orElse(""))
         .texts("revisions", written.words())
         .text("undo_command", written.isEmpty() ? "" : request.revert(written))
         .text("resume_command", finished ? "" : request.resume(goal, plan));

@@ -38,8 +38,20 @@ final class History {
     }
   }
 
-  /** Delivers the changes after one revision and up to another, and returns the first gap. */
-  Optional<Gap> changes(Scope scope, long after, long last, Consumer<Version> consumer)
+  /** Delivers the changes after one revision and up to another, or fails at a gap. */
+  void allChanges(Scope scope, long after, long last, Consumer<Version> consumer)
+      throws CtlException {
+    var _ = changes(scope, after, last, consumer, true);
+  }
+
+  /** Delivers those of the changes that can still be read, and returns the first gap. */
+  Optional<Gap> knownChanges(Scope scope, long after, long last, Consumer<Version> consumer)
+      throws CtlException {
+    return changes(scope, after, last, consumer, false);
+  }
+
+  private Optional<Gap> changes(
+      Scope scope, long after, long last, Consumer<Version> consumer, boolean required)
       throws CtlException {
     Optional<Gap> gap = Optional.empty();
     for (Span span : scope.watched()) {
@@ -50,25 +62,22 @@ final class History {
         complete = watched.complete();
         if (complete < last) {
           // A compaction keeps the changes of its own revision.
-          long end = Math.min(watched.compactRevision() - 1, last);
-          long reached = backups.read(watched.compactRevision(), complete, end, wanted);
+          long end = Math.clamp(watched.compactRevision() - 1, complete + 1, last);
+          long reached =
+              required
+                  ? backups.read(watched.compactRevision(), complete, end, wanted)
+                  : backups.readIfPossible(watched.compactRevision(), complete, end, wanted);
           if (reached < end && gap.isEmpty()) {
             gap = Optional.of(new Gap(Math.max(reached, complete) + 1, end));
+          }
+          if (required && gap.isPresent()) {
+            throw backups.lacking(gap.get());
           }
           complete = end;
         }
       }
     }
     return gap;
-  }
-
-  /** The same, but fails at a gap. */
-  void allChanges(Scope scope, long after, long last, Consumer<Version> consumer)
-      throws CtlException {
-    Optional<Gap> gap = changes(scope, after, last, consumer);
-    if (gap.isPresent()) {
-      throw backups.lacking(gap.get());
-    }
   }
 
   private static Consumer<Version> within(Scope scope, Consumer<Version> consumer) {

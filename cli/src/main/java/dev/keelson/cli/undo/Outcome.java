@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** What has become of a plan's writes so far. */
 final class Outcome implements AutoCloseable {
@@ -10,6 +11,7 @@ final class Outcome implements AutoCloseable {
   private final KeyList skipped;
   private long unchanged;
   private boolean uncertain;
+  private Optional<History.Gap> gap = Optional.empty();
 
   Outcome(SortedSpool.Space space) {
     skipped = new KeyList(space);
@@ -29,6 +31,15 @@ final class Outcome implements AutoCloseable {
 
   void setUncertain(boolean now) {
     uncertain = now;
+  }
+
+  void setGap(History.Gap found) {
+    gap = Optional.of(new History.Gap(gap.orElse(found).first(), found.last()));
+  }
+
+  /** Revisions after the plan that could not be searched for deletes. */
+  Optional<History.Gap> gap() {
+    return gap;
   }
 
   long written(Action action) {

@@ -101,7 +101,7 @@ final class PlanWriter {
 
   private void skipOutdated(List<Step> steps) throws CtlException {
     if (steps.stream().anyMatch(step -> step.action() == Action.RESTORE)) {
-      deletes.update();
+      deletes.update().ifPresent(outcome::setGap);
     }
     var valid = new ArrayList<Step>();
     for (Step step : steps) {
@@ -180,7 +180,7 @@ final class PlanWriter {
       }
     }
     if (!refused.isEmpty()) {
-      deletes.update();
+      deletes.update().ifPresent(outcome::setGap);
     }
     for (Step step : refused) {
       Version now = store.get(step.key(), 0);

@@ -129,7 +129,7 @@ final class Planner implements AutoCloseable {
           case Goal.Revert revert -> revertsDeletes ? revert.revisions().last() : revision;
           case Goal.Rewind rewind -> rewind.keepAfter();
         };
-    return history.changes(
+    return history.knownChanges(
         scope,
         after,
         revision,

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.keelson.cli.ctl.CtlException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The keys that were deleted since the plan. A transaction cannot compare the revision of a delete,
@@ -31,18 +32,22 @@ final class RecentDeletes {
     this.checked = plan.revision();
   }
 
-  /** Reads the changes up to now. */
-  void update() throws CtlException {
+  /**
+   * Reads the changes up to now. A gap must not stop the undo, because the same compaction may have
+   * left the plan with the only copy of the earlier values.
+   */
+  Optional<History.Gap> update() throws CtlException {
     long now = store.revision(scope);
     while (own.contains(checked + 1)) {
       checked++;
     }
-    history.allChanges(scope, checked, now, this::add);
+    var gap = history.knownChanges(scope, checked, now, this::add);
     checked = now;
     if (bytes > MAX_BYTES) {
       throw new CtlException(
           CtlException.FAILED, "another client is deleting many of these keys: stop it first");
     }
+    return gap;
   }
 
   private void add(Version version) {

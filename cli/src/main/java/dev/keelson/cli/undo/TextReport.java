@@ -29,13 +29,7 @@ final class TextReport {
     if (plan.unchanged() > 0) {
       out.accept("Already in the earlier state: " + keys(plan.unchanged()) + ".");
     }
-    plan.gap()
-        .ifPresent(
-            gap ->
-                out.accept(
-                    ("Warning: the backups lack %s. A key that was deleted again in that time is"
-                            + " restored.")
-                        .formatted(gap.text())));
+    plan.gap().ifPresent(this::warn);
     if (plan.writeCount() == 0) {
       out.accept("Nothing to write.");
     } else if (plan.isAtomic(batchKeys)) {
@@ -46,6 +40,13 @@ final class TextReport {
                   + " in parts.")
               .formatted(keys(plan.writeCount())));
     }
+  }
+
+  private void warn(History.Gap gap) {
+    out.accept(
+        ("Warning: neither the cluster nor its backups have %s. A key is restored even if it was"
+                + " deleted again in that time.")
+            .formatted(gap.text()));
   }
 
   private void list(KeyList keys) {
@@ -111,6 +112,7 @@ final class TextReport {
       list(outcome.skipped());
       out.accept("");
     }
+    outcome.gap().ifPresent(this::warn);
     var parts = new ArrayList<String>();
     addCount(parts, outcome.written(Action.RESTORE), "restored");
     addCount(parts, outcome.written(Action.OVERWRITE), "overwritten");

@@ -110,7 +110,7 @@ class UndoBackupsTest {
       assertThat(undo(store, "undo " + (later - 1) + " --backups=" + old).said())
           .contains("lack revision 4.");
       assertThat(undo(store, "undo " + saved + " --backups=" + old).said())
-          .contains("Warning: the backups lack revisions 4 to 5", "1 key restored");
+          .contains("nor its backups have revisions 4 to 5", "1 key restored");
     }
   }
 

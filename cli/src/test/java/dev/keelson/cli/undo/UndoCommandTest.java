@@ -224,6 +224,26 @@ class UndoCommandTest {
   }
 
   @Test
+  void compactionWithoutBackupsDoesNotStopAnUndoInProgress() {
+    fill("/racing/", 2, "v");
+    long deleted = store.delete("/racing/");
+    UnaryOperator<PlanWriter.Sender> compacting =
+        real ->
+            request -> {
+              var response = real.send(request);
+              store.put("/other", "1");
+              store.compact(store.put("/other", "2"));
+              return response;
+            };
+
+    Run run =
+        store.undo("undo " + deleted + " --yes --batch-size=1", store.tuning(1 << 20, compacting));
+
+    assertThat(run.said()).contains("Warning: neither the cluster", "Done: 2 keys restored.");
+    assertThat(store.values("/racing/")).hasSize(2);
+  }
+
+  @Test
   void patternWithoutMatchIsAnError() {
     long revision = store.put("/typo/a", "v");
 
