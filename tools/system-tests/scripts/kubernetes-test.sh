@@ -152,13 +152,14 @@ certificates() {
 
 # --- Members
 
-# member NUMBER INITIAL_CLUSTER [FLAG...]: starts it with the flags of kubeadm's pod.
+# member NUMBER INITIAL_CLUSTER [FLAG...]: starts it with the flags of kubeadm's pod, and with backups.
 member() {
   local number=$1 cluster=$2 node=$state/m$1 port=$((base + 10 * $1))
   local pki=$node/pki/etcd
   shift 2
   etcd \
     --advertise-client-urls="$(client_url "$number")" \
+    --backup-dir="$state/backups" \
     --cert-file="$pki/server.crt" \
     --client-cert-auth=true \
     --data-dir="$node/etcd" \
@@ -380,11 +381,58 @@ fault() {
   within 30 caches_are_right
 }
 
+create_shop() {
+  {
+    kube create namespace shop &&
+      kube -n shop create deployment web --image=nginx --replicas=2 &&
+      kube -n shop create service clusterip web --tcp=80 &&
+      kube -n shop create secret generic password --from-literal=password=swordfish
+  } >"$state/tried" 2>&1 || fail "$(tail -n 1 "$state/tried")"
+}
+
+# shop KINDS: each object with its UID, and with its address or data if it has any.
+shop() {
+  kube -n shop get "$1" -o "jsonpath={range .items[*]}{.kind} {.metadata.name} {.metadata.uid} \
+{.spec.clusterIP}{.data.password}{\"\n\"}{end}"
+}
+
+shop_objects() {
+  kube get namespace shop -o 'jsonpath={.metadata.uid} {.status.phase}{"\n"}' &&
+    shop deployments,replicasets,pods,services,secrets
+}
+
+shop_has_pods() { [ "$(shop pods | wc -l)" = 2 ]; }
+
+shop_is_back() { shop_objects | diff "$state/shop" -; }
+
+revision() {
+  within 30 ctl get none -w fields
+  awk '$1 == "\"Revision\"" { print $3 }' "$state/tried"
+}
+
+# At a revision of its own, so that it can be repeated.
+compact() {
+  local written
+  written=$(ctl put compacted now -w fields | awk '$1 == "\"Revision\"" { print $3 }') &&
+    ctl compaction "$written"
+}
+
+# undo_shop REVISION: after a compaction, so that only the backups have the objects.
+undo_shop() {
+  within 30 compact
+  client "$root/keelson" undo '/registry/**/shop/' /registry/namespaces/shop --to="$1" --yes \
+    --dial-timeout=1m >"$state/undo.log" 2>&1 || fail 'keelson undo failed'
+  grep -q 'Reading the backups' "$state/undo.log" || fail 'keelson undo did not read the backups'
+  within 60 shop_is_back
+  say 'a deleted namespace came back from the backups, with the same UIDs, service address and secret'
+}
+
 use() {
-  local kind
+  local kind before
   [ "$(kube get --raw /readyz/etcd)" = ok ] || fail 'the API server reports the members as unhealthy'
   objects
   kinds
+  create_shop
   # As a list: for one named object, kubectl drops a change made between its read and its watch.
   kubectl --kubeconfig="$state/super-admin.conf" --cache-dir="$state/cache" get configmaps --watch \
     --field-selector=metadata.name=survivor \
@@ -399,9 +447,13 @@ use() {
     fault "$kind"
   done
   within 60 event_has_ended
-  kube delete namespace kinds --timeout=90s >"$state/tried" 2>&1 || fail "$(tail -n 1 "$state/tried")"
+  within 60 shop_has_pods
+  shop_objects >"$state/shop"
+  before=$(revision)
+  kube delete namespace kinds shop --timeout=90s >"$state/tried" 2>&1 || fail "$(tail -n 1 "$state/tried")"
   [[ $(ctl get /registry/ --prefix --keys-only) != */kinds* ]] || fail 'keys remain after a namespace was deleted'
   say 'an event expired with its lease, and a namespace was deleted with its content'
+  undo_shop "$before"
 }
 
 # ships NAME COUNT: creates custom resources.

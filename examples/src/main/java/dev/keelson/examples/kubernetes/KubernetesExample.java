@@ -43,7 +43,7 @@ public final class KubernetesExample {
       return FAILED;
     }
     endWithSignals(Thread.currentThread(), COMMAND);
-    show(programs.get(), System.out::println, KubernetesExample::stayUp);
+    show(programs.get(), root.resolve("keelson"), System.out::println, KubernetesExample::stayUp);
     return FAILED;
   }
 
@@ -84,7 +84,8 @@ public final class KubernetesExample {
     void play(Stage stage, ControlPlane plane) throws InterruptedException;
   }
 
-  static void show(Programs programs, Consumer<String> listener, Sequel sequel) throws Exception {
+  static void show(Programs programs, Path keelson, Consumer<String> listener, Sequel sequel)
+      throws Exception {
     try (var scratch = Scratch.create();
         var cluster =
             EmbeddedCluster.builder()
@@ -92,6 +93,7 @@ public final class KubernetesExample {
                 .tls()
                 .onDisk(scratch.directory().resolve("store"))
                 .flag("watch-progress-notify-interval", "5s")
+                .flag("backup-dir", scratch.directory().resolve("backups").toString())
                 .start();
         var plane = new ControlPlane(programs, scratch)) {
       var stage = new Stage(cluster, listener);
@@ -101,6 +103,7 @@ public final class KubernetesExample {
       plane.startControllers(List.of());
       try (var nodes = new PretendedNodes(plane.api(), List.of("node-1", "node-2", "node-3"))) {
         new KubernetesStory(plane, nodes).play(stage);
+        new UndoStory(plane, keelson).play(stage);
         sequel.play(stage, plane);
       }
     }

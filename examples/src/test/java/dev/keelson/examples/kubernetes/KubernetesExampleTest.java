@@ -22,10 +22,15 @@ class KubernetesExampleTest {
     assumeTrue(programs.isPresent(), "needs the programs of Kubernetes");
     var said = new CopyOnWriteArrayList<String>();
 
-    KubernetesExample.show(programs.get(), said::add, (_, _) -> {});
+    KubernetesExample.show(
+        programs.get(),
+        Path.of(System.getProperty("keelson.root"), "keelson"),
+        said::add,
+        (_, _) -> {});
 
     assertThat(said)
-        .contains("30 pods are ready")
+        .contains(
+            "30 pods are ready", "all objects are back, with the same UIDs and service address")
         .anyMatch(line -> line.startsWith("nothing was missed"));
   }
 }

@@ -42,7 +42,10 @@ class StartPagesTest {
   @Test
   void readmeAndLocalCluster() throws IOException {
     Page readme =
-        Page.read("README.md").skip("./dev test", "it runs the tests; source-test.sh covers it");
+        Page.read("README.md")
+            .skip("./dev test", "it runs the tests; source-test.sh covers it")
+            .skip("kubectl delete", "needs Kubernetes; kubernetes-test.sh undoes a namespace")
+            .skip("./keelson undo", "needs Kubernetes; kubernetes-test.sh undoes a namespace");
     Page cluster =
         Page.read("docs/start/cluster.md")
             .skip("./keelson example", "StoriesTest and KubernetesExampleTest run the examples");
