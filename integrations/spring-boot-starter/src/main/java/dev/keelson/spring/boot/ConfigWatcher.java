@@ -1,0 +1,170 @@
+package dev.keelson.spring.boot;
+
+import dev.keelson.client.Changes;
+import dev.keelson.client.ClientClosedException;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.client.WatchListener;
+import dev.keelson.client.WatchSpec;
+import dev.keelson.client.Watcher;
+import java.util.ArrayList;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
+import org.springframework.cloud.context.scope.refresh.RefreshScope;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Keeps imported configuration up to date. Its thread reads all imports at one revision, watches
+ * from that revision, and reads again after a change. A compaction or a restore ends the watch, and
+ * therefore also leads to a new read.
+ */
+final class ConfigWatcher implements SmartLifecycle {
+  private static final Log LOG = LogFactory.getLog(ConfigWatcher.class);
+  private static final String REFRESH_SCOPE =
+      "org.springframework.cloud.context.scope.refresh.RefreshScope";
+  private static final long RETRY_MILLIS = 1_000;
+
+  private final ObjectProvider<KeelsonClient> clients;
+  private final boolean watch;
+  private final ConfigurableApplicationContext context;
+  private final ImportedConfig config;
+  private volatile @Nullable Thread thread;
+
+  ConfigWatcher(
+      ObjectProvider<KeelsonClient> clients,
+      boolean watch,
+      ConfigurableApplicationContext context) {
+    this.clients = clients;
+    this.watch = watch;
+    this.context = context;
+    this.config = new ImportedConfig(context.getEnvironment());
+  }
+
+  @Override
+  public void start() {
+    if (config.locations().isEmpty() || (!watch && config.revision() > 0)) {
+      return;
+    }
+    if (config.revision() == 0) {
+      LOG.warn("Starting without " + config.locations() + ", which is read in the background");
+    }
+    KeelsonClient client = clients.getObject();
+    var started = new Thread(() -> follow(client), "keelson-config");
+    started.setDaemon(true);
+    thread = started;
+    started.start();
+  }
+
+  @Override
+  public void stop() {
+    Thread running = thread;
+    thread = null;
+    if (running != null) {
+      running.interrupt();
+    }
+  }
+
+  @Override
+  public boolean isRunning() {
+    return thread != null;
+  }
+
+  private boolean isCurrent() {
+    return Thread.currentThread().equals(thread);
+  }
+
+  private void follow(KeelsonClient client) {
+    boolean failing = false;
+    try {
+      while (isCurrent()) {
+        try {
+          publish(config.read(client));
+          if (!watch || !isCurrent()) {
+            return;
+          }
+          awaitChange(client);
+          failing = false;
+        } catch (ClientClosedException e) {
+          return;
+        } catch (KeelsonException | ExecutionException e) {
+          if (!failing && isCurrent()) {
+            LOG.warn("Failed to update " + config.locations() + ", retrying: " + e.getMessage());
+          }
+          failing = true;
+          TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // by stop()
+    }
+  }
+
+  private void awaitChange(KeelsonClient client) throws InterruptedException, ExecutionException {
+    var changed = new CompletableFuture<Boolean>();
+    var listener =
+        new WatchListener() {
+          @Override
+          public void changed(Changes changes) {
+            if (!changes.changes().isEmpty()) {
+              changed.complete(true);
+            }
+          }
+
+          @Override
+          public void failed(RuntimeException cause) {
+            changed.completeExceptionally(cause);
+          }
+        };
+    var watchers = new ArrayList<Watcher>();
+    try {
+      for (String prefix : config.prefixes()) {
+        var spec = WatchSpec.prefix(prefix).fromRevision(config.revision() + 1);
+        watchers.add(client.watches().listen(spec, listener));
+      }
+      changed.get();
+    } finally {
+      watchers.forEach(Watcher::close);
+    }
+  }
+
+  private void publish(Set<String> names) {
+    if (names.isEmpty() || !isCurrent()) {
+      return;
+    }
+    LOG.info("Configuration changed at revision " + config.revision() + ": " + names);
+    if (ClassUtils.isPresent(REFRESH_SCOPE, ConfigWatcher.class.getClassLoader())) {
+      attempt(() -> SpringCloud.rebind(context, names));
+      attempt(() -> SpringCloud.refreshScope(context));
+    }
+    attempt(() -> context.publishEvent(new KeelsonConfigChangedEvent(config.revision(), names)));
+  }
+
+  /** A bean that rejects a value must not keep the corrected value from arriving. */
+  private static void attempt(Runnable step) {
+    try {
+      step.run();
+    } catch (RuntimeException e) {
+      LOG.error("Failed to apply the changed configuration", e);
+    }
+  }
+
+  /** The steps of Spring Cloud's refresh, without loading every other import again. */
+  private static final class SpringCloud {
+    static void rebind(ConfigurableApplicationContext context, Set<String> names) {
+      context.publishEvent(new EnvironmentChangeEvent(context, names));
+    }
+
+    static void refreshScope(ConfigurableApplicationContext context) {
+      context.getBeanProvider(RefreshScope.class).ifAvailable(RefreshScope::refreshAll);
+    }
+  }
+}

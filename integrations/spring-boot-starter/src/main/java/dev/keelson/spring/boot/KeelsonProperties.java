@@ -1,0 +1,187 @@
+package dev.keelson.spring.boot;
+
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.convert.DurationUnit;
+
+/** The {@code keelson.*} properties. A duration without a unit is in seconds. */
+@ConfigurationProperties("keelson")
+public class KeelsonProperties {
+  /** Whether to create a client and to import configuration from the store. */
+  private boolean enabled = true;
+
+  /** Client endpoints of the members, each as host:port or as an http or https URL. */
+  private List<String> endpoints = List.of("127.0.0.1:2379");
+
+  /** Prefix that the client adds to every key, including the keys of imported configuration. */
+  private String namespace = "";
+
+  /** User name, if the cluster has authentication enabled. */
+  private @Nullable String username;
+
+  /** Password of the user. */
+  private @Nullable String password;
+
+  /** Timeout of a call, including all retries. */
+  @DurationUnit(ChronoUnit.SECONDS)
+  private Duration callTimeout = Duration.ofSeconds(15);
+
+  /** Timeout of one read attempt, after which the client tries another member. */
+  @DurationUnit(ChronoUnit.SECONDS)
+  private Duration readAttemptTimeout = Duration.ofSeconds(5);
+
+  private final Ssl ssl = new Ssl();
+  private final Config config = new Config();
+  private final Health health = new Health();
+
+  public boolean isEnabled() {
+    return enabled;
+  }
+
+  public void setEnabled(boolean enabled) {
+    this.enabled = enabled;
+  }
+
+  public List<String> getEndpoints() {
+    return endpoints;
+  }
+
+  public void setEndpoints(List<String> endpoints) {
+    this.endpoints = endpoints;
+  }
+
+  public String getNamespace() {
+    return namespace;
+  }
+
+  public void setNamespace(String namespace) {
+    this.namespace = namespace;
+  }
+
+  public @Nullable String getUsername() {
+    return username;
+  }
+
+  public void setUsername(@Nullable String username) {
+    this.username = username;
+  }
+
+  public @Nullable String getPassword() {
+    return password;
+  }
+
+  public void setPassword(@Nullable String password) {
+    this.password = password;
+  }
+
+  public Duration getCallTimeout() {
+    return callTimeout;
+  }
+
+  public void setCallTimeout(Duration callTimeout) {
+    this.callTimeout = callTimeout;
+  }
+
+  public Duration getReadAttemptTimeout() {
+    return readAttemptTimeout;
+  }
+
+  public void setReadAttemptTimeout(Duration readAttemptTimeout) {
+    this.readAttemptTimeout = readAttemptTimeout;
+  }
+
+  public Ssl getSsl() {
+    return ssl;
+  }
+
+  public Config getConfig() {
+    return config;
+  }
+
+  public Health getHealth() {
+    return health;
+  }
+
+  /** TLS settings. */
+  public static class Ssl {
+    /**
+     * Name of the SSL bundle for TLS. Without a bundle, https endpoints use the CA certificates of
+     * the JVM.
+     */
+    private @Nullable String bundle;
+
+    /** Name to verify in server certificates, instead of the host name of the endpoint. */
+    private @Nullable String serverName;
+
+    public @Nullable String getBundle() {
+      return bundle;
+    }
+
+    public void setBundle(@Nullable String bundle) {
+      this.bundle = bundle;
+    }
+
+    public @Nullable String getServerName() {
+      return serverName;
+    }
+
+    public void setServerName(@Nullable String serverName) {
+      this.serverName = serverName;
+    }
+  }
+
+  /** Settings for {@code spring.config.import=keelson:PREFIX}. */
+  public static class Config {
+    /** Whether to read imported configuration before the application context is created. */
+    private boolean preload = true;
+
+    /** How long startup waits for imported configuration. */
+    @DurationUnit(ChronoUnit.SECONDS)
+    private Duration timeout = Duration.ofSeconds(5);
+
+    /** Whether to apply changes to imported configuration while the application runs. */
+    private boolean watch = true;
+
+    public boolean isPreload() {
+      return preload;
+    }
+
+    public void setPreload(boolean preload) {
+      this.preload = preload;
+    }
+
+    public Duration getTimeout() {
+      return timeout;
+    }
+
+    public void setTimeout(Duration timeout) {
+      this.timeout = timeout;
+    }
+
+    public boolean isWatch() {
+      return watch;
+    }
+
+    public void setWatch(boolean watch) {
+      this.watch = watch;
+    }
+  }
+
+  /** Settings of the health indicator. */
+  public static class Health {
+    /** How long the health indicator waits for the cluster. */
+    @DurationUnit(ChronoUnit.SECONDS)
+    private Duration timeout = Duration.ofSeconds(2);
+
+    public Duration getTimeout() {
+      return timeout;
+    }
+
+    public void setTimeout(Duration timeout) {
+      this.timeout = timeout;
+    }
+  }
+}
