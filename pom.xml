@@ -34,8 +34,9 @@
     <module>chaos-tests</module>
     <module>tools/checks</module>
     <module>tools/system-tests</module>
-    <!-- Last: its tests make an image of what the modules before have built. -->
+    <!-- Late: its tests make an image of what the modules before have built. -->
     <module>integrations/testcontainers</module>
+    <module>integrations/spring-boot-starter</module>
   </modules>
 
   <properties>

@@ -5,7 +5,7 @@
 #
 #   tools/system-tests/scripts/outside-projects.sh [--all] [--built | GIT_URL]
 #
-#   --all     adds the first release, Gradle, and the client on Java 25
+#   --all     adds the first release, Gradle, the client on Java 25, Spring Boot 3.5 and the outage test
 #   --built   uses the jars that were built in this tree, instead of the manual's install command
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
 #
@@ -139,7 +139,8 @@ install_libraries() {
     git clone -q "$url" "$source" || return
   fi
   (cd "$source" && JAVA_HOME=$jdk25 \
-    maven install -Dquick -Dproduct -pl :keelson-bom,:keelson-testkit,:keelson-testcontainers -am)
+    maven install -Dquick -Dproduct -am \
+      -pl :keelson-bom,:keelson-testkit,:keelson-testcontainers,:keelson-spring-boot-starter)
 }
 
 run_cluster() {
@@ -174,6 +175,25 @@ try_frameworks() {
   maven "$class_path_goal" -Dmdep.outputFile=class-path &&
     "$jdk25/bin/javac" -proc:none -d classes -cp "$libraries" src/*.java &&
     "$jdk25/bin/java" --enable-native-access=ALL-UNNAMED -cp "classes:$libraries" com.example.Frameworks ./*/class-path
+}
+
+# Runs the service of the Spring Boot guide, with a namespace of its own, and calls it.
+try_spring_guide() {
+  local service port status=0 end=$((SECONDS + 600))
+  SERVER_ADDRESS=127.0.0.1 SERVER_PORT=0 KEELSON_ENDPOINTS=$endpoints KEELSON_NAMESPACE=${PWD##*/}/ \
+    MANAGEMENT_ENDPOINT_HEALTH_SHOWCOMPONENTS=always \
+    mvn -B -q -ntp "-Dmaven.repo.local=$repository" spring-boot:run >service.log 2>&1 &
+  service=$!
+  until grep -qs 'Started Shop' service.log || [ $SECONDS -ge $end ] || ! kill -0 "$service"; do
+    sleep 0.2
+  done
+  port=$(sed -n 's/.*Tomcat started on port \([0-9]*\).*/\1/p' service.log)
+  [ -n "$port" ] && curl -fsS -m 60 -X POST "127.0.0.1:$port/visits" &&
+    curl -fsS -m 60 "127.0.0.1:$port/actuator/health" | grep -F '"keelson":{"status":"UP"' || status=1
+  kill "$service"
+  wait "$service"
+  cat service.log
+  return "$status"
 }
 
 jdk25=$(jdk 25)
@@ -219,6 +239,14 @@ for release in "${releases[@]}"; do
 done
 expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
 
+expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
+if $all; then
+  cp -R "$root/examples/outside/spring-boot" "$work/spring-boot-3"
+  sed -i 's,<version>4[.0-9]*<,<version>3.5.16<,; s,-webmvc<,-web<,' "$work/spring-boot-3/pom.xml"
+  expect 'Spring Boot 3.5 guide, test' '' "$jdk25" spring-boot-3 maven test -Dnetty.version=4.2.18.Final
+  expect 'Spring Boot service through outages' '' "$jdk25" spring-service maven verify
+fi
+
 if start_cluster; then
   printf 'ok       embedded cluster, Java 25\n'
   passed=$((passed + 1))
@@ -234,6 +262,11 @@ if start_cluster; then
     expect_gradle "client, Gradle, Java $version" "$greeting" "$home" service \
       with_gradle run "--args=$endpoints"
   done
+  if $all; then
+    home=$(jdk 17)
+    expect 'Spring Boot 4 guide, service' 'Hello, visitor 1' "$jdk25" spring-boot try_spring_guide
+    expect 'Spring Boot 3.5 guide, service' 'Hello, visitor 1' "${home:-$jdk25}" spring-boot-3 try_spring_guide
+  fi
 else
   printf 'FAILED   embedded cluster, Java 25\n'
   failed=$((failed + 1))

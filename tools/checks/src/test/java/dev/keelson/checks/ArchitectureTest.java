@@ -112,6 +112,7 @@ class ArchitectureTest {
             "conformance",
             "embedded",
             "testkit",
+            "spring.boot",
             "examples",
             "server.state.apply",
             "server.state.auth",
@@ -286,6 +287,7 @@ class ArchitectureTest {
             "etcd"),
         knowsOnly("embedded", "embedded", "server", "api", "raft", "machine", "storage", "tls"),
         knowsOnly("testkit", "testkit", "embedded", "client"),
+        knowsOnly("spring.boot", "spring.boot", "client", "api", "embedded", "testcontainers"),
         knowsOnly("examples", "examples", "embedded", "client", "machine", "tls"),
         noClasses()
             .that(resideInAPackage(BASE + "client"))
