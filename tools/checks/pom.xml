@@ -45,6 +45,18 @@
         </dependency>
         <dependency>
           <groupId>dev.keelson</groupId>
+          <artifactId>keelson-spring-boot-starter</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>dev.keelson</groupId>
           <artifactId>keelson-testkit</artifactId>
           <scope>test</scope>
         </dependency>
