@@ -33,6 +33,9 @@ final class UnaryCall<Q, R, T> {
   /** The failure that led to the present attempt. */
   private volatile @Nullable KeelsonException last;
 
+  /** The response of a member without a leader to a read. */
+  private volatile @Nullable KeelsonException noLeader;
+
   /** Whether an earlier attempt may have taken effect. */
   private volatile boolean mayBeDone;
 
@@ -216,7 +219,7 @@ final class UnaryCall<Q, R, T> {
       calls.leader().doubt();
     }
     boolean sent = answer.probe.sent;
-    KeelsonException failure = Failures.of(status, call.kind(), sent);
+    KeelsonException failure = failureOf(status, sent);
     mayBeDone |= failure instanceof IndefiniteException;
     if (withToken && refusedToken(status, answer.token)) {
       start();
@@ -228,6 +231,21 @@ final class UnaryCall<Q, R, T> {
     } else {
       fail(failure, answer.endpoint.name());
     }
+  }
+
+  /**
+   * Without quorum, the missing leader explains a failed read better than a member that is down.
+   */
+  private KeelsonException failureOf(Status status, boolean sent) {
+    KeelsonException earlier = noLeader;
+    if (earlier != null && !sent && !aborted) {
+      return earlier;
+    }
+    KeelsonException failure = Failures.of(status, call.kind(), sent);
+    if (call.kind().isRead() && Failures.is(status, EtcdError.NO_LEADER)) {
+      noLeader = failure;
+    }
+    return failure;
   }
 
   private boolean refusedToken(Status status, String token) {

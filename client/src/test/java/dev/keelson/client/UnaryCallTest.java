@@ -15,16 +15,21 @@ import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.LeaseRevokeResponse;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.machine.net.ReservedPort;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -54,6 +59,38 @@ class UnaryCallTest {
       for (var put : puts) {
         assertThatThrownBy(put::get).hasCauseInstanceOf(ClientClosedException.class);
       }
+    }
+  }
+
+  @Test
+  @Tag("extended")
+  void aReadReportsTheMissingLeaderInsteadOfAMemberThatIsDown() {
+    var attempts = new ConcurrentHashMap<String, Integer>();
+    var leaderless =
+        new KVGrpc.KVImplBase() {
+          @Override
+          public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+            attempts.merge(request.getKey().toStringUtf8(), 1, Integer::sum);
+            answer.onError(ScriptedMember.failure(EtcdError.NO_LEADER));
+          }
+        };
+    try (var survivor = new ScriptedMember(leaderless);
+        var down = ReservedPort.any()) {
+      // The endpoint of the last attempt is random, so one read would prove little.
+      int checked = 0;
+      for (int read = 0; read < 60 && checked < 10; read++) {
+        String key = "key" + read;
+        var builder = KeelsonClient.builder().endpoints(survivor.endpoint(), down.endpoint());
+        try (var client = builder.callTimeout(ofMillis(900)).build()) {
+          var failure = assertThatThrownBy(() -> client.kv().get(key));
+          // Only a second attempt proves that the client has received the first response.
+          if (attempts.getOrDefault(key, 0) > 1) {
+            failure.hasMessageNotContaining("Connection refused");
+            checked++;
+          }
+        }
+      }
+      assertThat(checked).isPositive();
     }
   }
 
