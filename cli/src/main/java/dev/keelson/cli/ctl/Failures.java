@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
+import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonException;
 import io.grpc.Status;
@@ -44,6 +45,19 @@ public final class Failures {
     return program == Program.ETCDCTL
         ? likeEtcdctl(StatusCode.valueOf(end.getCode().name()), said)
         : said;
+  }
+
+  /**
+   * Explains the denial of a command that only root may run.
+   *
+   * @throws AccessDeniedException if the failure has another cause, such as a wrong password
+   */
+  public static CtlException needsRoot(AccessDeniedException failure) {
+    if (failure.code() != StatusCode.PERMISSION_DENIED) {
+      throw failure;
+    }
+    return new CtlException(
+        CtlException.FAILED, failure.getMessage() + ": this command requires the role root");
   }
 
   /** Suggests {@code keelson up} only to a user who has not named a cluster. */

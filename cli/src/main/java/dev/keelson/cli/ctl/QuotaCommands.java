@@ -2,16 +2,21 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.api.keys.QuotaPatterns;
 import dev.keelson.api.quota.QuotaDeleteRequest;
+import dev.keelson.api.quota.QuotaDeleteResponse;
 import dev.keelson.api.quota.QuotaGrpc;
 import dev.keelson.api.quota.QuotaListRequest;
 import dev.keelson.api.quota.QuotaListResponse;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.api.quota.QuotaStatus;
+import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.HeaderAnswer;
 import dev.keelson.cli.ctl.print.QuotaAnswer;
+import dev.keelson.client.AccessDeniedException;
+import dev.keelson.client.NotFoundException;
 import dev.keelson.client.UnsupportedException;
+import dev.keelson.server.config.FlagSuggestion;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -68,15 +73,24 @@ final class QuotaCommands {
 
   private static int set(Arguments arguments, Session session) throws CtlException {
     var rule = ruleOf(arguments);
+    var before = withPattern(rule.getPattern(), fetch(session, 1));
     var request = QuotaSetRequest.newBuilder().setRule(rule).build();
     var _ = await(session, session.client().raw().change(QuotaGrpc.getSetMethod(), request));
     var counted = awaitCount(session);
-    var own =
-        counted.getQuotasList().stream()
-            .filter(status -> status.getRule().getPattern().equals(rule.getPattern()))
-            .toList();
+    var own = withPattern(rule.getPattern(), counted);
     session.printer().answer(new QuotaAnswer(counted.getHeader(), own, "Quota set"));
+    session.out().flush();
+    Stream.concat(
+            before.stream().flatMap(old -> QuotaNotes.removedLimits(old.getRule(), rule).stream()),
+            own.stream().flatMap(status -> QuotaNotes.missingSlashes(status).stream()))
+        .forEach(note -> session.terminal().say("Note: " + note));
     return 0;
+  }
+
+  private static List<QuotaStatus> withPattern(String pattern, QuotaListResponse quotas) {
+    return quotas.getQuotasList().stream()
+        .filter(status -> status.getRule().getPattern().equals(pattern))
+        .toList();
   }
 
   private static QuotaRule ruleOf(Arguments arguments) throws CtlException {
@@ -133,8 +147,20 @@ final class QuotaCommands {
   private static int delete(Arguments arguments, Session session) throws CtlException {
     String pattern = pattern("delete", arguments);
     var request = QuotaDeleteRequest.newBuilder().setPattern(pattern).build();
-    var response =
-        await(session, session.client().raw().change(QuotaGrpc.getDeleteMethod(), request));
+    QuotaDeleteResponse response;
+    try {
+      response =
+          await(session, session.client().raw().change(QuotaGrpc.getDeleteMethod(), request));
+    } catch (NotFoundException e) {
+      var patterns =
+          fetch(session, 1).getQuotasList().stream()
+              .map(one -> one.getRule().getPattern())
+              .toList();
+      String nearest = FlagSuggestion.nearest(pattern, patterns).orElseThrow(() -> e);
+      throw new CtlException(
+          CtlException.FAILED,
+          e.getMessage() + "; the most similar pattern is '" + Escaped.line(nearest) + "'");
+    }
     if (response.getCounting()) {
       var _ = awaitCount(session);
     }
@@ -169,6 +195,8 @@ final class QuotaCommands {
   private static <R> R await(Session session, CompletableFuture<R> call) throws CtlException {
     try {
       return session.await(call);
+    } catch (AccessDeniedException e) {
+      throw Failures.needsRoot(e);
     } catch (UnsupportedException e) {
       throw new CtlException(
           CtlException.FAILED,

@@ -15,6 +15,14 @@ import java.util.function.Predicate;
  * @param rest the line without the command's name
  */
 record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<String> rest) {
+  /**
+   * Verbs with the same meaning. By spelling, {@code rm} is nearer to {@code set} or {@code add}.
+   */
+  private static final List<List<String>> SYNONYMS =
+      List.of(
+          List.of("delete", "remove", "revoke", "rm", "del", "unset"),
+          List.of("list", "ls", "get", "show"));
+
   static Selection of(Invocation call) throws CtlException {
     var rest = new ArrayList<>(call.words());
     List<String> words = call.commands().words();
@@ -105,7 +113,16 @@ record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<Stri
 
   private static CtlException unknown(
       String typed, String full, Collection<String> known, Invocation call) {
-    String nearest = FlagSuggestion.nearest(full, known).orElseThrow();
+    String group = full.substring(0, full.length() - typed.length());
+    String nearest =
+        SYNONYMS.stream()
+            .filter(verbs -> !group.isEmpty() && verbs.contains(typed))
+            .flatMap(List::stream)
+            .map(verb -> group + verb)
+            .filter(known::contains)
+            .findFirst()
+            .or(() -> FlagSuggestion.nearest(full, known))
+            .orElseThrow();
     String what =
         call.isEtcds()
             ? "unknown command \"" + typed + "\" for \"" + call.program().text() + "\""

@@ -17,6 +17,7 @@ import dev.keelson.server.maintenance.usage.Breakdown;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** {@code du}: the keys and bytes under each child of a prefix, in a cluster or a snapshot file. */
 public final class DuCommand implements CtlCommand {
@@ -78,8 +79,25 @@ public final class DuCommand implements CtlCommand {
       session.out().line(report.json());
     } else {
       report.lines().forEach(session.out()::line);
+      if (DuReport.bytes(usage.getTotal()) == 0) {
+        session.out().flush();
+        likelyMistake(word).ifPresent(note -> session.terminal().say("Note: " + note));
+      }
     }
     return 0;
+  }
+
+  /** Why a prefix may have no keys. */
+  private static Optional<String> likelyMistake(String prefix) {
+    if (prefix.contains("*")) {
+      return Optional.of("* is not a wildcard in du. Use the prefix before it.");
+    }
+    if (prefix.contains("\\")) {
+      return Optional.of("du does not decode escapes. In Bash, write the prefix as $'/a\\xff/'.");
+    }
+    return prefix.isEmpty() || prefix.startsWith("/")
+        ? Optional.empty()
+        : Optional.of("the prefix does not start with a slash. Add one if your keys do.");
   }
 
   private static UsageRequest request(Arguments arguments) throws CtlException {

@@ -5,11 +5,13 @@ import dev.keelson.api.usage.ClientsRequest;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Failures;
 import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.history.InspectClient;
+import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.server.maintenance.usage.LoadReport;
 import java.time.Duration;
@@ -107,8 +109,12 @@ public final class TopCommand implements CtlCommand {
   }
 
   private static TopReport ask(Session session, ClientsRequest request) throws CtlException {
-    return new TopReport(
-        new InspectClient(session, false).call(InspectGrpc.getClientsMethod(), request));
+    try {
+      return new TopReport(
+          new InspectClient(session, false).call(InspectGrpc.getClientsMethod(), request));
+    } catch (AccessDeniedException e) {
+      throw Failures.needsRoot(e);
+    }
   }
 
   /** Runs until it is interrupted. An outage is the time when it is needed most. */

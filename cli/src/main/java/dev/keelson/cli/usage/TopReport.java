@@ -95,7 +95,7 @@ record TopReport(ClientsResponse load) {
     var rows = new ArrayList<List<String>>();
     rows.add(List.of("AGO", "TOOK", "STATUS", "MEMBER", "CLIENT", "SLOW CALL"));
     for (var call : calls) {
-      String method = call.getMethod().substring(call.getMethod().indexOf('/') + 1);
+      String method = shortName(call.getMethod());
       rows.add(
           List.of(
               Reports.period(Duration.ofMillis(call.getAgeMillis()).toSeconds()),
@@ -107,6 +107,13 @@ record TopReport(ClientsResponse load) {
     }
     lines.add("");
     lines.addAll(Reports.table(rows));
+  }
+
+  /** The methods of extensions, such as {@code Set}, are unclear without their service. */
+  private static String shortName(String method) {
+    return method.startsWith("keelson.")
+        ? method.substring(method.lastIndexOf('.') + 1).replace('/', '.')
+        : method.substring(method.indexOf('/') + 1);
   }
 
   private static String rate(double value) {

@@ -37,6 +37,9 @@ class CtlTest {
           """
           get a --prefx | 1 | unknown flag: --prefx; did you mean --prefix?
           lease grand 5 | 1 | unknown command 'lease grand'; did you mean 'lease grant'?
+          quota rm /a/ | 1 | unknown command 'quota rm'; did you mean 'quota delete'?
+          quota get | 1 | unknown command 'quota get'; did you mean 'quota list'?
+          member rm 1 | 1 | unknown command 'member rm'; did you mean 'member remove'?
           --hex gett a | 1 | unknown command 'gett'; did you mean 'get'?
           get a --endpoints=here | 128 | --endpoints: 'here' is not host:port
           get a --endpoints=h:70000 | 128 | --endpoints: 'h:70000' is not host:port

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.NotFoundException;
@@ -80,6 +81,46 @@ class QuotaCommandTest {
   }
 
   @Test
+  void jsonHasTheExactPrefix() {
+    client.kv().put("/j/a\\\n\u009b/1", "v");
+    var binary = PutRequest.newBuilder().setKey(ByteString.fromHex("2f6a2fff2f31")).build();
+    var _ = client.raw().change(KVGrpc.getPutMethod(), binary).join();
+
+    assertThat(run("quota set /j/*/ --keys=5 -w json"))
+        .contains("\"prefix\":\"/j/a\\\\\\n\\u009b/\"", "\"prefix_base64\":\"L2ov/y8=\"");
+  }
+
+  @Test
+  void setPointsOutAMissingSlash() {
+    run("put /s/ab/1 x");
+
+    assertThat(run("quota set /s/a --keys=5")).contains("also covers", "/s/a2/");
+    assertThat(run("quota set s/ --keys=5")).contains("does not start with a slash");
+    assertThat(run("quota set /s/new/ --keys=5")).doesNotContain("Note");
+  }
+
+  @Test
+  void setNamesTheLimitsThatItRemoves() {
+    run("quota set /r/ --keys=5 --bytes=1MB --read-rate=1MB");
+
+    assertThat(run("quota set /r/ --keys=6 --write-rate=5"))
+        .contains("no longer has --bytes=1000000 --read-rate=1000000.");
+    assertThat(run("quota set /r/ --keys=7 --write-rate=6")).doesNotContain("Note");
+  }
+
+  @Test
+  void deleteOfAnUnknownPatternNamesTheNearest() {
+    assertThat(attempt("quota delete /d").said()).endsWith("no quota has the pattern \"/d\"\n");
+    run("quota set /d/ --keys=5");
+    run("quota set /other/ --keys=5");
+
+    var run = attempt("quota delete /d");
+
+    assertThat(run.exitCode()).isEqualTo(CtlException.FAILED);
+    assertThat(run.said()).contains("the most similar pattern is '/d/'");
+  }
+
+  @Test
   @Tag("extended")
   void setWaitsUntilMoreKeysThanOneStepAreCounted() {
     for (int batch = 0; batch < 101; batch++) {
@@ -145,7 +186,8 @@ class QuotaCommandTest {
     try {
       for (String line :
           List.of("quota set /auth/ --keys=2", "quota list", "quota delete /auth/")) {
-        assertThat(attempt(line + " --user=alice:secret").said()).contains("permission denied");
+        assertThat(attempt(line + " --user=alice:secret").said())
+            .contains("permission denied", "role root");
         run(line + " --user=root:secret");
       }
     } finally {

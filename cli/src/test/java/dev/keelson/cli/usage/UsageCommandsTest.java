@@ -83,7 +83,12 @@ class UsageCommandsTest {
         .containsPattern("(?m)^ +4 .* total of /a/$")
         .contains("(1 more; list them with --all)")
         .containsPattern("MOST REWRITTEN KEYS\n.* 2  /a/x/1\n");
-    assertThat(succeed(2, "du", "/none/")).startsWith("No keys under /none/");
+    assertThat(succeed(2, "du", "/none/"))
+        .startsWith("No keys under /none/")
+        .doesNotContain("Note");
+    assertThat(succeed(2, "du", "/a/*/")).contains("* is not a wildcard");
+    assertThat(succeed(2, "du", "/evil\\x1b")).contains("$'");
+    assertThat(succeed(2, "du", "a/x/")).contains("does not start with a slash");
   }
 
   @Test
@@ -145,7 +150,7 @@ class UsageCommandsTest {
     assertThat(succeed(0, "du", "/a/x/", anna)).doesNotContain("Only the keys");
     assertThat(run(0, "du", "/a/y/", anna).said()).contains("permission denied");
     assertThat(run(0, "du").exitCode()).isNotZero();
-    assertThat(run(0, "top", anna).said()).contains("permission denied");
+    assertThat(run(0, "top", anna).said()).contains("permission denied", "role root");
     assertThat(succeed(0, "top", "--user=root:secret", "--window=1m", "-w", "json"))
         .containsPattern(
             "\"name\":\"anna\",\"address\":\"127.0.0.1\"[^}]*\"refusals_per_second\":(?!0.000)");

@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.quota.PrefixUsage;
 import dev.keelson.api.quota.QuotaStatus;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 
@@ -100,8 +101,10 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
 
   @Override
   public void json(StringBuilder out) {
+    var text = new StringBuilder();
     JsonObject.write(
-        out, json -> json.header(header).allObjects("quotas", quotas, QuotaAnswer::json));
+        text, json -> json.header(header).allObjects("quotas", quotas, QuotaAnswer::json));
+    out.append(Escaped.json(text.toString()));
   }
 
   private static void json(JsonObject json, QuotaStatus quota) {
@@ -114,12 +117,15 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
         .raw("warn_only", Boolean.toString(rule.getWarnOnly()))
         .raw("counting", Boolean.toString(quota.getCounting()))
         .raw("prefix_count", Integer.toString(quota.getPrefixCount()))
-        .allObjects(
-            "prefixes",
-            quota.getPrefixesList(),
-            (one, usage) ->
-                one.raw("prefix", JsonObject.quoted(Escaped.line(usage.getPrefix())))
-                    .number("keys", usage.getKeys())
-                    .number("bytes", usage.getBytes()));
+        .allObjects("prefixes", quota.getPrefixesList(), QuotaAnswer::prefixJson);
+  }
+
+  private static void prefixJson(JsonObject json, PrefixUsage usage) {
+    var prefix = usage.getPrefix();
+    json.raw("prefix", JsonObject.quoted(prefix.toStringUtf8()));
+    if (!prefix.isValidUtf8()) {
+      json.text("prefix_base64", Base64.getEncoder().encodeToString(prefix.toByteArray()));
+    }
+    json.number("keys", usage.getKeys()).number("bytes", usage.getBytes());
   }
 }
