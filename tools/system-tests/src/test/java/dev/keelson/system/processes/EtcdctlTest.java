@@ -162,7 +162,7 @@ class EtcdctlTest extends EtcdctlScenario {
     }
   }
 
-  private static void restore(Etcdctl etcdctl, String file, MemberSpec target) {
+  static void restore(Etcdctl etcdctl, String file, MemberSpec target) {
     Etcdctl.Result restored =
         etcdctl.run(
             "snapshot",

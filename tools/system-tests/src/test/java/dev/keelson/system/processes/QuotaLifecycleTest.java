@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.etcd.store.EtcdStore;
+import dev.keelson.member.testing.Etcdctl;
+import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
@@ -95,6 +98,35 @@ class QuotaLifecycleTest {
             throw new UncheckedIOException(e);
           }
         });
+  }
+
+  @Test
+  void etcdRestoresASnapshotWithQuotasAndIgnoresThem() {
+    External.needsEtcd();
+    External.needsEtcdctl();
+    Path snapshot = folder.resolve("saved.db");
+    Clusters.patient(
+        1,
+        cluster -> {
+          var member = cluster.member(0);
+          awaitOutput(member, "quota set /a/ --keys=1", "Quota set");
+          assertThat(run(member, "put /a/1 v")).contains("OK");
+          assertThat(run(member, "snapshot save " + snapshot)).contains("saved");
+        });
+    try (var saved = EtcdStore.open(snapshot)) {
+      assertThat(saved.state().quotas()).hasSize(1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+
+    try (var etcd = ProcessCluster.prepare(Program.Etcd.debian(), 1, List.of())) {
+      var etcdctl = new Etcdctl(etcd.endpoints());
+      EtcdctlTest.restore(etcdctl, snapshot.toString(), etcd.member(0).spec());
+      etcd.startAll();
+
+      assertThat(etcdctl.run("get", "", "--prefix").out()).isEqualTo("/a/1\nv\n");
+      assertThat(etcdctl.run("put", "/a/2", "v").out()).isEqualTo("OK\n");
+    }
   }
 
   private static void replace(MemberProcess member, Program next) {
