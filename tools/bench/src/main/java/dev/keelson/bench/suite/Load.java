@@ -64,6 +64,7 @@ enum Load {
   FLOODS("a light client during floods"),
   TREE("levels of the key tree"),
   CONSOLE("puts with an open console"),
+  QUOTA("puts under a quota"),
   SNAPSHOTS("snapshot save and restore"),
   SNAPSHOTS_PACED("snapshots limited to 50 MB/s"),
   COMMANDS("client commands"),

@@ -108,7 +108,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case LARGE -> LARGE_SECONDS;
       case UNPAGED_RANGE, UNDO -> 20;
       case FLOODS -> 25 + 9 * seconds;
-      case CONSOLE -> 15 + 6 * seconds;
+      case CONSOLE, QUOTA -> 15 + 6 * seconds;
       case FAULTS -> 40;
       case DISK_LOST, QUORUM_LOST, DISK_FULL, COMMANDS, UP -> 15;
       case SNAPSHOTS, SNAPSHOTS_PACED -> MILLION_SECONDS + 4 * seconds;

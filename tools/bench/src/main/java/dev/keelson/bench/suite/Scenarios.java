@@ -41,7 +41,8 @@ final class Scenarios {
             && load != Load.UNDO
             && load != Load.TREE
             && load != Load.DU
-            && load != Load.CONSOLE);
+            && load != Load.CONSOLE
+            && load != Load.QUOTA);
   }
 
   void run(Load scenario) throws SuiteException {
@@ -63,6 +64,7 @@ final class Scenarios {
         case FLOODS -> new Floods(run, plan.seconds()).measure();
         case TREE -> new TreeLevels(run).measure();
         case CONSOLE -> new OpenConsole(run, plan.seconds()).measure();
+        case QUOTA -> new QuotaCost(run, plan.seconds()).measure();
         case SNAPSHOTS -> snapshots("snapshot");
         case SNAPSHOTS_PACED -> snapshots("paced snapshot", "--snapshot-save-rate-bytes=50000000");
         case COMMANDS -> commands();
