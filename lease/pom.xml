@@ -11,5 +11,8 @@
 
   <properties>
     <java.module.name>dev.keelson.lease</java.module.name>
+    <!-- The embedded server runs on Java 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 </project>

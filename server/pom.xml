@@ -11,6 +11,9 @@
 
   <properties>
     <java.module.name>dev.keelson.server</java.module.name>
+    <!-- The embedded server runs on Java 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <test.forks>3</test.forks>
   </properties>
 

@@ -13,6 +13,9 @@
     <test.forks>2</test.forks>
     <test.compilers>4</test.compilers>
     <java.module.name>dev.keelson.storage</java.module.name>
+    <!-- The embedded server runs on Java 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>

@@ -13,6 +13,9 @@
 
   <properties>
     <java.module.name>dev.keelson.etcd</java.module.name>
+    <!-- The embedded server runs on Java 21. -->
+    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>

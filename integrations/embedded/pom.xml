@@ -13,6 +13,9 @@
 
   <properties>
     <java.module.name>dev.keelson.embedded</java.module.name>
+    <!-- The API loads on Java 17, where the members run in a child process. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>

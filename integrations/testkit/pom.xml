@@ -13,6 +13,9 @@
 
   <properties>
     <java.module.name>dev.keelson.testkit</java.module.name>
+    <!-- On Java 17, the members run in a child process. -->
+    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>
 
   <dependencies>

@@ -5,7 +5,8 @@
 #
 #   tools/system-tests/scripts/outside-projects.sh [--all] [--built | GIT_URL]
 #
-#   --all     adds the first release, Gradle, the client on Java 25, Spring Boot 3.5 and the outage test
+#   --all     adds the first release, Gradle, the client on Java 25, Spring Boot 3.5, the outage test,
+#             and the test kit on Java 17 and 21
 #   --built   uses the jars that were built in this tree, instead of the manual's install command
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
 #
@@ -45,7 +46,7 @@ trap finish EXIT
 jdk() {
   local home
   for home in "${JAVA_HOME:-/nowhere}" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
-    "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/*; do
+    "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* "$root"/.keelson/conda-jdk-*/lib/jvm; do
     if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"$1[\".]" "$home/release"; then
       printf '%s\n' "$home"
       return
@@ -169,6 +170,25 @@ start_cluster() {
   endpoints=$(grep -o '127\.0\.0\.1:.*' "$work/endpoints")
 }
 
+try_older_java() {
+  local version home
+  # Debian 12 has no JDK 21.
+  if [ -z "$(jdk 21)" ] && command -v micromamba >/dev/null; then
+    micromamba create -y -q -p "$root/.keelson/conda-jdk-21" -c conda-forge openjdk=21
+  fi
+  cp -R "$root/examples/outside/cluster" "$work/older-java"
+  cp "$root/tools/system-tests/older-java/OlderJavaTest.java" "$work/older-java/src/test/java/com/example"
+  for version in 17 21; do
+    home=$(jdk "$version")
+    if [ -z "$home" ]; then
+      skip "test kit, Java $version" 'no such JDK is installed'
+    else
+      expect "test kit, Maven, Java $version" '' "$home" older-java env "KEELSON_JAVA_HOME=$jdk25" \
+        mvn -B -q -ntp "-Dmaven.repo.local=$repository" test
+    fi
+  done
+}
+
 try_frameworks() {
   local libraries
   libraries=$(cat "$work/class-path")
@@ -231,6 +251,9 @@ fi
 
 expect 'test kit, Maven, Java 25' '' "$jdk25" cluster maven test
 expect_gradle 'test kit, Gradle, Java 25' '' "$jdk25" cluster with_gradle test
+if $all; then
+  try_older_java
+fi
 
 expect 'dependencies of all libraries, Maven' '' "$jdk25" released \
   maven "$class_path_goal" "-Dmdep.outputFile=$work/class-path"

@@ -175,7 +175,8 @@ public final class KeelsonServer implements AutoCloseable {
   public MemberStop awaitTermination() throws InterruptedException {
     var result =
         stop.thenCombine(
-            closed, (how, _) -> how instanceof MemberStop.Closed ? failedLate.getNow(how) : how);
+            closed,
+            (how, unused) -> how instanceof MemberStop.Closed ? failedLate.getNow(how) : how);
     try {
       return result.get();
     } catch (ExecutionException e) {
@@ -308,14 +309,15 @@ public final class KeelsonServer implements AutoCloseable {
       return;
     }
     switch (how) {
-      case MemberStop.Replaced(var detail, _) -> log.error("stopping member: {}", detail);
-      case MemberStop.Removed _ ->
+      case MemberStop.Replaced(var detail, var unused) -> log.error("stopping member: {}", detail);
+      case MemberStop.Removed unused ->
           log.warn(
               "stopping member: it was permanently removed from the cluster; delete its"
                   + " data directory {} before you add it again",
               config.identity().dataDir());
       case MemberStop.OtherData(var reason) -> log.error("stopping member: {}", reason);
-      case MemberStop.Closed _, MemberStop.Failed _ -> {}
+      case MemberStop.Closed unused -> {}
+      case MemberStop.Failed unused -> {}
     }
     CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
         .execute(

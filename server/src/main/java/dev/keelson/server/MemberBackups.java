@@ -56,7 +56,7 @@ final class MemberBackups {
             // Unwatched, since a round lasts as long as a backup.
             machine
                 .workers()
-                .wrapping((_, round) -> LowPriority.round(round))
+                .wrapping((unused, round) -> LowPriority.round(round))
                 .abandonable(WORKER, CLOSE_TIMEOUT));
     core.store().removeIf(backups::letsGo);
     return Optional.of(backups);

@@ -1,18 +1,21 @@
 package dev.keelson.embedded;
 
-import dev.keelson.raft.RaftStatus;
-import dev.keelson.server.KeelsonServer;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /**
  * A Keelson cluster that runs in this JVM. The members run the production server code on loopback
  * ports, and store their data in memory or in a directory. This class is thread-safe.
+ *
+ * <p>The server needs Java 21. On Java 17 to 20, the members run in a child process of a newer JDK,
+ * which is found automatically or through the environment variable {@code KEELSON_JAVA_HOME}.
  *
  * <p>You can stop, kill, pause and partition individual members. A restarted member keeps its data.
  * Members are numbered from 0.
@@ -28,26 +31,30 @@ import java.util.stream.IntStream;
 public final class EmbeddedCluster implements AutoCloseable {
   private static final long LOOK_NANOS = 2_000_000;
 
-  private final List<EmbeddedMember> members;
-  private final Ports ports;
+  private final Members members;
   private final List<String> endpoints;
-  private final Links links;
-  private final Optional<Certificates> certificates;
+  private final List<Path> clientFiles;
   private final long patienceNanos;
 
-  EmbeddedCluster(
-      List<EmbeddedMember> members,
-      Ports ports,
-      Links links,
-      Optional<Certificates> certificates,
-      long patienceNanos) {
-    this.members = List.copyOf(members);
-    this.ports = ports;
-    String scheme = certificates.isPresent() ? "https://" : "";
-    this.endpoints = ports.clients().stream().map(port -> scheme + port.endpoint()).toList();
-    this.links = links;
-    this.certificates = certificates;
+  private EmbeddedCluster(Members members, long patienceNanos) {
+    this.members = members;
+    this.endpoints = members.endpoints();
+    this.clientFiles = members.clientFiles().stream().map(Path::of).toList();
     this.patienceNanos = patienceNanos;
+  }
+
+  /** Starts all members, makes the first one leader, and waits until all serve. */
+  static EmbeddedCluster start(Members members, long patienceNanos) {
+    try {
+      var cluster = new EmbeddedCluster(members, patienceNanos);
+      cluster.forEachMember(members::start);
+      cluster.await("leader", () -> members.campaign(0) || cluster.leader().isPresent());
+      cluster.awaitServing();
+      return cluster;
+    } catch (RuntimeException e) {
+      members.close();
+      throw e;
+    }
   }
 
   /**
@@ -63,12 +70,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     return new EmbeddedClusterBuilder();
   }
 
-  /** Starts all members, makes the first one leader, and waits until all serve. */
-  void begin() {
-    members.forEach(EmbeddedMember::start);
-    var first = members.getFirst().server().orElseThrow();
-    await("leader", () -> first.stand() || leader().isPresent(), () -> true);
-    awaitServing();
+  private void forEachMember(IntConsumer action) {
+    IntStream.range(0, size()).forEach(action);
   }
 
   /**
@@ -85,16 +88,19 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Returns the certificate files that clients need, or an empty optional if TLS is disabled. */
   public Optional<ClientCertificate> clientCertificate() {
-    return certificates.map(Certificates::client);
+    return clientFiles.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new ClientCertificate(clientFiles.get(0), clientFiles.get(1), clientFiles.get(2)));
   }
 
   public int size() {
-    return members.size();
+    return endpoints.size();
   }
 
   /** Returns whether the member is running. A paused member counts as running. */
   public boolean isUp(int member) {
-    return members.get(member).isUp();
+    return members.isUp(member);
   }
 
   /**
@@ -102,21 +108,8 @@ public final class EmbeddedCluster implements AutoCloseable {
    * none. Only running members that are not paused are considered.
    */
   public OptionalInt leader() {
-    return IntStream.range(0, size()).filter(this::isFollowedByMost).findFirst();
-  }
-
-  private boolean isFollowedByMost(int candidate) {
-    Optional<RaftStatus> status = members.get(candidate).status().filter(RaftStatus::isLeader);
-    if (status.isEmpty()) {
-      return false;
-    }
-    var leader = status.get();
-    long followers =
-        members.stream()
-            .flatMap(member -> member.status().stream())
-            .filter(other -> other.term() == leader.term() && other.leaderId() == leader.id())
-            .count();
-    return followers > size() / 2;
+    int leader = members.leader();
+    return leader == Members.NO_LEADER ? OptionalInt.empty() : OptionalInt.of(leader);
   }
 
   /**
@@ -125,7 +118,7 @@ public final class EmbeddedCluster implements AutoCloseable {
    * @throws EmbeddedException if the timeout expires or the thread is interrupted
    */
   public int awaitLeader() {
-    await("leader", () -> leader().isPresent(), () -> true);
+    await("leader", () -> leader().isPresent());
     return leader().orElseGet(this::awaitLeader);
   }
 
@@ -135,31 +128,15 @@ public final class EmbeddedCluster implements AutoCloseable {
    * @throws EmbeddedException if the timeout expires or the thread is interrupted
    */
   public void awaitServing() {
-    await("ready cluster", () -> leader().isPresent(), this::allServe);
+    await("ready cluster", () -> leader().isPresent() && members.allServe());
   }
 
-  private boolean allServe() {
-    boolean complete = members.stream().allMatch(EmbeddedMember::isServing);
-    return members.stream()
-        .filter(EmbeddedMember::isServing)
-        .flatMap(member -> member.server().stream())
-        .allMatch(server -> serves(server, complete));
-  }
-
-  private static boolean serves(KeelsonServer server, boolean complete) {
-    var status = server.status();
-    return status.hasLeader()
-        && status.appliedIndex() >= status.commitIndex()
-        && (!complete || server.knowsAll());
-  }
-
-  private void await(String what, Supplier<Boolean> first, Supplier<Boolean> then) {
+  private void await(String what, BooleanSupplier condition) {
     long deadline = System.nanoTime() + patienceNanos;
-    while (!first.get() || !then.get()) {
+    while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline > 0) {
         throw new EmbeddedException(
-            "timed out waiting for a %s; member status: %s"
-                .formatted(what, members.stream().map(EmbeddedMember::status).toList()));
+            "timed out waiting for a %s; member status: %s".formatted(what, members.status()));
       }
       if (Thread.interrupted()) {
         Thread.currentThread().interrupt();
@@ -171,7 +148,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Shuts a member down gracefully. A leader transfers its leadership first. */
   public void stop(int member) {
-    members.get(member).stop();
+    members.stop(member);
   }
 
   /**
@@ -179,12 +156,12 @@ public final class EmbeddedCluster implements AutoCloseable {
    * process crash, not a power failure, so everything that the member wrote to its disk is kept.
    */
   public void kill(int member) {
-    members.get(member).kill();
+    members.kill(member);
   }
 
   /** Restarts a stopped or killed member with its previous data and ports. */
   public void restart(int member) {
-    members.get(member).start();
+    members.start(member);
   }
 
   /**
@@ -193,8 +170,8 @@ public final class EmbeddedCluster implements AutoCloseable {
    */
   public void restore() {
     heal();
-    members.forEach(EmbeddedMember::resume);
-    members.forEach(EmbeddedMember::start);
+    forEachMember(members::resume);
+    forEachMember(members::start);
     awaitServing();
   }
 
@@ -203,16 +180,16 @@ public final class EmbeddedCluster implements AutoCloseable {
    * clock keeps running.
    */
   public void pause(int member) {
-    members.get(member).pause();
+    members.pause(member);
   }
 
   public void resume(int member) {
-    members.get(member).resume();
+    members.resume(member);
   }
 
   /** Drops all messages from one member to another, in that direction only. */
   public void cut(int from, int to) {
-    links.cut(id(from), id(to));
+    members.cut(from, to);
   }
 
   /** Partitions a member from all other members, in both directions. Clients can still reach it. */
@@ -233,7 +210,7 @@ public final class EmbeddedCluster implements AutoCloseable {
 
   /** Heals all partitions and cut links. */
   public void heal() {
-    links.heal();
+    members.heal();
   }
 
   /**
@@ -241,18 +218,12 @@ public final class EmbeddedCluster implements AutoCloseable {
    * that a partition had an effect.
    */
   public long lostMessages() {
-    return links.lostMessages();
-  }
-
-  private long id(int member) {
-    return members.get(member).id();
+    return members.lostMessages();
   }
 
   /** Stops all members immediately. In-memory data is discarded. */
   @Override
   public void close() {
-    members.forEach(EmbeddedMember::kill);
-    ports.close();
-    certificates.ifPresent(Certificates::close);
+    members.close();
   }
 }

@@ -1,26 +1,14 @@
 package dev.keelson.embedded;
 
-import dev.keelson.machine.net.ReservedPort;
-import dev.keelson.machine.work.Workers;
-import dev.keelson.server.Machine;
-import dev.keelson.server.config.ConfigException;
-import dev.keelson.server.config.ServerConfig;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** A builder for {@link EmbeddedCluster}. This class is not thread-safe. */
 public final class EmbeddedClusterBuilder {
-  private static final Path IN_MEMORY = Path.of("/keelson");
-
   /** Flags that the cluster sets itself. */
   private static final Set<String> OWN_FLAGS =
       Set.of(
@@ -109,96 +97,18 @@ public final class EmbeddedClusterBuilder {
   /**
    * Starts the members and waits until they serve requests.
    *
-   * @throws EmbeddedException if a member fails to start, in which case all members are stopped
+   * @throws EmbeddedException if a member fails to start, in which case all members are stopped, or
+   *     if this JVM is older than Java 21 and no newer JDK is installed
    * @throws IllegalArgumentException if a flag is invalid
    */
   public EmbeddedCluster start() {
-    var ports = Ports.of(members, directory);
-    var links = new Links();
-    var certificates = certificates(ports);
-    var cluster =
-        new EmbeddedCluster(
-            membersOn(ports, links, certificates), ports, links, certificates, patience.toNanos());
-    try {
-      cluster.begin();
-      return cluster;
-    } catch (RuntimeException e) {
-      cluster.close();
-      throw e;
-    }
-  }
-
-  private Optional<Certificates> certificates(Ports ports) {
-    try {
-      return tls ? Optional.of(Certificates.of(directory)) : Optional.empty();
-    } catch (EmbeddedException e) {
-      ports.close();
-      throw e;
-    }
-  }
-
-  private List<EmbeddedMember> membersOn(
-      Ports ports, Links links, Optional<Certificates> certificates) {
-    try {
-      return makeMembers(ports, links, certificates);
-    } catch (RuntimeException e) {
-      ports.close();
-      certificates.ifPresent(Certificates::close);
-      throw e;
-    }
-  }
-
-  private List<EmbeddedMember> makeMembers(
-      Ports ports, Links links, Optional<Certificates> certificates) {
-    long heapBytes = Runtime.getRuntime().maxMemory() / members;
-    var made = new ArrayList<EmbeddedMember>();
-    for (int member = 0; member < members; member++) {
-      var config = config(member, ports, certificates);
-      made.add(new EmbeddedMember(config, machine(config, heapBytes, links)));
-    }
-    return made;
-  }
-
-  /** Gives the member the same disk in each of its runs. */
-  private Function<Workers, Machine> machine(ServerConfig config, long heapBytes, Links links) {
-    if (directory.isPresent()) {
-      return workers -> Machine.shared(config, heapBytes, workers, links);
-    }
-    var memory = MemoryMachine.of(heapBytes);
-    return workers -> memory.with(workers, links);
-  }
-
-  private ServerConfig config(int member, Ports ports, Optional<Certificates> certificates) {
-    var all = new LinkedHashMap<>(flags);
-    certificates.ifPresent(made -> made.flags(name(member)).forEach(all::putIfAbsent));
-    String client = url(ports.clients().get(member));
-    String peer = url(ports.peers().get(member));
-    all.put("name", name(member));
-    all.put("data-dir", directory.orElse(IN_MEMORY).resolve(name(member)).toString());
-    all.put("listen-client-urls", client);
-    all.put("advertise-client-urls", client);
-    all.put("listen-peer-urls", peer);
-    all.put("initial-advertise-peer-urls", peer);
-    all.put(
-        "initial-cluster",
-        IntStream.range(0, members)
-            .mapToObj(each -> name(each) + "=" + url(ports.peers().get(each)))
-            .collect(Collectors.joining(",")));
-    try {
-      return ServerConfig.of(
-          all.entrySet().stream()
-              .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
-              .toArray(String[]::new));
-    } catch (ConfigException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
-  }
-
-  private String url(ReservedPort port) {
-    return (tls ? "https://" : "http://") + port.endpoint();
-  }
-
-  private static String name(int member) {
-    return "m" + member;
+    var settings =
+        new ClusterSettings(
+            members, directory.map(Path::toString).orElse(null), tls, new LinkedHashMap<>(flags));
+    Members created =
+        Runtime.version().feature() >= JavaHomes.MIN_VERSION
+            ? LocalMembers.create(settings)
+            : ChildProcess.create(JavaHomes.ofThisMachine().find(), settings);
+    return EmbeddedCluster.start(created, patience.toNanos());
   }
 }

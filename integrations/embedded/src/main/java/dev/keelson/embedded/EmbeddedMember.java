@@ -51,7 +51,7 @@ final class EmbeddedMember {
     }
     kill();
     try {
-      var workers = new WorkerThreads().wrapping((_, round) -> new GatedRound(round, gate));
+      var workers = new WorkerThreads().wrapping((unused, round) -> new GatedRound(round, gate));
       var started = KeelsonServer.start(config, machine.apply(workers));
       id = started.status().id();
       server = started;
@@ -124,6 +124,6 @@ final class EmbeddedMember {
   }
 
   Optional<RaftStatus> status() {
-    return server().filter(_ -> !paused).map(KeelsonServer::status);
+    return server().filter(unused -> !paused).map(KeelsonServer::status);
   }
 }

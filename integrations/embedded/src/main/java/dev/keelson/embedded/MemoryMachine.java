@@ -32,7 +32,7 @@ record MemoryMachine(MemoryDisk disk, long heapBytes) {
   private MemberTuning tuning() {
     var usual = MemberTuning.of(heapBytes);
     long flushBytes =
-        Math.clamp(heapBytes / FLUSHES_IN_HEAP, LEAST_FLUSH_BYTES, usual.flushBytes());
+        Math.min(Math.max(heapBytes / FLUSHES_IN_HEAP, LEAST_FLUSH_BYTES), usual.flushBytes());
     return new MemberTuning(
         usual.store(),
         usual.log().withAllocationBytes(LOG_STEP_BYTES),

@@ -23,7 +23,7 @@ record Ports(List<ReservedPort> clients, List<ReservedPort> peers) implements Au
     List<Integer> known =
         file.filter(Files::exists)
             .map(Ports::read)
-            .orElseGet(() -> IntStream.range(0, 2 * members).mapToObj(_ -> 0).toList());
+            .orElseGet(() -> IntStream.range(0, 2 * members).mapToObj(unused -> 0).toList());
     if (known.size() != 2 * members) {
       throw new IllegalArgumentException(
           "%s contains the data of %d members, but %d were requested"

@@ -34,7 +34,7 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
         return store(owner.get())
             .computeIfAbsent(
                 "cluster of " + owner.get().getUniqueId(),
-                _ -> OpenCluster.start(wanted.get()),
+                unused -> OpenCluster.start(wanted.get()),
                 OpenCluster.class);
       }
     }
@@ -76,7 +76,7 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
     return store(context)
         .computeIfAbsent(
             "client of " + context.getUniqueId(),
-            _ -> opened.clientOf(opened.cluster().endpoints()).build(),
+            unused -> opened.clientOf(opened.cluster().endpoints()).build(),
             KeelsonClient.class);
   }
 }

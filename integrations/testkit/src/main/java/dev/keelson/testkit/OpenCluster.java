@@ -74,8 +74,8 @@ final class OpenCluster implements AutoCloseable {
       try {
         // A linearizable read returns when this member has applied all earlier writes: then its
         // list of leases is complete.
-        var _ = client.kv().run(Delete.range(KeyRange.all()));
-        var _ = client.kv().get("any");
+        client.kv().run(Delete.range(KeyRange.all()));
+        var unused = client.kv().get("any");
         client.leases().list().forEach(client.leases()::revoke);
         return;
       } catch (KeelsonException e) {

@@ -102,12 +102,12 @@ final class MessageDispatch {
       case Message.ForwardRejected answer -> transitions.forwarding().forwardRejected(answer);
       case Message.ForwardProposals forwarded -> transitions.forwarding().lateForward(forwarded);
       // No refusal may be sent: the leader it was meant for may have appended a copy of it.
-      case Message.ForwardChange _ -> {}
-      case Message.VoteRequest _,
-          Message.AppendAccepted _,
-          Message.AppendRejected _,
-          Message.HeartbeatResponse _,
-          Message.TimeoutNow _ -> {}
+      case Message.ForwardChange unused -> {}
+      case Message.VoteRequest unused -> {}
+      case Message.AppendAccepted unused -> {}
+      case Message.AppendRejected unused -> {}
+      case Message.HeartbeatResponse unused -> {}
+      case Message.TimeoutNow unused -> {}
     }
   }
 

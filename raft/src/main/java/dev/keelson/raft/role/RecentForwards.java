@@ -32,7 +32,7 @@ final class RecentForwards {
 
   /** Records a request; false if it was recorded before. */
   boolean add(long member, long firstProposal) {
-    var seen = byMember.computeIfAbsent(member, _ -> new Seen());
+    var seen = byMember.computeIfAbsent(member, unused -> new Seen());
     if (!seen.firstProposals.add(firstProposal)) {
       return false;
     }

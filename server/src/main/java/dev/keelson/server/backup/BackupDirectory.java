@@ -287,7 +287,7 @@ public final class BackupDirectory implements BackupPlace {
     DataDirectoryLock.createDurably(disk, directory);
     Path copy = directory.resolve(name);
     try (var out = new BufferedOutputStream(new Appending(create(copy)), BUFFER_BYTES)) {
-      var _ = content.transferTo(out);
+      var unused = content.transferTo(out);
     }
     return copy;
   }

@@ -64,7 +64,7 @@ public final class BackupOutline {
   static BackupListing of(BackupPlace place) throws IOException {
     var spans = new ArrayList<BackupSpan>();
     var listing = BackupListing.newBuilder();
-    for (var stream : SavedStream.all(place, _ -> {})) {
+    for (var stream : SavedStream.all(place, unused -> {})) {
       if (!stream.backups().isEmpty()) {
         spans.addAll(spans(stream));
         listing.setEncrypted(

@@ -239,7 +239,7 @@ public final class Backups implements Round, AutoCloseable {
     boolean overdue = hold.isUnsaved() && health.isBlockedFor(BLOCKED_NANOS);
     if (allowed && (overdue || health.isStalled())) {
       // Not on the caller's thread: closing the last view of a replaced store joins that thread.
-      var _ = CompletableFuture.runAsync(store::revoke);
+      var unused = CompletableFuture.runAsync(store::revoke);
     }
     return allowed;
   }
@@ -319,7 +319,7 @@ public final class Backups implements Round, AutoCloseable {
     long now = source.clock().nanoTime();
     boolean looks = now - lookDueNanos >= 0;
     if (looks) {
-      var _ = backups(source.epochSeconds().getAsLong());
+      var unused = backups(source.epochSeconds().getAsLong());
       lookDueNanos = now + place.pace().lookSeconds() * SECOND_NANOS;
     }
     if (hold.isWaiting() || (looks && hold.isUnsaved())) {
@@ -425,7 +425,7 @@ public final class Backups implements Round, AutoCloseable {
       backupRetryEpochSeconds = 0;
       log.info("backup written place={} file={}", place, written.name());
       new Retention(place, rule, source.disks(), this::keepUp).apply(written);
-      var _ = backups(source.epochSeconds().getAsLong());
+      var unused = backups(source.epochSeconds().getAsLong());
     } catch (CancelledException e) {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -438,7 +438,7 @@ public final class Backups implements Round, AutoCloseable {
     long begun = source.epochSeconds().getAsLong();
     var image = store.guarded(EtcdImage.of(content, this::pace).encryptedTo(rule.recipients()));
     var backup = new BackupFile(begun, content.revision(), lastStream, image.isEncrypted());
-    store.inLocation(() -> place.save(backup.name(), image, _ -> keepUp()));
+    store.inLocation(() -> place.save(backup.name(), image, unused -> keepUp()));
     changes.ifPresent(ChangeStream::beginFile);
     return backup;
   }
@@ -446,7 +446,7 @@ public final class Backups implements Round, AutoCloseable {
   private void pace(long bytes) throws IOException {
     long nanos = source.rate().read(bytes);
     try {
-      var _ = closing.await(nanos < LEAST_PAUSE_NANOS ? 0 : nanos, TimeUnit.NANOSECONDS);
+      var unused = closing.await(nanos < LEAST_PAUSE_NANOS ? 0 : nanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CancelledException("the member is stopping");
@@ -489,7 +489,7 @@ public final class Backups implements Round, AutoCloseable {
     health.progress();
     try (place) {
       if (changes.isPresent() && (sharing == Sharing.EXCLUSIVE || presentRole().equals(role))) {
-        var _ = changes.get().append();
+        var unused = changes.get().append();
       }
     } catch (IOException | RuntimeException e) {
       log.warn("failed to save the last changes place={} reason={}", place, e.toString());

@@ -38,7 +38,7 @@ final class ChangesScan {
 
   /** Finds the end of the file and its damage, which needs no key. */
   void check() throws IOException {
-    var _ = read(_ -> true, false);
+    var unused = read(ignored -> true, false);
   }
 
   private boolean read(PartConsumer consumer, boolean decrypt) throws IOException {

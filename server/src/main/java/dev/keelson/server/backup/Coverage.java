@@ -58,7 +58,7 @@ public final class Coverage {
   private static Coverage of(BackupPlace place, boolean thorough) throws IOException {
     try (var scratch = new Scratch()) {
       var coverage =
-          new Coverage(new OpenBackup.Opener(place, scratch.directory(), _ -> {}), thorough);
+          new Coverage(new OpenBackup.Opener(place, scratch.directory(), unused -> {}), thorough);
       coverage.survey();
       return coverage;
     }
@@ -143,7 +143,7 @@ public final class Coverage {
       }
     }
     for (ChangesFile file : stream.changes()) {
-      var _ = stream.scan(file);
+      var unused = stream.scan(file);
       if (!stream.hasPredecessor(file) && !file.equals(stream.changes().getFirst())) {
         String hole = "follows a file that is missing or was never written";
         problems.add(new Problem(file.name(), hole, true));

@@ -122,7 +122,7 @@ public final class EtcdImage {
   /** The checksum of a file that is read back. */
   public static long sumOf(InputStream file) throws IOException {
     var summed = new CheckedInputStream(file, new CRC32C());
-    var _ = summed.transferTo(OutputStream.nullOutputStream());
+    var unused = summed.transferTo(OutputStream.nullOutputStream());
     return summed.getChecksum().getValue();
   }
 

@@ -36,7 +36,7 @@ final class OpenBackup implements Closeable {
     Optional<OpenBackup> first(List<BackupFile> files, Consumer<Problem> skipped)
         throws IOException {
       for (BackupFile file : files) {
-        var local = place.local(file.name()).filter(_ -> !file.encrypted());
+        var local = place.local(file.name()).filter(unused -> !file.encrypted());
         Closeable copy = local.isPresent() ? () -> {} : () -> temporary.delete(file.name());
         try {
           return Optional.of(open(file, local.isPresent() ? local.get() : download(file), copy));

@@ -136,7 +136,7 @@ final class PartReader implements Closeable {
     var heads = new ArrayList<PartHead>();
     try (var in = new BufferedInputStream(place.read(file.name()))) {
       in.skipNBytes(offset);
-      var _ = in.read();
+      var unused = in.read();
       int window = 0;
       for (int next = in.read(); next >= 0; next = in.read()) {
         window = window << Byte.SIZE | next;

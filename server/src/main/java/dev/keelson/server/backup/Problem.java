@@ -16,8 +16,8 @@ public record Problem(String file, String description, boolean harmless) {
     String description =
         switch (cause) {
           case BoltException corrupt -> "is corrupt (" + corrupt.reason() + ")";
-          case NoSuchFileException _ -> "does not exist";
-          case AccessDeniedException _ -> "cannot be read (permission denied)";
+          case NoSuchFileException unused -> "does not exist";
+          case AccessDeniedException unused -> "cannot be read (permission denied)";
           default -> "cannot be read (" + cause.getMessage() + ")";
         };
     return new Problem(file, description, false);

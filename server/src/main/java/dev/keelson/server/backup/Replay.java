@@ -140,7 +140,7 @@ final class Replay implements SavedStream.PartConsumer {
     var content = part.content();
     if (isOlder(head)) {
       lost &= !atBase;
-      var _ = cursor.accept(part); // it may begin the next revision
+      var unused = cursor.accept(part); // it may begin the next revision
       return true;
     }
     long before = cursor.complete();

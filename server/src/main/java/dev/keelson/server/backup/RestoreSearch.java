@@ -193,7 +193,7 @@ final class RestoreSearch {
         switch (request.wanted()) {
           case Wanted.Newest() -> reached.revision() >= end && !replay.stopsShort();
           case Wanted.AtRevision(long revision) -> reached.revision() >= revision;
-          case Wanted.AtTime _ -> coversTime(stream, replay);
+          case Wanted.AtTime unused -> coversTime(stream, replay);
         };
     if (isComplete) {
       return Optional.empty();

@@ -126,7 +126,7 @@ public final class RestoreTrial {
             order.check(change);
             reading.read(change.keyValue().getSerializedSize());
           });
-      var _ = saved.state(_ -> true);
+      var unused = saved.state(ignored -> true);
       return saved.revision();
     }
   }

@@ -35,7 +35,9 @@ record Retention(
     for (var stored : place.list(ChangesFile.PREFIX)) {
       var file = ChangesFile.of(stored.name());
       if (file.isPresent()) {
-        streams.computeIfAbsent(file.get().stream(), _ -> new Changes()).add(file.get(), stored);
+        streams
+            .computeIfAbsent(file.get().stream(), unused -> new Changes())
+            .add(file.get(), stored);
         if (disks.isKnown(file.get().writer())) {
           ours.add(file.get().stream());
         }

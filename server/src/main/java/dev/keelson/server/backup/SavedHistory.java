@@ -103,7 +103,7 @@ final class SavedHistory {
     var comparison = new Comparison(end.revision());
     try {
       comparison.run(newestFirst(), next, opener);
-    } catch (IdentityException _) {
+    } catch (IdentityException ignored) {
       // After a change of keys, one key must be enough for the backups that it can read.
     }
     if (comparison.conflict) {
@@ -145,19 +145,19 @@ final class SavedHistory {
     void run(List<SavedStream> history, SavedStream next, OpenBackup.Opener opener)
         throws IOException {
       for (SavedStream stream : history) {
-        var last = opener.first(stream.backups().reversed(), _ -> {});
+        var last = opener.first(stream.backups().reversed(), unused -> {});
         if (last.isPresent()) {
           try (var backup = last.get()) {
-            long _ = backup.changes(stream, revision, this::remember);
+            long unused = backup.changes(stream, revision, this::remember);
           }
           break;
         }
       }
-      var first = opener.first(next.backups(), _ -> {});
+      var first = opener.first(next.backups(), unused -> {});
       if (first.isPresent()) {
         try (var backup = first.get()) {
           mayBeCompacted = hashes.isEmpty() || backup.store().compactedRevision() >= revision;
-          long _ = backup.changes(next, revision, this::compare);
+          long unused = backup.changes(next, revision, this::compare);
         }
       }
     }
@@ -165,7 +165,7 @@ final class SavedHistory {
     private void remember(StoredChange change) {
       hashes.put(new Position(change.main(), change.sub()), hash(change));
       if (hashes.size() > COMPARED_CHANGES) {
-        Map.Entry<Position, Integer> _ = hashes.pollFirstEntry();
+        Map.Entry<Position, Integer> unused = hashes.pollFirstEntry();
       }
     }
 

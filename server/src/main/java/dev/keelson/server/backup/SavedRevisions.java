@@ -87,7 +87,7 @@ public final class SavedRevisions implements Closeable {
         }
         files.addFirst(file);
       }
-      var opener = new OpenBackup.Opener(stream.place(), temporary, _ -> {});
+      var opener = new OpenBackup.Opener(stream.place(), temporary, unused -> {});
       var found = opener.first(List.copyOf(files), skipped);
       if (found.isEmpty()) {
         return Optional.empty();
@@ -115,7 +115,7 @@ public final class SavedRevisions implements Closeable {
   /** The streams that have a backup, the most recently written first. */
   public static List<Candidate> candidates(BackupPlace place) throws IOException {
     var found = new ArrayList<Candidate>();
-    for (SavedStream stream : SavedStream.all(place, _ -> {})) {
+    for (SavedStream stream : SavedStream.all(place, unused -> {})) {
       if (!stream.backups().isEmpty()) {
         found.add(new Candidate(stream));
       }
@@ -162,7 +162,7 @@ public final class SavedRevisions implements Closeable {
   }
 
   private SavedStream current() throws IOException {
-    return SavedStream.all(stream.place(), _ -> {}).stream()
+    return SavedStream.all(stream.place(), unused -> {}).stream()
         .filter(listed -> listed.id().equals(stream.id()))
         .findFirst()
         .orElse(stream);

@@ -63,7 +63,7 @@ public final class SavedStore implements Closeable {
    */
   public static SavedStore open(BackupPlace place, Request request, BackupDirectory temporary)
       throws IOException {
-    return RestoreSearch.open(new OpenBackup.Opener(place, temporary, _ -> {}), request);
+    return RestoreSearch.open(new OpenBackup.Opener(place, temporary, unused -> {}), request);
   }
 
   /** Of the store at that moment. */
@@ -116,7 +116,8 @@ public final class SavedStore implements Closeable {
     var known = SavedStates.decode(replay.state(), compactedRevision());
     known.leases().forEach(lease -> named.remove(lease.id()));
     for (var later : replay.laterLeases()) {
-      named.computeIfPresent(later.getId(), (id, _) -> new EtcdLease(id, later.getTtlSeconds(), 0));
+      named.computeIfPresent(
+          later.getId(), (id, unused) -> new EtcdLease(id, later.getTtlSeconds(), 0));
     }
     var leases = new ArrayList<>(known.leases());
     named.values().stream().filter(lease -> hasKeys.test(lease.id())).forEach(leases::add);

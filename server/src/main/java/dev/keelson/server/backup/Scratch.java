@@ -40,8 +40,8 @@ public final class Scratch implements Closeable {
   @Override
   public void close() throws IOException {
     try {
-      var _ = Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException _) {
+      var unused = Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException ignored) {
       return; // the process is exiting, and the hook is running
     }
     disk.deleteTree(path);

@@ -22,7 +22,7 @@ public final class SnapshotCheck {
       if (changes.isPresent()) {
         var directory =
             new BackupDirectory(new PosixDisk(), file.toAbsolutePath().resolveSibling(""));
-        var scan = new ChangesScan(directory, changes.get(), _ -> {});
+        var scan = new ChangesScan(directory, changes.get(), unused -> {});
         scan.check();
         return scan.problem(false);
       }
@@ -43,9 +43,9 @@ public final class SnapshotCheck {
   static Optional<Problem> ofContent(Path file) {
     String name = String.valueOf(file.getFileName());
     try (var store = EtcdStore.open(file)) {
-      var _ = SnapshotStatus.read(file);
+      var unused = SnapshotStatus.read(file);
       store.changes(new HistoryOrder(name, store.revision())::check);
-      var _ = store.state();
+      var ignored = store.state();
       return Optional.empty();
     } catch (DamagedSnapshotException e) {
       return Optional.of(new Problem(name, "is corrupt (" + e.faults().getFirst() + ")", false));

@@ -75,7 +75,7 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange, long recipient
     try {
       content.forEachChange(
           saved.getMain(),
-          (at, _, keyValue) -> {
+          (at, unused, keyValue) -> {
             if (at.main() > saved.getMain() || at.sub() >= saved.getSub()) {
               var stored =
                   recipients.isEmpty()

@@ -36,7 +36,7 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
   InitialCluster find() throws StartException {
     var initial = config.initialCluster();
     return switch (initial.discovery()) {
-      case Discovery.None _ -> initial;
+      case Discovery.None unused -> initial;
       case Discovery.Records(var domain, var suffix) ->
           found(initial, inRecords(domain, suffix), initial.token());
       case Discovery.Registry registry -> found(initial, registered(registry), registry.token());

@@ -36,12 +36,11 @@ final class CorruptDataException extends StartException {
   /** Whether a failure to open the data means that. */
   static boolean isTold(Exception e) {
     return switch (e) {
-      case WalException.Corrupt _,
-          WalException.SegmentMissing _,
-          WalException.SegmentMisplaced _,
-          SnapshotException _,
-          DamagedFileException _ ->
-          true;
+      case WalException.Corrupt unused -> true;
+      case WalException.SegmentMissing unused -> true;
+      case WalException.SegmentMisplaced unused -> true;
+      case SnapshotException unused -> true;
+      case DamagedFileException unused -> true;
       case EngineException engine -> engine.isDamage();
       default -> false;
     };

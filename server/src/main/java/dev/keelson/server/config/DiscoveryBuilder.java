@@ -93,7 +93,7 @@ record DiscoveryBuilder(TypedSettings typed) {
                 Optional.empty(),
                 TlsSettings.Allowed.ALL,
                 TlsSettings.Protocols.DEFAULT,
-                Optional.of(UNVERIFIED).filter(_ -> skipsVerification)))
+                Optional.of(UNVERIFIED).filter(unused -> skipsVerification)))
         : Optional.empty();
   }
 

@@ -82,7 +82,8 @@ final class EtcdValues {
     return switch (flag) {
       case SNAPSHOT_COUNT, SNAPSHOT_CATCHUP_ENTRIES -> positive(flag, value, Long.MAX_VALUE);
       case MAX_TXN_OPS, AUTH_TOKEN_TTL -> positive(flag, value, Integer.MAX_VALUE);
-      case MAX_CONCURRENT_STREAMS -> Optional.of(flag.defaultText()).filter(_ -> isZero(value));
+      case MAX_CONCURRENT_STREAMS ->
+          Optional.of(flag.defaultText()).filter(unused -> isZero(value));
       case SELF_SIGNED_CERT_VALIDITY -> positive(flag, value, TlsBuilder.MAX_YEARS);
       case BCRYPT_COST -> atMost(value, Integer.MAX_VALUE);
       case MAX_LEARNERS -> isNegative(value) ? Optional.of("0") : atMost(value, Integer.MAX_VALUE);
@@ -90,15 +91,16 @@ final class EtcdValues {
           GRPC_KEEPALIVE_INTERVAL,
           GRPC_KEEPALIVE_TIMEOUT,
           WARNING_APPLY_DURATION ->
-          Optional.of("0").filter(_ -> isNegative(value));
+          Optional.of("0").filter(unused -> isNegative(value));
       case WARNING_UNARY_REQUEST_DURATION ->
-          Optional.of(flag.defaultText()).filter(_ -> isZero(value) || isNegative(value));
+          Optional.of(flag.defaultText()).filter(unused -> isZero(value) || isNegative(value));
       case WATCH_PROGRESS_NOTIFY_INTERVAL -> watchProgress(value);
       case AUTO_COMPACTION_RETENTION -> retention(value, all.text(Flag.AUTO_COMPACTION_MODE));
       case METRICS ->
           Optional.of("basic")
               .filter(
-                  _ -> !value.equalsIgnoreCase("basic") && !value.equalsIgnoreCase("extensive"));
+                  unused ->
+                      !value.equalsIgnoreCase("basic") && !value.equalsIgnoreCase("extensive"));
       default -> Optional.empty();
     };
   }
@@ -157,7 +159,7 @@ final class EtcdValues {
       return Optional.of(Flag.WATCH_PROGRESS_NOTIFY_INTERVAL.defaultText());
     }
     long nanos = GoDuration.parse(value).orElse(0);
-    return Optional.of("100ms").filter(_ -> nanos > 0 && nanos < LEAST_WATCH_PROGRESS_NANOS);
+    return Optional.of("100ms").filter(unused -> nanos > 0 && nanos < LEAST_WATCH_PROGRESS_NANOS);
   }
 
   /** In revision mode, etcd takes the nanoseconds of a duration as the number of revisions. */

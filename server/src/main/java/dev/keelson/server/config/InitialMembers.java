@@ -43,7 +43,7 @@ public final class InitialMembers {
       if (!given.add(url)) {
         throw ConfigException.invalid("%s is listed twice for member %s".formatted(url, member));
       }
-      members.computeIfAbsent(member, _ -> new ArrayList<>()).add(url);
+      members.computeIfAbsent(member, unused -> new ArrayList<>()).add(url);
     }
     return members;
   }

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -166,8 +167,9 @@ public record MemberUrl(String scheme, String host, int port) {
   /** Expands an IPv6 address: {@code ::1} becomes {@code 0:0:0:0:0:0:0:1}. */
   private static String spelledOut(String ipv6) {
     try {
-      return InetAddress.ofLiteral(ipv6).getHostAddress();
-    } catch (IllegalArgumentException e) {
+      // The brackets rule out a DNS lookup.
+      return InetAddress.getAllByName("[" + ipv6 + "]")[0].getHostAddress();
+    } catch (UnknownHostException e) {
       return ipv6; // with the scope of another machine
     }
   }

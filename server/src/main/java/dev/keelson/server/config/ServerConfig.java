@@ -57,7 +57,7 @@ public record ServerConfig(
   /** The configuration from flags alone. */
   public static ServerConfig of(String... args) throws ConfigException {
     var settings = Flags.parse(Dialect.KEELSON, List.of(args), new IgnoredSettings());
-    return new ConfigBuilder(Dialect.KEELSON, settings, _ -> false).build();
+    return new ConfigBuilder(Dialect.KEELSON, settings, unused -> false).build();
   }
 
   /**

@@ -82,7 +82,8 @@ final class LeaseExpiry {
     }
     // Applied without effect: the lease had changed, decide again at once. Refused: try again
     // later.
-    boolean applied = outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.LeaseDone(_));
+    boolean applied =
+        outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.LeaseDone(var unused));
     lessor.reconsider(id, context.now() + (applied ? 0 : RETRY_NANOS));
   }
 
@@ -98,6 +99,6 @@ final class LeaseExpiry {
     // A failure needs no handling: the next checkpoint records the lease.
     context
         .replica()
-        .proposeAsLeader(Command.newBuilder().setLeaseCheckpoints(command).build(), _ -> {});
+        .proposeAsLeader(Command.newBuilder().setLeaseCheckpoints(command).build(), unused -> {});
   }
 }

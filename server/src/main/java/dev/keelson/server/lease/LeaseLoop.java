@@ -136,7 +136,7 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
    */
   private void failRest() {
     for (var left = queue.poll(); left != null; left = queue.poll()) {
-      if (left instanceof Asked(_, var completion)) {
+      if (left instanceof Asked(var unused, var completion)) {
         completion.complete(new Outcome.Failure<>(EtcdError.STOPPED));
       }
     }

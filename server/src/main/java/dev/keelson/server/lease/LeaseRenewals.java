@@ -255,7 +255,7 @@ final class LeaseRenewals {
   private void roundEnded(long term, List<LeaseQuestion> asked, Outcome<Long> outcome) {
     inRound = false;
     switch (outcome) {
-      case Outcome.Success<Long> _ -> confirmed(term, asked);
+      case Outcome.Success<Long> unused -> confirmed(term, asked);
       case Outcome.Failure<Long>(var error) -> {
         if (error == EtcdError.LEADER_CHANGED
             || error == EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST) {
@@ -296,7 +296,7 @@ final class LeaseRenewals {
       }
       case Renewal.Ending() ->
           // L7: an expired lease is not renewed; the client gets its answer once it is removed.
-          ending.computeIfAbsent(question.leaseId(), _ -> new ArrayList<>()).add(question);
+          ending.computeIfAbsent(question.leaseId(), unused -> new ArrayList<>()).add(question);
       case Renewal.NotFound() -> answer(question, new LeaseTime.Gone());
       case Renewal.NotPrimary() -> unsent.add(question);
     }
@@ -398,7 +398,7 @@ final class LeaseRenewals {
   }
 
   private LeaseAnswers.Builder answersTo(long peer) {
-    var gathered = answers.computeIfAbsent(peer, _ -> LeaseAnswers.newBuilder());
+    var gathered = answers.computeIfAbsent(peer, unused -> LeaseAnswers.newBuilder());
     if (gathered.getAnswersCount() == MAX_QUESTIONS_A_FRAME) {
       context.leaseMessages().send(peer, gathered.build());
       gathered.clear();

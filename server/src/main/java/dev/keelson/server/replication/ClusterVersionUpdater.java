@@ -88,7 +88,7 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
 
   private void propose(VersionChange change) {
     underWay = true;
-    replica.propose(VersionRegister.command(change).build(), _ -> underWay = false);
+    replica.propose(VersionRegister.command(change).build(), unused -> underWay = false);
   }
 
   @Override

@@ -124,7 +124,7 @@ public final class PeerSurvey {
             .map(member -> ask(member, topic, request))
             .toList();
     return CompletableFuture.allOf(replies.toArray(CompletableFuture<?>[]::new))
-        .thenApply(_ -> replies.stream().map(CompletableFuture::join).toList());
+        .thenApply(unused -> replies.stream().map(CompletableFuture::join).toList());
   }
 
   private CompletableFuture<Reply> ask(Member member, Topic topic, ByteString request) {

@@ -65,7 +65,7 @@ public final class QuotaCountProposer implements Round {
   /** A failed step is repeated after the pause. */
   private void completed(Outcome<ApplyResult> outcome) {
     proposed = false;
-    if (outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.QuotaDone _)) {
+    if (outcome instanceof Outcome.Success<ApplyResult>(ApplyResult.QuotaDone unused)) {
       stepApplied = true;
       worker.wake();
     }

@@ -42,7 +42,7 @@ final class LatestCache {
     stripes = new LatestStripe[Math.min(1 << count, MAX_STRIPES)];
     long share = Math.min(Long.highestOneBit(maxBytes / stripes.length | 1), 1L << 30);
     int ringBytes = share < SMALLEST_RING_BYTES ? 1 : (int) share;
-    Arrays.setAll(stripes, _ -> new LatestStripe(ringBytes));
+    Arrays.setAll(stripes, unused -> new LatestStripe(ringBytes));
     maxEntryBytes = ringBytes / LARGEST_SHARE;
   }
 

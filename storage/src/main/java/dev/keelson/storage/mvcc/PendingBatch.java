@@ -270,8 +270,8 @@ final class PendingBatch {
 
   private static Optional<VersionHead> headOf(Version version) {
     return switch (version) {
-      case Version.Put(var head, _) -> Optional.of(head);
-      case Version.Delete _ -> Optional.empty();
+      case Version.Put(var head, var unused) -> Optional.of(head);
+      case Version.Delete unused -> Optional.empty();
     };
   }
 
@@ -421,7 +421,7 @@ final class PendingBatch {
   }
 
   private void remember(Bytes key, Version version) {
-    var versions = changedByKey.computeIfAbsent(key, _ -> new ArrayList<>(1));
+    var versions = changedByKey.computeIfAbsent(key, unused -> new ArrayList<>(1));
     if (versions.isEmpty()) {
       changed.put(key, versions);
     }
@@ -486,7 +486,7 @@ final class PendingBatch {
     for (var change : changed.entrySet()) {
       switch (change.getValue().getLast()) {
         case Version.Put(var head, var value) -> cache.put(change.getKey(), head, value);
-        case Version.Delete _ -> cache.remove(change.getKey());
+        case Version.Delete unused -> cache.remove(change.getKey());
       }
     }
   }
@@ -495,7 +495,7 @@ final class PendingBatch {
   private void writeHistory(Bytes key, List<Version> versions) {
     for (var version : versions.reversed()) {
       switch (version) {
-        case Version.Put(var head, _) -> {
+        case Version.Put(var head, var unused) -> {
           reserveHistory(key, head.main(), head.sub(), head.encodedLength());
           head.write(records.array(), records.valueAt());
         }
@@ -511,7 +511,7 @@ final class PendingBatch {
 
   private void writeLatest(Bytes key, List<Version> versions) {
     switch (versions.getLast()) {
-      case Version.Put(var head, _) -> {
+      case Version.Put(var head, var unused) -> {
         records.reserve(Family.LATEST, key.length(), head.encodedLength());
         System.arraycopy(
             key.backingArray(),
@@ -521,7 +521,7 @@ final class PendingBatch {
             key.length());
         head.write(records.array(), records.valueAt());
       }
-      case Version.Delete _ -> records.delete(Family.LATEST, key.toArray());
+      case Version.Delete unused -> records.delete(Family.LATEST, key.toArray());
     }
   }
 

@@ -65,11 +65,11 @@ final class PendingLeases {
     }
     if (from != 0) {
       attachmentsOf(from).put(key, false);
-      sizes.computeIfPresent(from, (_, size) -> size.minus(key));
+      sizes.computeIfPresent(from, (unused, size) -> size.minus(key));
     }
     if (to != 0) {
       attachmentsOf(to).put(key, true);
-      sizes.computeIfPresent(to, (_, size) -> size.plus(key));
+      sizes.computeIfPresent(to, (unused, size) -> size.plus(key));
     }
   }
 
@@ -77,12 +77,12 @@ final class PendingLeases {
   void detach(Bytes key, long lease, EngineBatch batch) {
     if (lease != 0) {
       write(batch, lease, key, false);
-      sizes.computeIfPresent(lease, (_, size) -> size.minus(key));
+      sizes.computeIfPresent(lease, (unused, size) -> size.minus(key));
     }
   }
 
   private Map<Bytes, Boolean> attachmentsOf(long lease) {
-    return attachments.computeIfAbsent(lease, _ -> new HashMap<>());
+    return attachments.computeIfAbsent(lease, unused -> new HashMap<>());
   }
 
   /** The size of a lease. Reads the keys at the first call, and counts from then on. */

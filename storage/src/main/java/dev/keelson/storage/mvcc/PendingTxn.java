@@ -158,7 +158,7 @@ final class PendingTxn implements WriteTxn {
         var key = visibleKeys.key();
         if (batch.isSpillDue()) {
           return Optional.of(
-              range instanceof KeyRange.HalfOpen(_, var to)
+              range instanceof KeyRange.HalfOpen(var unused, var to)
                   ? new KeyRange.HalfOpen(key, to)
                   : new KeyRange.From(key));
         }

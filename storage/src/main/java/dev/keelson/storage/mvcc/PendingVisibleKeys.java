@@ -58,12 +58,12 @@ final class PendingVisibleKeys implements VisibleKeys {
         storedLeft = stored.next();
       }
       return switch (version) {
-        case Version.Put(var own, _) -> {
+        case Version.Put(var own, var unused) -> {
           key = changedKey;
           head = own;
           yield true;
         }
-        case Version.Delete _ -> false;
+        case Version.Delete unused -> false;
       };
     }
     if (isStored) {

@@ -10,7 +10,7 @@ public interface ReadMemory {
   int BYTES_PER_KEY = 256;
 
   /** For queries whose results are bounded otherwise. */
-  ReadMemory UNBOUNDED = _ -> {};
+  ReadMemory UNBOUNDED = unused -> {};
 
   /**
    * Adds bytes that the read keeps; releases them if negative. Throws an exception that the caller

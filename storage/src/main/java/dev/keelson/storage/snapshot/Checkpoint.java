@@ -120,7 +120,7 @@ public final class Checkpoint implements SnapshotSource {
   }
 
   private void closeFile() throws IOException {
-    if (reading instanceof Reading.Open(_, var file)) {
+    if (reading instanceof Reading.Open(var unused, var file)) {
       reading = new Reading.Nothing();
       file.close();
     }

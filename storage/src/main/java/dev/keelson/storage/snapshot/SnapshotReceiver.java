@@ -134,7 +134,7 @@ public final class SnapshotReceiver implements AutoCloseable {
   private DiskFile openFile(SnapshotManifest.Entry entry) throws IOException {
     return switch (writing) {
       case Writing.Open(var file) -> file;
-      case Writing.Nothing _ -> {
+      case Writing.Nothing unused -> {
         var file = disk.open(files.resolve(PART + entry.name()), Disk.Mode.CREATE);
         writing = new Writing.Open(file);
         yield file;

@@ -70,7 +70,9 @@ final class WalRecovery {
     if (segments.live().isEmpty()) {
       throw new WalException.SegmentMissing(directory, 1, "the directory has no segments");
     }
-    return recover(segments, (_, _, view, _, _, hardState) -> new Found(view, hardState));
+    return recover(
+        segments,
+        (unused, ignored, view, unused2, unused3, hardState) -> new Found(view, hardState));
   }
 
   private Opened create() throws IOException {

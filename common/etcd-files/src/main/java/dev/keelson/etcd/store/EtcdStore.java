@@ -145,14 +145,14 @@ public final class EtcdStore implements ChangeSource, Closeable {
     var alarms = new ArrayList<AlarmMember>();
     file.forEach(
         EtcdBuckets.ALARM,
-        (alarm, _) -> alarms.add(parse(AlarmMember.parser(), alarm, EtcdBuckets.ALARM)));
+        (alarm, unused) -> alarms.add(parse(AlarmMember.parser(), alarm, EtcdBuckets.ALARM)));
     return alarms;
   }
 
   private <M extends MessageLite> List<M> messages(String bucket, Parser<M> parser)
       throws IOException {
     var messages = new ArrayList<M>();
-    file.forEach(bucket, (_, value) -> messages.add(parse(parser, value, bucket)));
+    file.forEach(bucket, (unused, value) -> messages.add(parse(parser, value, bucket)));
     return messages;
   }
 
@@ -216,7 +216,7 @@ public final class EtcdStore implements ChangeSource, Closeable {
   /** The ids of removed members in hexadecimal digits, as reliable as {@link #members}. */
   public List<String> removedMembers() throws IOException {
     var ids = new ArrayList<String>();
-    file.forEach("members_removed", (id, _) -> ids.add(text(id)));
+    file.forEach("members_removed", (id, unused) -> ids.add(text(id)));
     return ids;
   }
 

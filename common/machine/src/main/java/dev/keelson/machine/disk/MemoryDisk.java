@@ -55,7 +55,7 @@ public final class MemoryDisk implements Disk {
   private Content content(Path file) throws FileSystemException {
     return switch (names.get(key(file))) {
       case Content content -> content;
-      case Folder _ -> throw new FileSystemException(file.toString(), null, "Is a directory");
+      case Folder unused -> throw new FileSystemException(file.toString(), null, "Is a directory");
       case null -> throw new NoSuchFileException(file.toString());
     };
   }

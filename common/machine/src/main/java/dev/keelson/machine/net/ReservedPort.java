@@ -15,8 +15,6 @@ import java.util.Optional;
  * that was free a moment ago.
  */
 public final class ReservedPort implements AutoCloseable {
-  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
-
   private final int port;
   private final Optional<Socket> placeholder;
 
@@ -39,7 +37,8 @@ public final class ReservedPort implements AutoCloseable {
     var socket = new Socket();
     try {
       socket.setReuseAddress(true);
-      socket.bind(new InetSocketAddress(LOOPBACK, wanted));
+      socket.bind(
+          new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), wanted));
       int port = socket.getLocalPort();
       if (staysBesideAListener()) {
         return new ReservedPort(port, Optional.of(socket));

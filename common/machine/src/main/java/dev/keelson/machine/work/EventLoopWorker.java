@@ -122,7 +122,7 @@ final class EventLoopWorker implements Worker {
         }
       }
       // As a timer, which lets the loop read its sockets first. Plain tasks run until none is left.
-      var _ = loop.schedule(nextRound, 0, TimeUnit.NANOSECONDS);
+      var unused = loop.schedule(nextRound, 0, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
       open = false;
     }

@@ -35,7 +35,7 @@ public final class LowPriority {
   public static void of(List<String> threads) throws IOException {
     var command = new ArrayList<>(List.of("renice", "-n", String.valueOf(NICENESS), "-p"));
     command.addAll(threads);
-    var _ =
+    var unused =
         new ProcessBuilder(command)
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)

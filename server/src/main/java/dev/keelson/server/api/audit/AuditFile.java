@@ -46,7 +46,7 @@ final class AuditFile implements AuditOutput {
     if (!identity.equals(attributes().map(BasicFileAttributes::fileKey))) {
       close();
     }
-    var _ = channel();
+    var unused = channel();
   }
 
   @Override

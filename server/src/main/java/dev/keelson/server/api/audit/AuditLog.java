@@ -62,8 +62,8 @@ public final class AuditLog implements CallAudit, AutoCloseable {
 
   private static String reasonOf(IOException failure) {
     return switch (failure) {
-      case NoSuchFileException _ -> "its directory does not exist";
-      case AccessDeniedException _ -> "permission denied";
+      case NoSuchFileException unused -> "its directory does not exist";
+      case AccessDeniedException unused -> "permission denied";
       case FileSystemException known when known.getReason() != null -> known.getReason();
       default -> failure.toString();
     };

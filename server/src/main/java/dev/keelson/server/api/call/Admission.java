@@ -219,7 +219,7 @@ public final class Admission {
 
   /** Room for what one range read returns, until it is closed. */
   public CallReadMemory readMemory() {
-    return new CallReadMemory(this, _ -> false);
+    return new CallReadMemory(this, unused -> false);
   }
 
   /**

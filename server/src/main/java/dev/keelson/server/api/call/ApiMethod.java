@@ -26,7 +26,7 @@ public sealed interface ApiMethod<Q, R> permits UnaryMethod, StreamMethod {
 
   /** A method that learners refuse, as most are (P2). */
   static <Q, R> Draft<Q, R> unary(MethodDescriptor<Q, R> descriptor, UnaryHandler<Q, R> handler) {
-    return unary(descriptor, _ -> false, handler);
+    return unary(descriptor, unused -> false, handler);
   }
 
   /** A method of which learners answer some requests (P2). */

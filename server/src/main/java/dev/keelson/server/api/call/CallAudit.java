@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 /** Is told how each call has ended. Thread-safe; never blocks. */
 @FunctionalInterface
 public interface CallAudit {
-  CallAudit NONE = (_, _, _, _, _) -> {};
+  CallAudit NONE = (unused, ignored, unused2, unused3, unused4) -> {};
 
   /** Stands for a request that was not read, or a response that was not sent. */
   Object NO_MESSAGE = "";

@@ -43,7 +43,7 @@ public final class CallLane {
   void schedule(long millis, Runnable task) {
     submit(
         () -> {
-          var _ = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+          var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
         });
   }
 

@@ -22,7 +22,7 @@ final class CallReads {
   private boolean readsPoints;
 
   /** Set before the first read is handed to a thread. */
-  private LongConsumer cost = _ -> {};
+  private LongConsumer cost = unused -> {};
 
   /** The memory of the latest range read, which its response takes over. */
   private volatile @Nullable CallReadMemory reading;

@@ -59,7 +59,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
     channel.attr(ACCOUNT).set(meter.account);
     channel.pipeline().addFirst(meter);
     meter.state.set(meter.fixedBytes);
-    channel.closeFuture().addListener(_ -> meter.closed());
+    channel.closeFuture().addListener(unused -> meter.closed());
     if (!admission.admitsGrowth(false)) {
       meter.account.evict();
     }
@@ -93,7 +93,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
     if (message instanceof ByteBuf bytes) {
       writtenBytes += bytes.readableBytes();
     }
-    var _ = context.write(message, promise);
+    var unused = context.write(message, promise);
   }
 
   @Override
@@ -122,7 +122,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
     unsent.set(unsentBytes);
     if (pending > 0 && !polling) {
       polling = true;
-      var _ = channel.eventLoop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = channel.eventLoop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
   }
 
@@ -146,7 +146,7 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
     } finally {
       var context = channel.pipeline().context(this);
       if (context != null) {
-        var _ = context.close();
+        var unused = context.close();
       }
     }
   }

@@ -26,7 +26,7 @@ public record LinearizableReads(Replica replica, Access access) {
     @Override
     public void complete(Outcome<Long> outcome) {
       switch (outcome) {
-        case Outcome.Success<Long> _ -> access.onFittingThread(call, read);
+        case Outcome.Success<Long> unused -> access.onFittingThread(call, read);
         case Outcome.Failure<Long>(var error) -> call.resume(() -> answer.fail(error));
       }
       call.releaseRequest();
@@ -47,7 +47,7 @@ public record LinearizableReads(Replica replica, Access access) {
     replica.awaitReadIndex(
         outcome -> {
           switch (outcome) {
-            case Outcome.Success<Long> _ -> sink.read(read, then, failed);
+            case Outcome.Success<Long> unused -> sink.read(read, then, failed);
             case Outcome.Failure<Long>(var error) -> sink.execute(() -> failed.accept(error));
           }
         });

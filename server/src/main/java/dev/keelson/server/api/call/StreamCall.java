@@ -179,7 +179,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
       if (call.getMethodDescriptor().getType().clientSendsOneMessage()) {
         onlyRequest = request;
-        var _ = client(); // its token may expire before the stream ends
+        var unused = client(); // its token may expire before the stream ends
       }
       var load = environment.measures().load();
       if (load != null) {

@@ -198,7 +198,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   private void require(Function<AuthSession, Optional<EtcdError>> check, Q request) {
-    environment.access().require(check, this, this, _ -> handle(request));
+    environment.access().require(check, this, this, unused -> handle(request));
   }
 
   private void handle(Q request) {

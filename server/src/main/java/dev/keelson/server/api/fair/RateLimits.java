@@ -168,7 +168,7 @@ public final class RateLimits {
     }
     return buckets.computeIfAbsent(
         buckets.size() < MAX_BUCKETS ? limit : limit.withPrefix(Bytes.EMPTY),
-        _ -> new TokenBucket(limit.perSecond, nowNanos));
+        unused -> new TokenBucket(limit.perSecond, nowNanos));
   }
 
   synchronized int buckets() {

@@ -84,7 +84,7 @@ final class LargeResponses {
     if (!scheduled) {
       scheduled = true;
       // Netty would run a chain of plain tasks for a second before it reads any socket.
-      var _ = exchange.loop().schedule(this::printSlice, 0, TimeUnit.NANOSECONDS);
+      var unused = exchange.loop().schedule(this::printSlice, 0, TimeUnit.NANOSECONDS);
     }
   }
 

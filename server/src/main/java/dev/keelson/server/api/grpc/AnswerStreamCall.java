@@ -119,7 +119,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
         .encoder()
         .writeData(context, stream.id(), frame, 0, false, context.newPromise())
         .addListener(
-            _ -> {
+            unused -> {
               output.add(-heldBytes);
               taken(size);
             });
@@ -133,7 +133,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
   private void writeHeaders() {
     if (!headersSent) {
       headersSent = true;
-      var _ =
+      var unused =
           connection
               .encoder()
               .writeHeaders(

@@ -44,7 +44,7 @@ final class Deadlines {
     long wait = Math.max(deadline - now, LEAST_WAIT_NANOS);
     nextLookNanos = now + wait;
     if (timer == null) {
-      context.channel().closeFuture().addListener(_ -> cancelTimer());
+      context.channel().closeFuture().addListener(unused -> cancelTimer());
     }
     cancelTimer();
     if (context.channel().isOpen()) {

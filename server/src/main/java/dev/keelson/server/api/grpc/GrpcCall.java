@@ -256,7 +256,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   public final void operationComplete(ChannelFuture sent) {
     if (stream.state() == Http2Stream.State.HALF_CLOSED_LOCAL) {
       // What the client still sends is of no use (RFC 9113, section 8.1).
-      var _ =
+      var unused =
           connection
               .encoder()
               .writeRstStream(

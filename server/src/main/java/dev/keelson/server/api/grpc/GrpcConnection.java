@@ -140,7 +140,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
             call.refuse(status);
           }
         });
-    var _ =
+    var unused =
         encoder()
             .frameWriter()
             .writeGoAway(

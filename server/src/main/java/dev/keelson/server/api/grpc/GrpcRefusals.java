@@ -86,7 +86,7 @@ public final class GrpcRefusals {
   private static boolean isBase64(CharSequence values) {
     try {
       for (var value : values.toString().split(",", -1)) {
-        var _ = Base64.getDecoder().decode(value.strip());
+        var unused = Base64.getDecoder().decode(value.strip());
       }
       return true;
     } catch (IllegalArgumentException e) {

@@ -57,7 +57,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
     var encoder = connection.encoder();
     if (!inParts) {
       inParts = true;
-      var _ =
+      var unused =
           encoder.writeHeaders(
               context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
     }
@@ -68,7 +68,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
     encoder
         .writeData(context, stream.id(), frame, 0, false, context.newPromise())
         .addListener(
-            _ -> {
+            unused -> {
               output.close();
               unsentParts--;
               if (isReady()) {
@@ -104,8 +104,9 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
     } else {
       var encoder = connection.encoder();
       int id = stream.id();
-      var _ = encoder.writeHeaders(context, id, GrpcHeaders.FIRST, 0, false, context.newPromise());
-      var _ =
+      var unused =
+          encoder.writeHeaders(context, id, GrpcHeaders.FIRST, 0, false, context.newPromise());
+      var ignored =
           encoder.writeData(
               context, id, WholeAnswer.messageOf(answer), 0, false, context.newPromise());
       writeEnd(end);

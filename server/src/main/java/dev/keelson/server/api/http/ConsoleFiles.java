@@ -82,7 +82,7 @@ public final class ConsoleFiles {
       return new Response(302, "", Map.of("Location", "ui/"), ByteString.EMPTY);
     }
     String name = path.equals(PATH) ? INDEX : path.substring(PATH.length());
-    var file = files.computeIfAbsent(name, _ -> load(name).orElse(null));
+    var file = files.computeIfAbsent(name, unused -> load(name).orElse(null));
     if (file == null) {
       var missing = HttpReply.notFound();
       return new Response(

@@ -90,7 +90,7 @@ public final class HealthReads {
             executor.execute(
                 () -> {
                   switch (outcome) {
-                    case Outcome.Success<Long> _ -> result.accept(serializable());
+                    case Outcome.Success<Long> unused -> result.accept(serializable());
                     case Outcome.Failure<Long>(var error) ->
                         result.accept(Optional.of(error.message()));
                   }

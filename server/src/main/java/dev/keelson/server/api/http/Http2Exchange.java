@@ -230,7 +230,7 @@ final class Http2Exchange implements HttpExchange {
   @Override
   public void abort() {
     if (!finished && !over) {
-      var _ =
+      var unused =
           handler.resetStream(
               context, stream.id(), Http2Error.INTERNAL_ERROR.code(), context.newPromise());
       handler.flush(context);
@@ -252,7 +252,7 @@ final class Http2Exchange implements HttpExchange {
     var sent =
         handler.encoder().writeData(context, stream.id(), part, 0, last, context.newPromise());
     sent.addListener(
-        _ -> {
+        unused -> {
           output.add(-heldBytes);
           taken(size);
         });
@@ -273,12 +273,12 @@ final class Http2Exchange implements HttpExchange {
   private void finishWith(ChannelFuture sent) {
     finished = true;
     sent.addListener(
-        _ -> {
+        unused -> {
           end(sent.isSuccess());
           if (!received) {
             // What is still on its way is of no use (RFC 9113, section 8.1).
             long code = Http2Error.NO_ERROR.code();
-            var _ =
+            var ignored =
                 handler.encoder().writeRstStream(context, stream.id(), code, context.newPromise());
             handler.flush(context);
           }

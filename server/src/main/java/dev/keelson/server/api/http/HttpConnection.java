@@ -115,7 +115,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   private void lookLater(ChannelHandlerContext context) {
     if (!looksLater && context.channel().isActive()) {
       looksLater = true;
-      var _ =
+      var unused =
           context
               .executor()
               .schedule(
@@ -217,7 +217,7 @@ final class HttpConnection extends ChannelDuplexHandler {
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     ReferenceCountUtil.release(message);
-    var _ = context.close(promise);
+    var unused = context.close(promise);
   }
 
   @Override
@@ -238,6 +238,6 @@ final class HttpConnection extends ChannelDuplexHandler {
   }
 
   private static void close(ChannelHandlerContext context) {
-    var _ = context.close();
+    var unused = context.close();
   }
 }

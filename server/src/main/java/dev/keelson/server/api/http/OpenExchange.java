@@ -191,7 +191,7 @@ final class OpenExchange implements HttpExchange {
   private void finishWith(ChannelFuture sent) {
     finished = true;
     sent.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-    sent.addListener(_ -> over(sent.isSuccess()));
+    sent.addListener(unused -> over(sent.isSuccess()));
   }
 
   /** The answer was sent: continues with the next request, or closes the connection. */
@@ -206,13 +206,13 @@ final class OpenExchange implements HttpExchange {
     } else if (!received && context.channel() instanceof DuplexChannel channel) {
       // Closing with unread bytes could lose the answer on its way (RFC 9112, section 9.6).
       channel.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-      var _ = loop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = loop().schedule(this::close, LINGER_MILLIS, TimeUnit.MILLISECONDS);
     } else {
       close();
     }
   }
 
   private void close() {
-    var _ = context.close();
+    var unused = context.close();
   }
 }

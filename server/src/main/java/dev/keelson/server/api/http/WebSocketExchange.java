@@ -96,9 +96,9 @@ final class WebSocketExchange implements HttpExchange {
       case TextWebSocketFrame text -> message(text.content());
       case BinaryWebSocketFrame bytes -> message(bytes.content());
       case PingWebSocketFrame ping -> write(new PongWebSocketFrame(ping.content().retain()));
-      case CloseWebSocketFrame _ -> {
+      case CloseWebSocketFrame unused -> {
         gone();
-        var _ = close();
+        var ignored = close();
       }
       default -> {} // a pong; fragments were joined before
     }
@@ -124,7 +124,7 @@ final class WebSocketExchange implements HttpExchange {
   /** Called when no frame has passed for a while. */
   void idle() {
     if (asked) {
-      var _ = connection.close(); // it has not answered a ping
+      var unused = connection.close(); // it has not answered a ping
     } else {
       asked = true;
       write(new PingWebSocketFrame());
@@ -195,14 +195,14 @@ final class WebSocketExchange implements HttpExchange {
 
   @Override
   public void abort() {
-    var _ = connection.close();
+    var unused = connection.close();
   }
 
   @Override
   public void finish() {
     if (!over) {
       over = true;
-      close().addListener(_ -> receiver.ended(true));
+      close().addListener(unused -> receiver.ended(true));
     }
   }
 

@@ -41,7 +41,7 @@ final class ChangeList {
   }
 
   static ChangesResponse read(ChangesRequest request, Inspection on) {
-    var _ = on.readable().requireSome(WireBytes.of(request.getPrefix()));
+    var unused = on.readable().requireSome(WireBytes.of(request.getPrefix()));
     return new ChangeList(request, on).read();
   }
 

@@ -74,7 +74,8 @@ public record ClusterCalls(ClusterInsight insight, Supplier<ResponseHeader> head
       return;
     }
     var result = CompletableFuture.completedFuture(work).thenCompose(Supplier::get);
-    var _ = result.whenComplete((_, _) -> call.resume(() -> finish(result, answer)));
+    var unused =
+        result.whenComplete((ignored, unused2) -> call.resume(() -> finish(result, answer)));
   }
 
   private static <R> void finish(CompletableFuture<R> result, Answer<R> answer) {

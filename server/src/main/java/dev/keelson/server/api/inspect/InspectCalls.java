@@ -82,7 +82,7 @@ public final class InspectCalls implements AutoCloseable {
   public static <Q, R> ApiMethod<Q, R> declare(
       MethodDescriptor<Q, R> descriptor, Right right, UnaryHandler<Q, R> handler) {
     var name = Objects.requireNonNull(descriptor.getBareMethodName()).toLowerCase(Locale.ROOT);
-    return ApiMethod.unary(descriptor, _ -> true, handler)
+    return ApiMethod.unary(descriptor, unused -> true, handler)
         .path("keelson/inspect/" + name)
         .needs(right);
   }

@@ -75,7 +75,7 @@ final class LeasePage {
               ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(lease.id()).array()));
           return;
         }
-        var _ = add(lease, SHOWN_KEYS);
+        var unused = add(lease, SHOWN_KEYS);
         full = response.getLeasesCount() == limit || isSpent();
         next = lease.id() + 1;
       }

@@ -67,10 +67,10 @@ public record LeasesCall(
           }
           answer.success(page.build());
         };
-    var _ =
+    var unused =
         CompletableFuture.allOf(times.toArray(CompletableFuture<?>[]::new))
             .orTimeout(1, TimeUnit.SECONDS)
-            .whenComplete((_, _) -> call.resume(respond));
+            .whenComplete((ignored, unused2) -> call.resume(respond));
   }
 
   private CompletableFuture<Long> remaining(long id) {
@@ -84,7 +84,7 @@ public record LeasesCall(
                       time instanceof LeaseTime.Living living
                           ? Math.max(0, living.ttlSeconds())
                           : 0;
-                  case Outcome.Failure<LeaseTime> _ -> UNKNOWN;
+                  case Outcome.Failure<LeaseTime> unused -> UNKNOWN;
                 }));
     return seconds;
   }

@@ -125,7 +125,7 @@ public final class UsageService {
   private void clients(ClientsRequest request, CallContext call, Answer<ClientsResponse> answer) {
     // A row that is small on each member may be among the largest in the sum.
     var everyRow = request.toBuilder().setLimit(LoadReport.MAX_ROWS).build();
-    var _ =
+    var unused =
         usage
             .survey()
             .askOthers(Topic.CLIENTS, everyRow.toByteString())

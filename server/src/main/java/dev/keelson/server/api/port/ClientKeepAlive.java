@@ -64,12 +64,12 @@ final class ClientKeepAlive extends Http2FrameListenerDecorator {
     @Override
     protected void channelIdle(ChannelHandlerContext context, IdleStateEvent event) {
       if (timeout == null) {
-        var _ =
+        var unused =
             http2.encoder().writePing(http2Context, false, PING_PAYLOAD, http2Context.newPromise());
         http2.flush(http2Context);
         Runnable close =
             () -> {
-              var _ = context.close();
+              var ignored = context.close();
             };
         timeout =
             context.executor().schedule(close, settings.pingTimeoutNanos(), TimeUnit.NANOSECONDS);

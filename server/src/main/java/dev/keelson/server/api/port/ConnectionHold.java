@@ -52,7 +52,7 @@ final class ConnectionHold extends ChannelInboundHandlerAdapter {
         context.executor().schedule(() -> look(context), LOOK_MILLIS, TimeUnit.MILLISECONDS);
     cancelLook =
         () -> {
-          var _ = look.cancel(false);
+          var unused = look.cancel(false);
         };
   }
 
@@ -87,6 +87,6 @@ final class ConnectionHold extends ChannelInboundHandlerAdapter {
   }
 
   private static void close(ChannelHandlerContext context) {
-    var _ = context.close();
+    var unused = context.close();
   }
 }

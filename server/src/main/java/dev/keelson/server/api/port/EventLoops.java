@@ -77,7 +77,7 @@ public record EventLoops(
   /** Does something again and again, on one of the threads. */
   void repeat(long millis, Runnable task) {
     Runnable loudly = () -> runLoudly(task);
-    var _ = group.scheduleWithFixedDelay(loudly, millis, millis, TimeUnit.MILLISECONDS);
+    var unused = group.scheduleWithFixedDelay(loudly, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   /** Netty would end the repetition without a word. */

@@ -139,7 +139,7 @@ final class FloodLimits {
 
     private ChannelPromise counted(ChannelPromise promise) {
       unsentControlFrames++;
-      return promise.unvoid().addListener(_ -> unsentControlFrames--);
+      return promise.unvoid().addListener(unused -> unsentControlFrames--);
     }
   }
 }

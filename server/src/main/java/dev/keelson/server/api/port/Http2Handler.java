@@ -179,7 +179,8 @@ final class Http2Handler extends Http2ConnectionHandler {
   protected void handleServerHeaderDecodeSizeError(
       ChannelHandlerContext context, Http2Stream stream) {
     var refusal = GrpcRefusals.headersTooLarge(RequestHeadersDecoder.MAX_LIST_BYTES);
-    var _ = encoder().writeHeaders(context, stream.id(), refusal, 0, true, context.newPromise());
+    var unused =
+        encoder().writeHeaders(context, stream.id(), refusal, 0, true, context.newPromise());
   }
 
   @Override
@@ -194,20 +195,20 @@ final class Http2Handler extends Http2ConnectionHandler {
    */
   @Override
   public void close(ChannelHandlerContext context, ChannelPromise promise) {
-    context.channel().closeFuture().addListener(_ -> promise.trySuccess());
+    context.channel().closeFuture().addListener(unused -> promise.trySuccess());
     if (draining) {
       finishDraining(context);
       return;
     }
     draining = true;
     sendGoAway(context, Integer.MAX_VALUE);
-    var _ = encoder().writePing(context, false, DRAIN_PING, context.newPromise());
+    var unused = encoder().writePing(context, false, DRAIN_PING, context.newPromise());
     var timeout =
         context
             .executor()
             .schedule(
                 () -> finishDraining(context), DRAIN_PING_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    context.channel().closeFuture().addListener(_ -> timeout.cancel(false));
+    context.channel().closeFuture().addListener(ignored -> timeout.cancel(false));
     context.flush();
   }
 
@@ -227,6 +228,6 @@ final class Http2Handler extends Http2ConnectionHandler {
 
   private void sendGoAway(ChannelHandlerContext context, int lastStreamId) {
     long code = Http2Error.NO_ERROR.code();
-    var _ = goAway(context, lastStreamId, code, Unpooled.EMPTY_BUFFER, context.newPromise());
+    var unused = goAway(context, lastStreamId, code, Unpooled.EMPTY_BUFFER, context.newPromise());
   }
 }

@@ -119,7 +119,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
   private static void refuseClosed(ChannelHandlerContext context, int streamId) {
     long code = Http2Error.STREAM_CLOSED.code();
     var handler = (Http2Handler) context.handler();
-    var _ = handler.resetStream(context, streamId, code, context.newPromise());
+    var unused = handler.resetStream(context, streamId, code, context.newPromise());
   }
 
   @Override

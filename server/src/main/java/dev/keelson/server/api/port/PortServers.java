@@ -128,7 +128,7 @@ final class PortServers {
 
   /** Stops accepting calls. Calls in progress continue. */
   void shutdown() {
-    var _ = channels.close();
+    var unused = channels.close();
     files.forEach(PortServers::remove);
     files.clear();
   }
@@ -144,14 +144,14 @@ final class PortServers {
 
   /** Stops accepting calls and cancels those in progress. */
   void shutdownNow() {
-    var _ = channels.close();
-    var _ = channels.close(); // an HTTP/2 connection stops waiting for its client
+    var unused = channels.close();
+    var ignored = channels.close(); // an HTTP/2 connection stops waiting for its client
   }
 
   /** Waits for the end of all connections; false if that takes longer. */
   boolean awaitTermination(long millis) throws InterruptedException {
     var closed = new CountDownLatch(1);
-    channels.newCloseFuture().addListener(_ -> closed.countDown());
+    channels.newCloseFuture().addListener(unused -> closed.countDown());
     return closed.await(millis, TimeUnit.MILLISECONDS);
   }
 }

@@ -140,6 +140,6 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   }
 
   private static void close(ChannelHandlerContext context) {
-    var _ = context.close();
+    var unused = context.close();
   }
 }

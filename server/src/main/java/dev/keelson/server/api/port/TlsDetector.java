@@ -40,7 +40,7 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
         context.executor().schedule(() -> close(context), timeoutMillis, TimeUnit.MILLISECONDS);
     cancelTimeout =
         () -> {
-          var _ = timeout.cancel(false);
+          var unused = timeout.cancel(false);
         };
   }
 
@@ -63,6 +63,6 @@ final class TlsDetector extends ChannelInboundHandlerAdapter {
   }
 
   private static void close(ChannelHandlerContext context) {
-    var _ = context.close();
+    var unused = context.close();
   }
 }

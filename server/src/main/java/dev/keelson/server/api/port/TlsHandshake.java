@@ -61,13 +61,13 @@ final class TlsHandshake extends ChannelInboundHandlerAdapter {
   private void failed(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof NotSslRecordException) {
       var beforeTls = context.pipeline().context(SslHandler.class);
-      var _ = beforeTls.writeAndFlush(Unpooled.wrappedBuffer(PLAIN_CLIENT));
+      var unused = beforeTls.writeAndFlush(Unpooled.wrappedBuffer(PLAIN_CLIENT));
     }
     all.failed(context.channel(), cause);
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    var _ = context.close(); // told of already, or a lost connection
+    var unused = context.close(); // told of already, or a lost connection
   }
 }

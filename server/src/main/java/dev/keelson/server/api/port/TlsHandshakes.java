@@ -78,7 +78,7 @@ final class TlsHandshakes {
                     MAX_UNFINISHED,
                     channel.remoteAddress(),
                     suppressed));
-    var _ = channel.close();
+    var unused = channel.close();
   }
 
   void ended(Channel channel) {

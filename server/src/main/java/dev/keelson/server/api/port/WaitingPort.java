@@ -133,12 +133,12 @@ public final class WaitingPort implements AutoCloseable {
           .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
           .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
           .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-      var _ = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+      var unused = context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-      var _ = context.close(); // a client that speaks something else, or has gone
+      var unused = context.close(); // a client that speaks something else, or has gone
     }
   }
 }

@@ -210,7 +210,8 @@ final class AuthService {
             upToDate(
                 call,
                 answer,
-                () -> access.require(AuthSession::adminRefusal, call, answer, _ -> then.run()));
+                () ->
+                    access.require(AuthSession::adminRefusal, call, answer, unused -> then.run()));
           }
         });
   }
@@ -325,7 +326,7 @@ final class AuthService {
   }
 
   private void upToDate(CallContext call, Answer<?> answer, Runnable then) {
-    replica.awaitReadIndex(call.then(answer, _ -> then.run()));
+    replica.awaitReadIndex(call.then(answer, unused -> then.run()));
   }
 
   /** A method that is a command and nothing else, and whose response has only a header. */

@@ -75,7 +75,7 @@ final class ClusterService {
       answer.success(list());
       return;
     }
-    replica.awaitReadIndex(call.then(answer, _ -> answer.success(list())));
+    replica.awaitReadIndex(call.then(answer, unused -> answer.success(list())));
   }
 
   private MemberListResponse list() {

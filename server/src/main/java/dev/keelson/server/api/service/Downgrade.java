@@ -46,7 +46,7 @@ record Downgrade(
           answer.fail(EtcdError.WRONG_DOWNGRADE_VERSION_FORMAT);
         } else {
           replica.awaitReadIndex(
-              call.then(answer, _ -> check(request, wanted.getAsInt(), call, answer)));
+              call.then(answer, unused -> check(request, wanted.getAsInt(), call, answer)));
         }
       }
       // Where none is under way, too: another member may think so that was an older one meanwhile.

@@ -200,7 +200,7 @@ final class ElectionService {
         leader.getLease(),
         call,
         answer,
-        _ ->
+        unused ->
             kv.txn(
                 QueueKeys.leave(leader.getKey(), leader.getRev()),
                 call,

@@ -167,8 +167,8 @@ final class KvService {
     switch (view.range(query)) {
       case RangeOutcome.Found found ->
           answer.success(form.apply(found, headers.at(view.revision())));
-      case RangeOutcome.Compacted _ -> answer.fail(EtcdError.COMPACTED);
-      case RangeOutcome.Future _ -> answer.fail(EtcdError.FUTURE_REV);
+      case RangeOutcome.Compacted unused -> answer.fail(EtcdError.COMPACTED);
+      case RangeOutcome.Future unused -> answer.fail(EtcdError.FUTURE_REV);
     }
   }
 

@@ -76,7 +76,8 @@ final class LeaseKeepAliveStream implements StreamReceiver<LeaseKeepAliveRequest
   private void settle(Slot slot, Outcome<LeaseTime> outcome) {
     slot.settled = true;
     switch (outcome) {
-      case Outcome.Success<LeaseTime>(LeaseTime.Living(var ttl, _)) -> slot.response.setTTL(ttl);
+      case Outcome.Success<LeaseTime>(LeaseTime.Living(var ttl, var unused)) ->
+          slot.response.setTTL(ttl);
       case Outcome.Success<LeaseTime>(LeaseTime.Gone()) -> {} // TTL 0 says so
       case Outcome.Failure<LeaseTime>(var error) -> slot.error = error;
     }

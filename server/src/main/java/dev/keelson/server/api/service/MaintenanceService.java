@@ -78,7 +78,7 @@ final class MaintenanceService {
 
   List<ApiMethod<?, ?>> methods() {
     return List.of(
-        unary(MaintenanceGrpc.getStatusMethod(), _ -> true, this::status)
+        unary(MaintenanceGrpc.getStatusMethod(), unused -> true, this::status)
             .path("maintenance/status")
             .needs(USER),
         unary(MaintenanceGrpc.getAlarmMethod(), this::alarm)
@@ -153,12 +153,12 @@ final class MaintenanceService {
       long revision, CallContext call, Answer<?> answer, Consumer<HashOutcome.Hashed> then) {
     call.read(
         Extent.EVERYTHING,
-        _ -> {
+        unused -> {
           switch (store.hashAt(revision, () -> !call.isCancelled())) {
             case HashOutcome.Hashed hashed -> then.accept(hashed);
-            case HashOutcome.Compacted _ -> answer.fail(EtcdError.COMPACTED);
-            case HashOutcome.Future _ -> answer.fail(EtcdError.FUTURE_REV);
-            case HashOutcome.Abandoned _ -> {} // the client has gone
+            case HashOutcome.Compacted ignored -> answer.fail(EtcdError.COMPACTED);
+            case HashOutcome.Future ignored -> answer.fail(EtcdError.FUTURE_REV);
+            case HashOutcome.Abandoned ignored -> {} // the client has gone
           }
         });
   }
@@ -168,7 +168,7 @@ final class MaintenanceService {
     store.defragment(
         result -> {
           switch (result) {
-            case SpaceReclaimer.Result.Done _ ->
+            case SpaceReclaimer.Result.Done unused ->
                 answer.success(DefragmentResponse.getDefaultInstance());
             case SpaceReclaimer.Result.Refused(var reason) ->
                 answer.fail(StatusCode.RESOURCE_EXHAUSTED, reason);

@@ -84,10 +84,10 @@ final class MemberChanges {
     private void upToDate(Outcome<Long> outcome) {
       switch (outcome) {
         // The caller may have lost the right to it since the call began.
-        case Outcome.Success<Long> _ ->
-            access.require(AuthSession::adminRefusal, call, answer, _ -> propose());
+        case Outcome.Success<Long> unused ->
+            access.require(AuthSession::adminRefusal, call, answer, ignored -> propose());
         case Outcome.Failure<Long>(var error) when error == EtcdError.STOPPED -> fail(error);
-        case Outcome.Failure<Long> _ -> retry();
+        case Outcome.Failure<Long> unused -> retry();
       }
     }
 

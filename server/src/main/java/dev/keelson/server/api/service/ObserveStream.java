@@ -120,7 +120,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
         fromRevision,
         changes -> {
           for (var change : changes) {
-            if (change instanceof Change.Put(_, var kv)) {
+            if (change instanceof Change.Put(var unused, var kv)) {
               tell(kv.modRevision(), kv);
               followLeader(new KeyRange.Single(kv.key()), kv.modRevision() + 1);
               return;
@@ -136,8 +136,8 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private void leaderChanged(KeyRange.Single leader, List<Change> changes) {
     for (var change : changes) {
       switch (change) {
-        case Change.Put(_, var kv) -> tell(kv.modRevision(), kv);
-        case Change.Delete _ -> {
+        case Change.Put(var unused, var kv) -> tell(kv.modRevision(), kv);
+        case Change.Delete unused -> {
           look();
           return;
         }

@@ -68,7 +68,8 @@ record Proposals(
     if (tooLarge.isPresent()) {
       answer.fail(tooLarge.get());
     } else if (AlarmGate.refusal(command, alarms.get()).isPresent()) {
-      replica.awaitReadIndex(call.then(answer, _ -> confirmAlarm(command, call, answer, result)));
+      replica.awaitReadIndex(
+          call.then(answer, unused -> confirmAlarm(command, call, answer, result)));
     } else {
       rates.write(
           command,

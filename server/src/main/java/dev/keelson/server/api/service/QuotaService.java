@@ -66,7 +66,9 @@ record QuotaService(
       QuotaDeleteRequest request, CallContext call, Answer<QuotaDeleteResponse> answer) {
     String pattern = request.getPattern();
     if (isValid(() -> QuotaPatterns.parse(pattern), answer)) {
-      proposals.replica().awaitReadIndex(call.then(answer, _ -> delete(pattern, call, answer)));
+      proposals
+          .replica()
+          .awaitReadIndex(call.then(answer, unused -> delete(pattern, call, answer)));
     }
   }
 

@@ -157,8 +157,8 @@ final class RangeStream {
     if (position.request().getCountOnly()) {
       return switch (view.range(position.query())) {
         case RangeOutcome.Found found -> last(List.of(), position, false, found.count());
-        case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
-        case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
+        case RangeOutcome.Compacted unused -> new Piece.Refused(EtcdError.COMPACTED);
+        case RangeOutcome.Future unused -> new Piece.Refused(EtcdError.FUTURE_REV);
       };
     }
     if (position.request().getSortTarget() != RangeRequest.SortTarget.KEY) {
@@ -166,8 +166,8 @@ final class RangeStream {
     }
     return switch (view.page(position.query(), CHUNK_BYTES)) {
       case RangeOutcome.Found found -> piece(found, position, view);
-      case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
-      case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
+      case RangeOutcome.Compacted unused -> new Piece.Refused(EtcdError.COMPACTED);
+      case RangeOutcome.Future unused -> new Piece.Refused(EtcdError.FUTURE_REV);
     };
   }
 
@@ -191,8 +191,8 @@ final class RangeStream {
     try (var memory = admission.readMemory()) {
       return switch (view.range(WireKeyValues.queryOf(request), memory)) {
         case RangeOutcome.Found found -> new Piece.Sorted(cut(found, view.revision()));
-        case RangeOutcome.Compacted _ -> new Piece.Refused(EtcdError.COMPACTED);
-        case RangeOutcome.Future _ -> new Piece.Refused(EtcdError.FUTURE_REV);
+        case RangeOutcome.Compacted unused -> new Piece.Refused(EtcdError.COMPACTED);
+        case RangeOutcome.Future unused -> new Piece.Refused(EtcdError.FUTURE_REV);
       };
     } catch (AnswerTooLargeException e) {
       return new Piece.Refused(e.error());
@@ -285,7 +285,7 @@ final class RangeStream {
       sink.execute(
           () -> {
             switch (outcome) {
-              case Outcome.Success<Long> _ -> judge();
+              case Outcome.Success<Long> unused -> judge();
               case Outcome.Failure<Long>(var error) -> sink.fail(error);
             }
           });
@@ -345,10 +345,10 @@ final class RangeStream {
 
     private static long bytesOf(Piece piece) {
       return switch (piece) {
-        case Piece.Kvs(var message, _) -> message.size();
+        case Piece.Kvs(var message, var unused) -> message.size();
         case Piece.Last(var message) -> message.size();
         case Piece.Sorted(var messages) -> bytesOf(messages);
-        case Piece.Refused _ -> 0;
+        case Piece.Refused unused -> 0;
       };
     }
 

@@ -53,7 +53,7 @@ final class WatchAnswers {
       case Delivery.Progress(long id, long revision) ->
           target.accept(alone(envelope(id, revision)));
       case Delivery.Events events -> events(events, target);
-      case Delivery.LargeRevision _ ->
+      case Delivery.LargeRevision unused ->
           throw new IllegalArgumentException("a large revision must be read in pages");
     }
   }

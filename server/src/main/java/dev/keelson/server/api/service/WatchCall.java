@@ -292,7 +292,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       return;
     }
     sink.read(
-        _ -> charged(reader.next()),
+        unused -> charged(reader.next()),
         this::take,
         error -> {
           if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS) {
@@ -305,7 +305,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
 
   /** On a read thread: the page may wait for the connection's thread. */
   private Page charged(Page page) {
-    if (page instanceof Page.Read(var read, _)) {
+    if (page instanceof Page.Read(var read, var unused)) {
       sink.holdResponses(read.stream().mapToLong(EncodedAnswer::size).sum());
     }
     return page;

@@ -38,7 +38,7 @@ final class Download extends InputStream {
   Download(String name, Request request) throws IOException {
     this.name = name;
     this.request = request;
-    this.body = request.send(_ -> {});
+    this.body = request.send(unused -> {});
     this.object = body.response();
   }
 

@@ -11,7 +11,9 @@ import java.util.Optional;
 record Proxies(S3Settings settings) {
   /** The proxy for a request; empty if the variables name none. */
   Optional<URI> forUrl(URI url) {
-    return variable(url.getScheme() + "_proxy").filter(_ -> !isExempt(url)).map(Proxies::parse);
+    return variable(url.getScheme() + "_proxy")
+        .filter(unused -> !isExempt(url))
+        .map(Proxies::parse);
   }
 
   private boolean isExempt(URI url) {

@@ -161,7 +161,7 @@ public final class S3Bucket implements BackupPlace {
       // MinIO finds uploads only by their whole key, or without a prefix.
       for (var upload : uploads.isEmpty() ? uploads("") : uploads) {
         if (upload.key().matches(Pattern.quote(key(BACKUP_PREFIX)) + "[^/]+\\.db(\\.age)?")) {
-          var _ =
+          var unused =
               call(
                   "",
                   client ->
@@ -199,7 +199,7 @@ public final class S3Bucket implements BackupPlace {
 
   @Override
   public void append(String name, byte[] part) throws IOException {
-    var _ =
+    var unused =
         call(
             name,
             client ->
@@ -231,7 +231,7 @@ public final class S3Bucket implements BackupPlace {
 
   @Override
   public void delete(String name) throws IOException {
-    var _ =
+    var unused =
         call(
             name,
             client -> client.deleteObject(request -> request.bucket(bucket.name()).key(key(name))));

@@ -94,13 +94,13 @@ final class Upload extends OutputStream {
   /** Sends the rest. */
   void finish() {
     if (id.isEmpty()) {
-      var _ =
+      var unused =
           client.putObject(request -> request.bucket(bucket).key(key).contentMD5(md5()), content());
       return;
     }
     sendPart();
     String upload = id.get();
-    var _ =
+    var unused =
         client.completeMultipartUpload(
             request ->
                 request
@@ -116,7 +116,7 @@ final class Upload extends OutputStream {
   public void close() {
     id.ifPresent(
         upload -> {
-          var _ =
+          var unused =
               client.abortMultipartUpload(
                   request -> request.bucket(bucket).key(key).uploadId(upload));
         });

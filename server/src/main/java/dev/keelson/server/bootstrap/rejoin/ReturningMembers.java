@@ -181,7 +181,7 @@ public final class ReturningMembers {
     limiter
         .admit(recorded.name())
         .ifPresent(
-            _ ->
+            unused ->
                 log.warn(
                     "refused a process that claims a member's name at another address name={}"
                         + " recorded={} claimed={}",

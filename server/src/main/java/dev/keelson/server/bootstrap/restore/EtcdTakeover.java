@@ -159,7 +159,7 @@ public final class EtcdTakeover {
           begin(from, etcd, cluster, etcd.lastIndex());
         }
         case Founding.Step.Join(var cluster) -> join(cluster, etcd);
-        case Founding.Step.Wait _ ->
+        case Founding.Step.Wait unused ->
             throw new IllegalStateException("the import is still waiting for other members");
       }
     }

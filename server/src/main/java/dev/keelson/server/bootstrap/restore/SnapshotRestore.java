@@ -166,7 +166,7 @@ public final class SnapshotRestore {
       SnapshotDigest.check(source.path);
     }
     try (var from = EtcdStore.open(source.path)) {
-      return write((store, members, _) -> EtcdImport.run(source.path, from, store, members));
+      return write((store, members, unused) -> EtcdImport.run(source.path, from, store, members));
     }
   }
 
@@ -180,7 +180,7 @@ public final class SnapshotRestore {
     try (var from = EtcdStore.open(database)) {
       var etcd = EtcdMember.open(disk, home, from);
       return write(
-          (store, members, _) -> {
+          (store, members, unused) -> {
             var copy = EtcdImport.run(database, from, store, members);
             etcd.replay(copy, config.auth().bcryptCost(), etcd.committed());
             return copy;

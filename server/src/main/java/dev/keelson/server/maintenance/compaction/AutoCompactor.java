@@ -64,7 +64,7 @@ public final class AutoCompactor implements Round, AutoCloseable {
       Consumer<Throwable> failed,
       Workers workers) {
     return switch (setting) {
-      case AutoCompaction.Off _ -> () -> {};
+      case AutoCompaction.Off unused -> () -> {};
       case AutoCompaction.Periodic(var nanos) ->
           started(
               new PeriodicRule(nanos, clock.nanoTime()), replica, revision, clock, failed, workers);
@@ -132,7 +132,7 @@ public final class AutoCompactor implements Round, AutoCloseable {
             case Outcome.Success<ApplyResult>(ApplyResult.Refused(var error))
                 when error != EtcdError.COMPACTED ->
                 log.warn("auto-compaction refused revision={} reason={}", target, error);
-            case Outcome.Success<ApplyResult> _ -> {
+            case Outcome.Success<ApplyResult> unused -> {
               log.info("auto-compacted revision={}", target);
               done.add(target);
             }

@@ -39,7 +39,8 @@ public final class Builds {
   public static Optional<String> differences(Map<String, String> byMember) {
     var members = new TreeMap<String, List<String>>();
     new TreeMap<>(byMember)
-        .forEach((name, build) -> members.computeIfAbsent(build, _ -> new ArrayList<>()).add(name));
+        .forEach(
+            (name, build) -> members.computeIfAbsent(build, unused -> new ArrayList<>()).add(name));
     members.remove("");
     return members.size() < 2
         ? Optional.empty()

@@ -66,7 +66,7 @@ public final class PeerDiskStatus implements OtherMembers {
           members.get().voters().stream().filter(peer -> is(peer, Condition.WELL)).toList();
       if (!successors.isEmpty()) {
         // Another one each time: the first may lag.
-        var _ = transfer.test(successors.get(transfers++ % successors.size()).id());
+        var unused = transfer.test(successors.get(transfers++ % successors.size()).id());
       }
       return false;
     }

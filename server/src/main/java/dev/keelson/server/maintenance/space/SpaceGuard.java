@@ -92,7 +92,7 @@ public final class SpaceGuard implements Quota {
 
   @Override
   public void whenAlarmStands(Runnable then) {
-    var _ = raising.get().thenRun(then);
+    var unused = raising.get().thenRun(then);
   }
 
   @Override
@@ -152,7 +152,7 @@ public final class SpaceGuard implements Quota {
         log.info(
             "space is available again: disarming alarm NOSPACE member={}",
             Long.toHexString(member));
-        propose(AlarmRequest.AlarmAction.DEACTIVATE, member, _ -> {});
+        propose(AlarmRequest.AlarmAction.DEACTIVATE, member, unused -> {});
       }
     }
   }

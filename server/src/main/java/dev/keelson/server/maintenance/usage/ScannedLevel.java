@@ -77,7 +77,7 @@ final class ScannedLevel {
             onlyKey,
             Bytes.EMPTY,
             view.revision(),
-            (_, revision, bytes, version, newest) -> {
+            (unused, revision, bytes, version, newest) -> {
               change.count(bytes, newest && version > 0, false);
               if (revision <= scanned) {
                 before.count(bytes, version > 0, false);

@@ -202,7 +202,8 @@ final class ClusterPicture {
     var prefixes =
         probes.stream()
             .flatMap(probe -> probe.forecast().stream())
-            .collect(Collectors.toMap(Growth::finding, Forecast::getPrefix, (first, _) -> first));
+            .collect(
+                Collectors.toMap(Growth::finding, Forecast::getPrefix, (first, unused) -> first));
     return Diagnosis.of(probes).stream()
         .map(
             found ->

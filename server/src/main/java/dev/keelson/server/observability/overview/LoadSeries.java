@@ -81,7 +81,7 @@ final class LoadSeries {
     long begin = Math.max(startedEpochSecond, end - length);
     long start = begin - begin % step;
     var sums = new Sum[begin < end ? (int) Math.ceilDiv(end - start, step) : 0];
-    Arrays.setAll(sums, _ -> new Sum());
+    Arrays.setAll(sums, unused -> new Sum());
     for (var one : steps) {
       long index = Math.floorDiv(one.getEpochSecond() - start, step);
       if (index >= 0 && index < sums.length) {

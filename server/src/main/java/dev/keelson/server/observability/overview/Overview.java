@@ -166,7 +166,7 @@ public final class Overview implements ClusterInsight, Round, AutoCloseable {
         .watches()
         .list(request)
         .orTimeout(LISTING_MILLIS, TimeUnit.MILLISECONDS)
-        .handle((listed, _) -> Optional.ofNullable(listed));
+        .handle((listed, unused) -> Optional.ofNullable(listed));
   }
 
   private ByteString watchersForPeer(ByteString request) throws IOException {

@@ -190,7 +190,7 @@ public final class ReplicaLoop implements AutoCloseable {
         handedToApply = snapshot.position().index();
       }
       var output = step(control);
-      if (control instanceof Input.Receive(Message.SnapshotArrived _) && !installs(output)) {
+      if (control instanceof Input.Receive(Message.SnapshotArrived unused) && !installs(output)) {
         stateMachine.decline();
       }
     }

@@ -50,7 +50,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
     }
     entrySizes.add(entries.size(), bytes);
     // False if the log has failed: its listener stops the member.
-    var _ = writer.submit(sequence, entries, hardState, mustSync);
+    var unused = writer.submit(sequence, entries, hardState, mustSync);
   }
 
   @Override
@@ -68,7 +68,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
   public void release(long upToIndex) {
     try {
       if (upToIndex >= writer.log().firstIndex()) {
-        var _ = writer.release(upToIndex);
+        var unused = writer.release(upToIndex);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("failed to release old WAL segments", e);

@@ -58,7 +58,7 @@ final class Acceptor {
 
   /** This member stands aside. */
   void dismissAll() {
-    closeAll(_ -> true, Cause.SHUT_DOWN, "this member has suspended peer traffic");
+    closeAll(unused -> true, Cause.SHUT_DOWN, "this member has suspended peer traffic");
   }
 
   void close() {

@@ -43,7 +43,7 @@ public final class FirstCaller implements FrameHandler {
         new Sockets(
             security, (thread, bug) -> log.error("thread={} failed", thread.getName(), bug))) {
       for (String url : config.listenUrls()) {
-        sockets.listen(url, config, _ -> caller);
+        sockets.listen(url, config, unused -> caller);
       }
       return caller
           .peerUrls

@@ -79,9 +79,9 @@ final class FrameConnection extends ByteToMessageDecoder {
   void write(ByteBuf frames) {
     if (open) {
       while (frames.readableBytes() > SLICE_BYTES) {
-        var _ = channel.write(frames.readRetainedSlice(SLICE_BYTES), channel.voidPromise());
+        var unused = channel.write(frames.readRetainedSlice(SLICE_BYTES), channel.voidPromise());
       }
-      var _ = channel.write(frames, channel.voidPromise()); // a failure ends the connection
+      var unused = channel.write(frames, channel.voidPromise()); // a failure ends the connection
     } else {
       frames.release();
     }
@@ -144,7 +144,7 @@ final class FrameConnection extends ByteToMessageDecoder {
       channel.flush();
       handler.onClosed(
           this, new DisconnectReason(cause, detail)); // said before the other side can see it
-      var _ = channel.close();
+      var unused = channel.close();
     }
   }
 
@@ -179,7 +179,7 @@ final class FrameConnection extends ByteToMessageDecoder {
   private void awaitRest(ByteBuf in, int missingBytes) {
     heard = true;
     if (in.writableBytes() < missingBytes && in.refCnt() == 1) {
-      var _ = in.ensureWritable(missingBytes + READ_BYTES, false);
+      var unused = in.ensureWritable(missingBytes + READ_BYTES, false);
     }
   }
 

@@ -44,6 +44,6 @@ final class HandshakeGate extends ChannelInboundHandlerAdapter {
   /** Of a handshake that fails, which its event tells as well. */
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    var _ = context.close();
+    var unused = context.close();
   }
 }

@@ -51,9 +51,10 @@ final class InboundPeer implements FrameHandler {
   /** Whether this is a connection of that peer. */
   boolean isFrom(long peer) {
     return switch (state) {
-      case State.Unknown _, State.FirstContact _ -> false;
-      case State.Peer(var id, _) -> id == peer;
-      case State.Sender(var id, _) -> id == peer;
+      case State.Unknown unused -> false;
+      case State.FirstContact unused -> false;
+      case State.Peer(var id, var unused) -> id == peer;
+      case State.Sender(var id, var unused) -> id == peer;
     };
   }
 
@@ -70,18 +71,20 @@ final class InboundPeer implements FrameHandler {
 
   void tick(FrameConnection connection) {
     ticks++;
-    var timing = context.config().timing();
     switch (state) {
-      case State.Unknown _, State.FirstContact _ -> {
-        if (ticks > timing.handshakeTicks()) {
-          connection.close(Cause.SILENT, "handshake timed out");
-        }
-      }
-      case State.Peer _ -> closeIfSilent(connection);
-      case State.Sender(_, var reception) -> {
+      case State.Unknown unused -> closeIfHandshakeIsLate(connection);
+      case State.FirstContact unused -> closeIfHandshakeIsLate(connection);
+      case State.Peer unused -> closeIfSilent(connection);
+      case State.Sender(var unused, var reception) -> {
         reception.tick();
         closeIfSilent(connection);
       }
+    }
+  }
+
+  private void closeIfHandshakeIsLate(FrameConnection connection) {
+    if (ticks > context.config().timing().handshakeTicks()) {
+      connection.close(Cause.SILENT, "handshake timed out");
     }
   }
 
@@ -94,7 +97,7 @@ final class InboundPeer implements FrameHandler {
   @Override
   public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body) throws IOException {
     switch (state) {
-      case State.Unknown _ -> {
+      case State.Unknown unused -> {
         if (kind == FrameKind.MEMBERS_REQUEST) {
           onMembersRequest(connection, Frames.parse(body, MembersRequest::parseFrom));
           return;
@@ -104,7 +107,7 @@ final class InboundPeer implements FrameHandler {
         }
         onHello(connection, Frames.parse(body, Hello::parseFrom));
       }
-      case State.FirstContact _ -> {
+      case State.FirstContact unused -> {
         if (kind != FrameKind.PING) {
           throw new FrameException("frame " + kind + " before the handshake completed");
         }
@@ -118,7 +121,7 @@ final class InboundPeer implements FrameHandler {
           onPeerFrame(peer, kind, body);
         }
       }
-      case State.Sender(_, var reception) -> reception.onFrame(kind, body);
+      case State.Sender(var unused, var reception) -> reception.onFrame(kind, body);
     }
   }
 

@@ -71,7 +71,7 @@ final class LinkSecurity implements AutoCloseable {
         tls.orElseThrow(() -> new IllegalStateException("peer TLS is not configured")).listening();
     var remote = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
     strangers.add(channel);
-    channel.closeFuture().addListener(_ -> strangers.remove(channel));
+    channel.closeFuture().addListener(unused -> strangers.remove(channel));
     channel
         .pipeline()
         .addLast(handler(context, channel, remote, 0))
@@ -84,7 +84,7 @@ final class LinkSecurity implements AutoCloseable {
     if (strangers.size() > MAX_HANDSHAKES) {
       var oldest = strangers.iterator().next();
       strangers.remove(oldest);
-      var _ = oldest.close();
+      var unused = oldest.close();
     }
   }
 

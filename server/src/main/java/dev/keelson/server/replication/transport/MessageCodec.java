@@ -44,20 +44,19 @@ final class MessageCodec {
         }
         yield bound;
       }
-      case Message.ForwardChange(_, _, _, var change) -> FIXED_BOUND + targetOf(change).length();
+      case Message.ForwardChange forward -> FIXED_BOUND + targetOf(forward.change()).length();
       case Message.ForwardRejected rejected ->
           FIXED_BOUND + (long) Long.BYTES * rejected.proposalIds().size();
-      case Message.VoteRequest _,
-          Message.VoteResponse _,
-          Message.AppendAccepted _,
-          Message.AppendRejected _,
-          Message.Heartbeat _,
-          Message.HeartbeatResponse _,
-          Message.ReadIndexRequest _,
-          Message.ReadIndexResponse _,
-          Message.SnapshotArrived _,
-          Message.TimeoutNow _ ->
-          FIXED_BOUND;
+      case Message.VoteRequest unused -> FIXED_BOUND;
+      case Message.VoteResponse unused -> FIXED_BOUND;
+      case Message.AppendAccepted unused -> FIXED_BOUND;
+      case Message.AppendRejected unused -> FIXED_BOUND;
+      case Message.Heartbeat unused -> FIXED_BOUND;
+      case Message.HeartbeatResponse unused -> FIXED_BOUND;
+      case Message.ReadIndexRequest unused -> FIXED_BOUND;
+      case Message.ReadIndexResponse unused -> FIXED_BOUND;
+      case Message.SnapshotArrived unused -> FIXED_BOUND;
+      case Message.TimeoutNow unused -> FIXED_BOUND;
     };
   }
 
@@ -66,30 +65,52 @@ final class MessageCodec {
     int start = Frames.begin(out, kindOf(message));
     switch (message) {
       case Message.AppendRequest append -> writeAppend(append, out);
-      case Message.AppendAccepted(_, _, var term, var matchIndex) ->
+      case Message.AppendAccepted(var unusedFrom, var unusedTo, var term, var matchIndex) ->
           WireWriter.numbers(out, term, matchIndex);
-      case Message.AppendRejected(_, _, var term, var rejectedIndex, var hint) ->
+      case Message.AppendRejected(
+              var unusedFrom,
+              var unusedTo,
+              var term,
+              var rejectedIndex,
+              var hint) ->
           WireWriter.numbers(out, term, rejectedIndex, hint.term(), hint.index());
-      case Message.Heartbeat(_, _, var term, var commit, var readRound) ->
+      case Message.Heartbeat(var unusedFrom, var unusedTo, var term, var commit, var readRound) ->
           WireWriter.numbers(out, term, commit, readRound);
-      case Message.HeartbeatResponse(_, _, var term, var readRound, var stopping) ->
+      case Message.HeartbeatResponse(
+              var unusedFrom,
+              var unusedTo,
+              var term,
+              var readRound,
+              var stopping) ->
           WireWriter.numbers(out, term, readRound, bit(stopping));
-      case Message.ReadIndexRequest(_, _, var term, var readId) ->
+      case Message.ReadIndexRequest(var unusedFrom, var unusedTo, var term, var readId) ->
           WireWriter.numbers(out, term, readId);
-      case Message.ReadIndexResponse(_, _, var term, var readId, var index) ->
+      case Message.ReadIndexResponse(
+              var unusedFrom,
+              var unusedTo,
+              var term,
+              var readId,
+              var index) ->
           WireWriter.numbers(out, term, readId, index);
       case Message.ForwardProposals forward -> writeForward(forward, out);
-      case Message.ForwardChange(_, _, var term, var change) -> {
+      case Message.ForwardChange(var unusedFrom, var unusedTo, var term, var change) -> {
         WireWriter.number(out, 1, term);
         WireWriter.fixed64(out, 2, change.id());
         WireWriter.bytes(out, 3, targetOf(change));
       }
       case Message.ForwardRejected rejected -> writeRejected(rejected, out);
-      case Message.VoteRequest(_, _, var term, var preVote, var last, var transfer) ->
+      case Message.VoteRequest(
+              var unusedFrom,
+              var unusedTo,
+              var term,
+              var preVote,
+              var last,
+              var transfer) ->
           WireWriter.numbers(out, term, bit(preVote), last.term(), last.index(), bit(transfer));
-      case Message.VoteResponse(_, _, var term, var preVote, var granted) ->
+      case Message.VoteResponse(var unusedFrom, var unusedTo, var term, var preVote, var granted) ->
           WireWriter.numbers(out, term, bit(preVote), bit(granted));
-      case Message.TimeoutNow(_, _, var term) -> WireWriter.numbers(out, term);
+      case Message.TimeoutNow(var unusedFrom, var unusedTo, var term) ->
+          WireWriter.numbers(out, term);
       case Message.SnapshotArrived arrived -> throw notAMessageOfTheWire(arrived);
     }
     Frames.end(out, start);
@@ -162,19 +183,19 @@ final class MessageCodec {
 
   private static FrameKind kindOf(Message message) {
     return switch (message) {
-      case Message.VoteRequest _ -> FrameKind.VOTE_REQUEST;
-      case Message.VoteResponse _ -> FrameKind.VOTE_RESPONSE;
-      case Message.AppendRequest _ -> FrameKind.APPEND_REQUEST;
-      case Message.AppendAccepted _ -> FrameKind.APPEND_ACCEPTED;
-      case Message.AppendRejected _ -> FrameKind.APPEND_REJECTED;
-      case Message.Heartbeat _ -> FrameKind.HEARTBEAT;
-      case Message.HeartbeatResponse _ -> FrameKind.HEARTBEAT_RESPONSE;
-      case Message.ReadIndexRequest _ -> FrameKind.READ_INDEX_REQUEST;
-      case Message.ReadIndexResponse _ -> FrameKind.READ_INDEX_RESPONSE;
-      case Message.ForwardProposals _ -> FrameKind.FORWARD_PROPOSALS;
-      case Message.ForwardChange _ -> FrameKind.FORWARD_CHANGE;
-      case Message.ForwardRejected _ -> FrameKind.FORWARD_REJECTED;
-      case Message.TimeoutNow _ -> FrameKind.TIMEOUT_NOW;
+      case Message.VoteRequest unused -> FrameKind.VOTE_REQUEST;
+      case Message.VoteResponse unused -> FrameKind.VOTE_RESPONSE;
+      case Message.AppendRequest unused -> FrameKind.APPEND_REQUEST;
+      case Message.AppendAccepted unused -> FrameKind.APPEND_ACCEPTED;
+      case Message.AppendRejected unused -> FrameKind.APPEND_REJECTED;
+      case Message.Heartbeat unused -> FrameKind.HEARTBEAT;
+      case Message.HeartbeatResponse unused -> FrameKind.HEARTBEAT_RESPONSE;
+      case Message.ReadIndexRequest unused -> FrameKind.READ_INDEX_REQUEST;
+      case Message.ReadIndexResponse unused -> FrameKind.READ_INDEX_RESPONSE;
+      case Message.ForwardProposals unused -> FrameKind.FORWARD_PROPOSALS;
+      case Message.ForwardChange unused -> FrameKind.FORWARD_CHANGE;
+      case Message.ForwardRejected unused -> FrameKind.FORWARD_REJECTED;
+      case Message.TimeoutNow unused -> FrameKind.TIMEOUT_NOW;
       case Message.SnapshotArrived arrived -> throw notAMessageOfTheWire(arrived);
     };
   }

@@ -157,13 +157,13 @@ public final class NettyPeerTransport implements MemberTransport {
     boundAddresses = List.copyOf(bound);
     long tickMillis = config.timing().tick().toMillis();
     Runnable tick = TransportContext.loudly(this::tick);
-    var _ = sockets.loop().scheduleWithFixedDelay(tick, 0, tickMillis, TimeUnit.MILLISECONDS);
+    var unused = sockets.loop().scheduleWithFixedDelay(tick, 0, tickMillis, TimeUnit.MILLISECONDS);
   }
 
   private SocketAddress bind(String url, SnapshotReceptions receptions) throws IOException {
     var channel =
         sockets.listen(
-            url, config, _ -> new InboundPeer(context, acceptor, receptions, firstContacts));
+            url, config, unused -> new InboundPeer(context, acceptor, receptions, firstContacts));
     return channel.localAddress();
   }
 
@@ -460,7 +460,7 @@ public final class NettyPeerTransport implements MemberTransport {
   }
 
   private PeerCounters countersOf(long peer) {
-    return counters.computeIfAbsent(peer, _ -> new PeerCounters());
+    return counters.computeIfAbsent(peer, unused -> new PeerCounters());
   }
 
   /** Nothing is read from or written to a snapshot after this, unless the disk hangs. */

@@ -138,7 +138,8 @@ final class PeerLink implements FrameHandler {
    * when there is a way to a leader, or refused as by one that is overloaded.
    */
   private void giveBack(Message message, ProposalRejection reason) {
-    if (message instanceof Message.ForwardProposals(var from, _, var term, var proposals)) {
+    if (message
+        instanceof Message.ForwardProposals(var from, var unused, var term, var proposals)) {
       var ids = proposals.stream().map(Proposal::id).toList();
       context.listener().onMessage(new Message.ForwardRejected(peer, from, term, ids, reason));
     }
@@ -187,10 +188,11 @@ final class PeerLink implements FrameHandler {
     var before = state;
     become(new State.Closed());
     switch (before) {
-      case State.Resting(var retry, _) -> retry.cancel(false);
+      case State.Resting(var retry, var unused) -> retry.cancel(false);
       case State.Greeting(var connection) -> connection.close(Cause.SHUT_DOWN, "");
       case State.Ready(var connection) -> connection.close(Cause.SHUT_DOWN, "");
-      case State.Dialling _, State.Closed _ -> {}
+      case State.Dialling unused -> {}
+      case State.Closed unused -> {}
     }
   }
 
@@ -203,8 +205,9 @@ final class PeerLink implements FrameHandler {
             connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
         case State.Ready(var connection) ->
             connection.close(Cause.MEMBER_CHANGED, "the peer URL changed");
-        case State.Dialling _ -> movedWhileDialling = true;
-        case State.Resting _, State.Closed _ -> {}
+        case State.Dialling unused -> movedWhileDialling = true;
+        case State.Resting unused -> {}
+        case State.Closed unused -> {}
       }
       hurry();
     }
@@ -273,7 +276,9 @@ final class PeerLink implements FrameHandler {
           ping(connection);
         }
       }
-      case State.Resting _, State.Dialling _, State.Closed _ -> {}
+      case State.Resting unused -> {}
+      case State.Dialling unused -> {}
+      case State.Closed unused -> {}
     }
   }
 
@@ -320,13 +325,13 @@ final class PeerLink implements FrameHandler {
   public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body)
       throws FrameException {
     switch (state) {
-      case State.Greeting _ when kind == FrameKind.WELCOME ->
+      case State.Greeting unused when kind == FrameKind.WELCOME ->
           onWelcome(connection, Frames.parse(body, Welcome::parseFrom));
-      case State.Greeting _ when kind == FrameKind.REFUSAL ->
+      case State.Greeting unused when kind == FrameKind.REFUSAL ->
           onRefusal(connection, Frames.parse(body, Refusal::parseFrom));
-      case State.Ready _ when kind == FrameKind.PONG -> onPong(Frames.parse(body, Ping::parseFrom));
-      case State.Greeting _, State.Ready _, State.Resting _, State.Dialling _, State.Closed _ ->
-          throw new FrameException("unexpected frame " + kind);
+      case State.Ready unused when kind == FrameKind.PONG ->
+          onPong(Frames.parse(body, Ping::parseFrom));
+      default -> throw new FrameException("unexpected frame " + kind);
     }
   }
 
@@ -385,7 +390,7 @@ final class PeerLink implements FrameHandler {
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
     boolean refused = reason.cause() == Cause.REFUSED;
     switch (state) {
-      case State.Ready _ -> {
+      case State.Ready unused -> {
         ready = false;
         counters.disconnected();
         forgetQueued();
@@ -394,7 +399,7 @@ final class PeerLink implements FrameHandler {
         lost = true;
         rest(refused);
       }
-      case State.Greeting _ -> {
+      case State.Greeting unused -> {
         if (reason.cause() == Cause.BAD_FRAME) {
           log.notUnderstood(reason.detail());
         } else if (reason.cause() == Cause.NOT_SECURED) {
@@ -404,8 +409,9 @@ final class PeerLink implements FrameHandler {
         }
         rest(refused);
       }
-      case State.Closed _ -> ready = false;
-      case State.Resting _, State.Dialling _ -> {}
+      case State.Closed unused -> ready = false;
+      case State.Resting unused -> {}
+      case State.Dialling unused -> {}
     }
   }
 

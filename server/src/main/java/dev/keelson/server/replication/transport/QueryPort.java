@@ -48,7 +48,7 @@ public final class QueryPort implements AutoCloseable {
     var port = new QueryPort(new Sockets(security, bugs), answer(data, members));
     try {
       for (String url : config.listenUrls()) {
-        port.sockets.listen(url, config, _ -> port.new Caller());
+        port.sockets.listen(url, config, unused -> port.new Caller());
       }
       return port;
     } catch (IOException e) {
@@ -79,7 +79,7 @@ public final class QueryPort implements AutoCloseable {
     @Override
     public void onOpen(FrameConnection connection) {
       Runnable giveUp = () -> connection.close(Cause.SILENT, "timed out waiting for a request");
-      var _ = sockets.loop().schedule(giveUp, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = sockets.loop().schedule(giveUp, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     @Override

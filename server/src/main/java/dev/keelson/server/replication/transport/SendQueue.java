@@ -50,19 +50,20 @@ final class SendQueue {
 
   private Lane laneOf(Message message) {
     return switch (message) {
-      case Message.AppendRequest _, Message.ForwardProposals _, Message.ForwardChange _ -> bulk;
-      case Message.AppendAccepted _,
-          Message.AppendRejected _,
-          Message.ForwardRejected _,
-          Message.Heartbeat _,
-          Message.HeartbeatResponse _,
-          Message.ReadIndexRequest _,
-          Message.ReadIndexResponse _,
-          Message.SnapshotArrived _,
-          Message.TimeoutNow _,
-          Message.VoteRequest _,
-          Message.VoteResponse _ ->
-          urgent;
+      case Message.AppendRequest unused -> bulk;
+      case Message.ForwardProposals unused -> bulk;
+      case Message.ForwardChange unused -> bulk;
+      case Message.AppendAccepted unused -> urgent;
+      case Message.AppendRejected unused -> urgent;
+      case Message.ForwardRejected unused -> urgent;
+      case Message.Heartbeat unused -> urgent;
+      case Message.HeartbeatResponse unused -> urgent;
+      case Message.ReadIndexRequest unused -> urgent;
+      case Message.ReadIndexResponse unused -> urgent;
+      case Message.SnapshotArrived unused -> urgent;
+      case Message.TimeoutNow unused -> urgent;
+      case Message.VoteRequest unused -> urgent;
+      case Message.VoteResponse unused -> urgent;
     };
   }
 

@@ -152,7 +152,7 @@ final class SnapshotTransfer implements FrameHandler {
 
   @Override
   public void onClosed(FrameConnection connection, DisconnectReason reason) {
-    if (state instanceof State.Linked(var current, _) && current == connection) {
+    if (state instanceof State.Linked(var current, var unused) && current == connection) {
       retry(reason.cause() + ": " + reason.detail(), reason.cause() == Cause.REFUSED);
     }
   }
@@ -171,7 +171,7 @@ final class SnapshotTransfer implements FrameHandler {
   @Override
   public void onFrame(FrameConnection connection, FrameKind kind, ByteBuf body)
       throws FrameException {
-    if (!(state instanceof State.Linked(_, var phase))) {
+    if (!(state instanceof State.Linked(var unused, var phase))) {
       return;
     }
     if (phase == Phase.GREETING && kind == FrameKind.WELCOME) {
@@ -254,7 +254,7 @@ final class SnapshotTransfer implements FrameHandler {
     if (waitNanos > 0) {
       pausing = true;
       long waitMillis = TimeUnit.NANOSECONDS.toMillis(waitNanos) + 1;
-      var _ = context.after(waitMillis, this::afterPause);
+      var unused = context.after(waitMillis, this::afterPause);
       return;
     }
     reading = true;
@@ -319,8 +319,10 @@ final class SnapshotTransfer implements FrameHandler {
     become(new State.Over());
     switch (before) {
       case State.Resting(var retry) -> retry.cancel(false);
-      case State.Linked(var connection, _) -> connection.close(Cause.SHUT_DOWN, "");
-      case State.Queued _, State.Dialling _, State.Over _ -> {}
+      case State.Linked(var connection, var unused) -> connection.close(Cause.SHUT_DOWN, "");
+      case State.Queued unused -> {}
+      case State.Dialling unused -> {}
+      case State.Over unused -> {}
     }
     LOG.info(
         "snapshot transfer finished member={} peer={} delivered={} reason=\"{}\"",

@@ -117,7 +117,7 @@ final class Sockets implements AutoCloseable {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
         .option(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
-        .handler(initializer(channel -> security.dialled(channel, url, failed), _ -> handler));
+        .handler(initializer(channel -> security.dialled(channel, url, failed), unused -> handler));
   }
 
   /**
@@ -127,7 +127,7 @@ final class Sockets implements AutoCloseable {
    */
   private ServerBootstrap acceptor(
       PeerUrl url, boolean sharesPort, Function<Channel, FrameHandler> handlers) {
-    Consumer<Channel> secure = url.isSecure() ? security::accepted : _ -> {};
+    Consumer<Channel> secure = url.isSecure() ? security::accepted : unused -> {};
     var bootstrap =
         new ServerBootstrap()
             .group(loop)

@@ -88,7 +88,7 @@ public final class AlarmRegister {
                 .setMemberID(request.getMemberID())
                 .setAlarm(request.getAlarm())
                 .build());
-    replace(store, _ -> true, added);
+    replace(store, unused -> true, added);
     return new ApplyResult.AlarmDone(revision, added);
   }
 

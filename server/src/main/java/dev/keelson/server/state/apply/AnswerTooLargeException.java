@@ -26,7 +26,8 @@ public final class AnswerTooLargeException extends RuntimeException {
 
   private static boolean isOfWrite(Object response) {
     return switch (response) {
-      case PutResponse _, DeleteRangeResponse _ -> true;
+      case PutResponse unused -> true;
+      case DeleteRangeResponse unused -> true;
       case TxnResponse txn ->
           txn.getResponsesList().stream()
               .anyMatch(

@@ -48,7 +48,7 @@ public final class CommandAccess {
    * Why a read-only transaction, which does not go through the log, is refused; empty if it is not.
    */
   public static Optional<EtcdError> ofReadOnly(TxnRequest txn, AuthState state, Caller caller) {
-    return new CommandAccess(state, caller, _ -> List.of()).ofTxn(txn);
+    return new CommandAccess(state, caller, unused -> List.of()).ofTxn(txn);
   }
 
   /** The caller that a command names. */

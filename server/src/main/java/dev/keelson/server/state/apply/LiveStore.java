@@ -51,7 +51,7 @@ public final class LiveStore implements AutoCloseable {
       Workers workers,
       Consumer<Throwable> failed,
       boolean withoutBackups) {
-    this.removable = _ -> withoutBackups;
+    this.removable = unused -> withoutBackups;
     this.journaled = !withoutBackups;
     this.workers = workers;
     this.failed = failed;

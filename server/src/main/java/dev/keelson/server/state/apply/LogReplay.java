@@ -30,16 +30,16 @@ public final class LogReplay {
           case COMMAND -> {
             var command = CommandCodec.decode(entry.payload());
             long before = store.pendingRevision();
-            var _ = applier.apply(command, entry.position(), false);
+            var unused = applier.apply(command, entry.position(), false);
             journal.applied(command, before);
           }
           case CONFIGURATION -> {
-            var _ = applier.configure(entry.payload());
+            var unused = applier.configure(entry.payload());
           }
           case NO_OP -> {}
         }
         if (entry.index() == last || store.pendingBytes() > BATCH_BYTES) {
-          var _ = applier.takeLeaseChanges();
+          var unused = applier.takeLeaseChanges();
           journal.seal();
           store.commitBatch(entry.position());
         }

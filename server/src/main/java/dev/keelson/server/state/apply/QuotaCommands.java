@@ -43,7 +43,7 @@ public final class QuotaCommands {
         .recordUse(store, FeatureLevel.QUOTAS.mark(Command.getDefaultInstance()));
     var quotas = QuotaRegister.load(store);
     for (var rule : rules) {
-      var _ = quotas.set(store, rule);
+      var unused = quotas.set(store, rule);
     }
     while (quotas.isCounting()) {
       quotas.countStep(store, QuotaRegister.STEP_KEYS);
@@ -106,7 +106,7 @@ public final class QuotaCommands {
   private void cancelDowngrade(Command command, LogPosition entry) {
     if (version.current().isDowngrading()) {
       log.warn("cancelled the downgrade, because a quota was set at the same time");
-      var _ = changeVersion(VersionChange.newBuilder().setEndDowngrade(true).build(), entry);
+      var unused = changeVersion(VersionChange.newBuilder().setEndDowngrade(true).build(), entry);
       version.recordUse(store, command);
     }
   }

@@ -65,9 +65,9 @@ public final class StateImport {
     var result = applier.apply(command, ENTRY, false);
     if (result.equals(new ApplyResult.Refused(EtcdError.TOO_MANY_CHANGES))) {
       // etcd has no such limit. Marking only these commands keeps a downgrade possible otherwise.
-      var _ = applier.apply(FeatureLevel.LARGE_REQUESTS.mark(command), ENTRY, false);
+      var unused = applier.apply(FeatureLevel.LARGE_REQUESTS.mark(command), ENTRY, false);
     }
-    var _ = applier.takeLeaseChanges(); // no lease runs yet
+    var unused = applier.takeLeaseChanges(); // no lease runs yet
     if (store.pendingBytes() > MAX_PENDING_BYTES) {
       store.commitBatch(store.applied());
     }
@@ -94,7 +94,7 @@ public final class StateImport {
     // Last, so that no write that the other log accepted is rejected here.
     QuotaCommands.restore(store, quotas);
     var position = new LogPosition(1, store.revision());
-    var _ = store.takeStateHash(position); // members compare what they change from here on
+    var unused = store.takeStateHash(position); // members compare what they change from here on
     store.commitBatch(position);
     store.flush();
     return position;

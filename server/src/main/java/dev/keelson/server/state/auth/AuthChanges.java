@@ -201,7 +201,7 @@ public final class AuthChanges {
     var roles = roles();
     roles.remove(name);
     var users = users();
-    users.replaceAll((_, user) -> user.holds(name) ? user.without(name) : user);
+    users.replaceAll((unused, user) -> user.holds(name) ? user.without(name) : user);
     return changed(users, roles, KEEP);
   }
 

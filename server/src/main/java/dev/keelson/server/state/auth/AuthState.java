@@ -108,7 +108,7 @@ public final class AuthState {
     return switch (caller) {
       case Caller.Member() -> Optional.empty();
       case Caller.Anonymous() -> Optional.of(EtcdError.USER_EMPTY);
-      case Caller.User(var name, _) -> {
+      case Caller.User(var name, var unused) -> {
         if (name.isEmpty()) {
           yield Optional.of(EtcdError.USER_EMPTY);
         }
@@ -130,7 +130,7 @@ public final class AuthState {
 
   /** Whether the caller has this name or holds this role. */
   boolean isOrHolds(Caller caller, String userName, String roleName) {
-    if (!(caller instanceof Caller.User(var name, _))) {
+    if (!(caller instanceof Caller.User(var name, var unused))) {
       return false;
     }
     var user = users.get(name);
@@ -138,7 +138,7 @@ public final class AuthState {
   }
 
   private Rights rightsOf(User user) {
-    return rights.computeIfAbsent(user.name(), _ -> computeRights(user));
+    return rights.computeIfAbsent(user.name(), unused -> computeRights(user));
   }
 
   private Rights computeRights(User user) {

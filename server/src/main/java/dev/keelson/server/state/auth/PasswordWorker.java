@@ -90,7 +90,7 @@ public final class PasswordWorker implements AutoCloseable {
     Job<T> job;
     synchronized (jobs) {
       @SuppressWarnings("unchecked") // equal keys have answers of one type
-      var known = (Job<T>) jobs.computeIfAbsent(question, _ -> new Job<>(question, work));
+      var known = (Job<T>) jobs.computeIfAbsent(question, unused -> new Job<>(question, work));
       job = known;
       job.waiting.add(waiter);
     }

@@ -55,7 +55,7 @@ public final class QuotaRules {
    * @throws IllegalArgumentException with the reason and an example
    */
   public static void validate(QuotaRule rule) {
-    var _ = QuotaPatterns.parse(rule.getPattern());
+    var unused = QuotaPatterns.parse(rule.getPattern());
     var limits =
         LongStream.of(
                 rule.getMaxBytes(),

@@ -72,7 +72,7 @@ final class WriteCheck {
     var prefix = ledger.counterPrefix(match.prefix(), full);
     return growths.computeIfAbsent(
         new Account(ledger, prefix),
-        _ -> {
+        unused -> {
           newCounters += ledger.counters.containsKey(prefix) ? 0 : 1;
           return new Growth(ledger, prefix);
         });
@@ -102,7 +102,7 @@ final class WriteCheck {
     var start =
         switch (range) {
           case KeyRange.Single(var key) -> key;
-          case KeyRange.HalfOpen(var from, _) -> from;
+          case KeyRange.HalfOpen(var from, var unused) -> from;
           case KeyRange.From(var from) -> from;
         };
     var earlier = deleted.subList(0, index);

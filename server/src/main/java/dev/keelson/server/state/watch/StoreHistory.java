@@ -54,7 +54,7 @@ public record StoreHistory(LiveStore store) implements WatchHistory {
       var query = RangeQuery.all(new KeyRange.Single(change.key())).withRevision(revision);
       return switch (view.range(query)) {
         case RangeOutcome.Found found -> found.kvs().stream().findFirst();
-        case RangeOutcome.Compacted _ -> Optional.empty(); // W10: left out
+        case RangeOutcome.Compacted unused -> Optional.empty(); // W10: left out
         case RangeOutcome.Future future ->
             throw new IllegalStateException(
                 "a change is newer than the store's revision: " + future);

@@ -76,7 +76,7 @@ public final class WatchEvent {
   private byte[] encode(boolean previous) {
     var event = Event.newBuilder();
     switch (applied.change()) {
-      case Change.Put(_, var kv) -> {
+      case Change.Put(var unused, var kv) -> {
         event.setKv(WireKeyValues.of(kv));
         if (previous && kv.createRevision() != kv.modRevision()) {
           before().ifPresent(before -> event.setPrevKv(WireKeyValues.of(before)));
@@ -99,8 +99,8 @@ public final class WatchEvent {
   private Optional<dev.keelson.storage.mvcc.KeyValue> before() {
     return switch (applied.previous()) {
       case AppliedChange.Previous.Known(var kv) -> Optional.of(kv);
-      case AppliedChange.Previous.Absent _ -> Optional.empty();
-      case AppliedChange.Previous.Unread _ -> previousValues.before(applied.change());
+      case AppliedChange.Previous.Absent unused -> Optional.empty();
+      case AppliedChange.Previous.Unread unused -> previousValues.before(applied.change());
     };
   }
 

@@ -180,8 +180,8 @@ public final class WatchHub implements ChangeListener {
       bytes +=
           CHANGE_OVERHEAD_BYTES
               + switch (applied.change()) {
-                case Change.Put(_, var kv) -> kv.key().length() + kv.value().length();
-                case Change.Delete(_, var key) -> key.length();
+                case Change.Put(var unused, var kv) -> kv.key().length() + kv.value().length();
+                case Change.Delete(var unused, var key) -> key.length();
               };
     }
     return bytes;
@@ -368,7 +368,9 @@ public final class WatchHub implements ChangeListener {
         case Delivery.Events events -> send(events.events());
         case Delivery.LargeRevision large -> send(large.events().cursor());
         case Delivery.Compacted compacted -> listener.compacted(compacted.compactRevision());
-        case Delivery.Created _, Delivery.Canceled _, Delivery.Progress _ -> {}
+        case Delivery.Created unused -> {}
+        case Delivery.Canceled unused -> {}
+        case Delivery.Progress unused -> {}
         case Delivery.Refused refused -> listener.refused(refused.reason());
       }
     }

@@ -84,7 +84,7 @@ public final class WatchStream {
 
   /** Counts a request that asks for nothing as handled. */
   public void pass() {
-    hub.ask(this, _ -> {});
+    hub.ask(this, unused -> {});
   }
 
   /** Ends all watchers. Deliveries under way may still arrive. */

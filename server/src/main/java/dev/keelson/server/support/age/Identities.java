@@ -62,7 +62,7 @@ public final class Identities {
     while (found.find()) {
       try {
         keys.add(X25519RecipientStanzaReaderFactory.newRecipientStanzaReader(found.group()));
-      } catch (GeneralSecurityException | RuntimeException _) {
+      } catch (GeneralSecurityException | RuntimeException ignored) {
         throw new IOException("private key " + (keys.size() + 1) + " is incomplete or mistyped");
       }
     }
@@ -100,7 +100,7 @@ public final class Identities {
     try {
       return Channels.newInputStream(
           new StandardDecryptingChannelFactory().newDecryptingChannel(filling(encrypted), keys));
-    } catch (UnsupportedRecipientStanzaException _) {
+    } catch (UnsupportedRecipientStanzaException ignored) {
       throw new IdentityException(
           "%s was not encrypted to any key in %s"
               .formatted(name, String.join(" or ", files.stream().map(Path::toString).toList())));

@@ -47,7 +47,7 @@ public record Recipients(List<String> keys) {
         throw new IOException("no key");
       }
       // Also rejects keys that parse, but with which no secret can be agreed.
-      recipients.write(OutputStream.nullOutputStream(), _ -> {});
+      recipients.write(OutputStream.nullOutputStream(), unused -> {});
     } catch (IOException | RuntimeException e) {
       throw new IllegalArgumentException(
           "must be public keys from age-keygen (62 characters, starting with age1), separated by"

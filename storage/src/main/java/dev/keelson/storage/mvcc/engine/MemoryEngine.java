@@ -50,7 +50,7 @@ public final class MemoryEngine implements KvEngine {
   /** All families between two batches. */
   private record State(List<ByteTree> trees) {
     static final State EMPTY =
-        new State(Family.byNumber().stream().map(_ -> ByteTree.EMPTY).toList());
+        new State(Family.byNumber().stream().map(unused -> ByteTree.EMPTY).toList());
 
     ByteTree tree(Family family) {
       return trees.get(family.number());

@@ -1,6 +1,5 @@
 package dev.keelson.storage.mvcc.engine;
 
-import java.lang.foreign.Arena;
 import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -42,15 +41,11 @@ final class RocksBatch implements EngineBatch.Visitor {
   /** Copies through native memory, so that the heap holds the value only once. */
   @Override
   public void putLarge(Family family, byte[] key, ByteBuffer value) {
-    try (var arena = Arena.ofConfined()) {
-      target.put(engine.handle(family), copy(ByteBuffer.wrap(key), arena), copy(value, arena));
+    try (var memory = new NativeMemory()) {
+      target.put(engine.handle(family), memory.copy(ByteBuffer.wrap(key)), memory.copy(value));
     } catch (RocksDBException e) {
       throw engine.failure("write", e);
     }
-  }
-
-  private static ByteBuffer copy(ByteBuffer bytes, Arena arena) {
-    return arena.allocate(bytes.remaining()).asByteBuffer().put(bytes).flip();
   }
 
   @Override
