@@ -1,14 +1,27 @@
 // Changes to keys, through etcd's API. They use the stored bytes, never a decoded or masked text.
 import { prefixEnd, toBase64 } from './bytes.js';
 import { big } from './format.js';
-import { call } from './gateway.js';
+import { CallError, call } from './gateway.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
+
+// No response, DEADLINE_EXCEEDED and UNAVAILABLE.
+const UNCERTAIN = [0, 4, 14];
+
+/** @param {object[]} compare @param {object} operation */
+async function transact(compare, operation) {
+  try {
+    return await call('kv/txn', { compare, success: [operation] });
+  } catch (error) {
+    if (!(error instanceof CallError && UNCERTAIN.includes(error.code))) throw error;
+    throw new Error(`The change may or may not have been applied. It is safe to try again. Cause: ${error.message}`);
+  }
+}
 
 /** @param {Bytes} key @param {string} revision @param {object} operation @returns {Promise<string | null>} */
 async function ifUnchanged(key, revision, operation) {
   const compare = [{ key: toBase64(key), target: 'MOD', result: 'EQUAL', mod_revision: revision }];
-  const response = await call('kv/txn', { compare, success: [operation] });
+  const response = await transact(compare, operation);
   return response.succeeded ? response.header.revision : null;
 }
 
@@ -39,7 +52,7 @@ export async function countKeys(prefix) {
  */
 export async function deletePrefix(prefix, counted) {
   const compare = [{ ...rangeOf(prefix), target: 'CREATE', result: 'LESS', create_revision: String(big(counted) + 1n) }];
-  const response = await call('kv/txn', { compare, success: [{ request_delete_range: rangeOf(prefix) }] });
+  const response = await transact(compare, { request_delete_range: rangeOf(prefix) });
   if (!response.succeeded) return null;
   return { keys: response.responses[0].response_delete_range.deleted ?? '0', revision: response.header.revision };
 }

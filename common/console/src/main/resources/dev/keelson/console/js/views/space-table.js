@@ -2,7 +2,7 @@
 import { link } from '../core/address.js';
 import { escaped, fromBase64 } from '../core/bytes.js';
 import { count, duration, growth, num, plural, size } from '../core/format.js';
-import { html } from '../parts/html.js';
+import { classes, html } from '../parts/html.js';
 import { table } from '../parts/layout.js';
 import { Empty } from '../parts/states.js';
 import { keyLink, keyText } from '../parts/text.js';
@@ -19,6 +19,14 @@ export const countedAgo = ({ age_millis }) =>
 /** @param {Api.Space | undefined} space @param {Api.Usage} usage */
 export const hourlyGrowth = (space, { growth_seconds }) =>
   space?.growth_bytes === undefined || !growth_seconds ? '–' : growth((num(space.growth_bytes) * 3600) / num(growth_seconds));
+
+/** Whether the growth of this prefix will fill the store within a week. @param {Api.Space | undefined} space @param {Api.Usage} usage */
+function fillsStore(space, { store }) {
+  const { prefix, seconds_until_full } = store?.forecast ?? {};
+  return (
+    space?.prefix && seconds_until_full && num(seconds_until_full) < 7 * 86400 && fromBase64(prefix).startsWith(fromBase64(space.prefix))
+  );
+}
 
 /** @param {Bytes} prefix @param {Api.Usage} usage @param {(child: Bytes) => string} [target] */
 export function spaceTable(prefix, usage, target = (child) => link('usage', { prefix: child })) {
@@ -50,7 +58,11 @@ export function spaceTable(prefix, usage, target = (child) => link('usage', { pr
       'optional',
     ],
     ['Size', ({ space }) => size(bytesOf(space)), 'n'],
-    ['Per hour', ({ space }) => hourlyGrowth(space, usage), 'n dim optional'],
+    [
+      'Per hour',
+      ({ space }) => html`<span class=${classes(fillsStore(space, usage) && 'warn toned')}>${hourlyGrowth(space, usage)}</span>`,
+      'n dim optional',
+    ],
   ]);
 }
 
