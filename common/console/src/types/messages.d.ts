@@ -110,7 +110,7 @@ declare namespace Api {
     voters: number;
     voters_responding: number;
   }>;
-  type Finding = Message<{ level: Level; about: string; problem: string; advice: string; commands: string[] }>;
+  type Finding = Message<{ level: Level; about: string; problem: string; advice: string; commands: string[]; prefix: Base64 }>;
   type Certificate = Message<{ used_for: string; file: string; expires_millis: Int64; problem: string }>;
   type MemberEvent = Message<{ time_millis: Int64; level: Level; text: string }>;
   type BackupSpan = Message<{

@@ -3,6 +3,7 @@ import { createStore } from './store.js';
 
 const TIMEOUT_MILLIS = 20_000;
 const UNAUTHENTICATED = 16;
+const OLD_AUTH_REVISION = /"etcdserver: revision of auth store is old"/;
 
 /** When the member last responded, if it is unreachable now; otherwise 0. */
 export const disconnectedSince = createStore(0);
@@ -69,10 +70,12 @@ function errorOf(text) {
 /** @param {string} path below `/v3/` @param {object} request @param {AbortSignal} [signal] @returns {Promise<any>} */
 export async function call(path, request, signal) {
   const token = sessionStorage.getItem('token');
-  const { ok, text } = await post(path, request, token, signal);
+  let { ok, text } = await post(path, request, token, signal);
+  // A change of any user or role fails the calls in progress. Only a second failure means that the token is too old.
+  if (!ok && OLD_AUTH_REVISION.test(text)) ({ ok, text } = await post(path, request, token, signal));
   if (ok) return JSON.parse(text);
   const error = errorOf(text);
-  const refused = error.code === UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(error.message);
+  const refused = error.code === UNAUTHENTICATED || error.message === 'user name is empty' || OLD_AUTH_REVISION.test(text);
   if (refused && token === sessionStorage.getItem('token')) {
     sessionStorage.removeItem('token');
     signInNeeded.set(true);

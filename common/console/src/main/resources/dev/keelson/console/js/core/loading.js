@@ -41,6 +41,7 @@ export function useLoad(load, inputs, interval = POLL_MILLIS) {
       if (signInNeeded.get()) return;
       abort = new AbortController();
       const { signal } = abort;
+      const started = performance.now();
       const outcome = await latest.current(signal, state.data).then(
         (data) => ({ data, error: undefined }),
         (thrown) => ({ error: asError(thrown) }),
@@ -48,7 +49,9 @@ export function useLoad(load, inputs, interval = POLL_MILLIS) {
       if (signal.aborted || signInNeeded.get()) return;
       Object.assign(state, outcome);
       render({});
-      if (interval) timer = setTimeout(poll, interval);
+      // A slow load, such as the count of a large prefix, must not keep the member busy.
+      const rest = outcome.error ? 0 : 2 * (performance.now() - started);
+      if (interval) timer = setTimeout(poll, Math.max(interval, rest));
     };
     const poll = () => interval && !document.hidden && run();
     const refresh = () => (interval || state.data === undefined) && run();

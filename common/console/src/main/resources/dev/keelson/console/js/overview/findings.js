@@ -1,5 +1,7 @@
 // The findings of `keelson doctor`, each with its advice.
 import { useState } from 'preact/hooks';
+import { link } from '../core/address.js';
+import { fromBase64 } from '../core/bytes.js';
 import { plural } from '../core/format.js';
 import { Command } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
@@ -21,7 +23,7 @@ export function Findings({ findings }) {
   const [opened, open] = useState(/** @type {Api.Finding | null} */ (null));
   const shown = all ? findings : findings.slice(0, SHOWN_AT_FIRST);
   const actions = (/** @type {Api.Finding} */ finding) => html`
-    ${/keelson (du|quota)/.test(finding.advice ?? '') && html`<a class="button" href="#usage">Show usage</a>`}
+    ${finding.prefix && html`<a class="button" href=${link('usage', { prefix: fromBase64(finding.prefix) })}>Show usage</a>`}
     <button type="button" onClick=${() => open(finding)}>What to do…</button>`;
   return html`
     ${

@@ -1,5 +1,5 @@
 // Small controls that all views use.
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useState } from 'preact/hooks';
 import { escaped, unescaped } from '../core/bytes.js';
 import { classes, html } from './html.js';
 import { icon } from './icon.js';
@@ -47,12 +47,15 @@ export const Switch = ({ label, checked, onChange }) => html`
   </label>`;
 
 /** @param {{label: Children, hint?: Children, onChange: (value: string) => void}} props */
-export const Input = ({ label, hint, onChange, ...rest }) => html`
-  <label class="labelled">
-    <span>${label}</span>
-    <input spellcheck=${false} autocomplete="off" onInput=${onValue(onChange)} ...${rest} />
-    ${hint && html`<span class="dim small">${hint}</span>`}
-  </label>`;
+export function Input({ label, hint, onChange, ...rest }) {
+  const id = useId();
+  return html`
+    <div class="labelled">
+      <label for=${id}>${label}</label>
+      <input id=${id} aria-describedby=${hint && `${id}-hint`} spellcheck=${false} autocomplete="off" onInput=${onValue(onChange)} ...${rest} />
+      ${hint && html`<span id="${id}-hint" class="dim small">${hint}</span>`}
+    </div>`;
+}
 
 /** A field for a key or prefix, applied with Enter. @param {{label: string, value: string, onChange: (bytes: string) => void}} props */
 export function PrefixField({ label, value, onChange }) {

@@ -1,5 +1,5 @@
 // The Changes view: who changed what, newest first.
-import { useEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useState } from 'preact/hooks';
 import { change, linkWith, revisionIn } from '../core/address.js';
 import { fromBase64 } from '../core/bytes.js';
 import { big, clock, count, num, plural, size } from '../core/format.js';
@@ -77,7 +77,7 @@ function Feed({ prefix, live }) {
     [],
   );
   // Also cancels a load that is in progress, which would add rows after a pause.
-  useEffect(loaded.reload, [wanted, live]);
+  useLayoutEffect(loaded.reload, [wanted, live]);
 
   /** @param {import('./change-feed.js').Feed} feed */
   function end({ rows, next, compacted }) {

@@ -86,8 +86,7 @@ function fullness({ rule = {}, prefixes: [fullest] = [], counting }) {
 }
 
 /** @param {{prefix: import('../core/bytes.js').Bytes}} props */
-export function Quotas({ prefix }) {
-  const { no_leader } = useSession();
+function QuotaList({ prefix }) {
   const [{ edit, remove }, setDialog] = useState(/** @type {{edit?: Api.QuotaRule, remove?: Api.QuotaRule}} */ ({}));
   const loaded = useLoad(
     (signal) => /** @type {Promise<Api.Quotas>} */ (call('keelson/quota/list', { max_prefixes: 1 }, signal)),
@@ -97,8 +96,8 @@ export function Quotas({ prefix }) {
   const close = () => setDialog({});
   const buttons = (/** @type {Api.Quota} */ { rule }) => html`
     <span class="row">
-      <${IconButton} name="edit" label="Change quota" class="plain" disabled=${no_leader} onClick=${() => setDialog({ edit: rule })} />
-      <${IconButton} name="trash" label="Remove quota" class="plain" disabled=${no_leader} onClick=${() => setDialog({ remove: rule })} />
+      <${IconButton} name="edit" label="Change quota" class="plain" onClick=${() => setDialog({ edit: rule })} />
+      <${IconButton} name="trash" label="Remove quota" class="plain" onClick=${() => setDialog({ remove: rule })} />
     </span>`;
   const render = (/** @type {Api.Quotas} */ { quotas }) =>
     quotas
@@ -110,9 +109,15 @@ export function Quotas({ prefix }) {
           [html`<span class="unseen">Actions</span>`, buttons],
         ])
       : html`<${Empty} name="usage" title="No quotas" text="A quota keeps one prefix from filling or overloading the whole store." />`;
-  const set = html`<button type="button" class="compact" disabled=${no_leader} onClick=${() => setDialog({ edit: { pattern: toText(prefix) } })}>Set a quota…</button>`;
+  const set = html`<button type="button" class="compact" onClick=${() => setDialog({ edit: { pattern: toText(prefix) } })}>Set a quota…</button>`;
   return html`
     <${Card} title="Quotas" action=${set}>${whenLoaded(loaded, render, 2)}<//>
     ${edit && html`<${SetDialog} rule=${edit} onClose=${close} />`}
     ${remove && html`<${RemoveDialog} rule=${remove} onClose=${close} />`}`;
+}
+
+/** @param {{prefix: import('../core/bytes.js').Bytes}} props */
+export function Quotas({ prefix }) {
+  if (!useSession().no_leader) return html`<${QuotaList} prefix=${prefix} />`;
+  return html`<${Card} title="Quotas"><${Empty} name="usage" title="Quotas are unavailable" text="Listing them requires a majority." /><//>`;
 }
