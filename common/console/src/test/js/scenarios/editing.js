@@ -1,0 +1,106 @@
+// Creating, editing, restoring and deleting keys.
+import assert from 'node:assert/strict';
+
+async function save(tab) {
+  await tab.button('Review and save…').click();
+  await tab.button('Save').click();
+}
+
+const saved = (tab) => tab.field('Draft').waitFor({ state: 'detached' });
+
+export const scenarios = {
+  async 'a new key never replaces an existing one'({ tab, root }) {
+    await root.put('/edit/taken', 'kept');
+    await tab.go('#keys?root=/edit/');
+    await tab.button('New key').click();
+    await tab.field('Key').fill('/edit/taken');
+    await tab.field('Value').fill('grüße\n');
+    await tab.button('Create').click();
+    await tab.sees('already exists', 'dialog');
+    await tab.field('Key').fill('/edit/new');
+    await tab.press('Enter');
+    await tab.sees('grüße', '.code');
+    assert.equal((await root.get('/edit/new')).value.toString(), 'grüße\n');
+    assert.equal((await root.get('/edit/taken')).value.toString(), 'kept');
+  },
+
+  async 'a conflict shows both versions and keeps the draft and the lease'({ tab, root }) {
+    const { ID } = await root.call('lease/grant', { TTL: 3600, ID: '9007199254740993' });
+    await root.put('/edit/config', 'original', ID);
+    await tab.go('#keys?root=/edit/&key=/edit/config');
+    await tab.sees('20000000000001', '.title');
+    await tab.button('Edit').click();
+    await tab.field('Draft').fill('mine');
+    await root.put('/edit/config', 'theirs', ID);
+    await save(tab);
+    await tab.sees('theirs', 'dialog .del');
+    await tab.sees('mine', 'dialog .add');
+    await tab.assertAccessible();
+    await tab.button('Back to draft').click();
+    assert.equal(await tab.field('Draft').inputValue(), 'mine');
+    assert.equal((await root.get('/edit/config')).value.toString(), 'theirs');
+    await save(tab);
+    await tab.button('Overwrite').click();
+    await saved(tab);
+    const stored = await root.get('/edit/config');
+    assert.deepEqual([stored.value.toString(), stored.lease], ['mine', ID]);
+  },
+
+  async 'an edit leaves all other bytes unchanged'({ tab, root }) {
+    const values = [
+      Buffer.concat([Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)), Buffer.from('\\x41 \\u{41} \\\\')]),
+      Buffer.from('\ufeffline\r\nline\r\n'),
+      Buffer.from('{"id":  9007199254740993, "path": "\\x41"}'),
+    ];
+    for (const [index, value] of values.entries()) {
+      await root.put(`/edit/bytes${index}`, value);
+      await tab.go(`#keys?root=/edit/&key=/edit/bytes${index}`);
+      await tab.button('Edit').click();
+      await tab.field('Draft').press('Control+End');
+      await tab.press('!');
+      await save(tab);
+      await saved(tab);
+      assert.deepEqual((await root.get(`/edit/bytes${index}`)).value, Buffer.concat([value, Buffer.from('!')]));
+    }
+  },
+
+  async 'a masked value can be edited only after Reveal'({ tab, root }) {
+    await root.put('/registry/secrets/plain', 'open sesame');
+    await tab.go('#keys?root=/edit/&key=/registry/secrets/plain');
+    await tab.sees('<masked>', '.code');
+    assert.equal(await tab.button('Edit').count(), 0);
+    await tab.button('Reveal').click();
+    await tab.button('Edit').click();
+    assert.equal(await tab.field('Draft').inputValue(), 'open sesame');
+    await tab.button('Discard').click();
+  },
+
+  async 'a deleted key can be restored'({ tab, root }) {
+    await tab.go('#keys?root=/edit/&key=/edit/taken');
+    await tab.button('Delete key').click();
+    await tab.button('Delete').click();
+    await tab.button('Restore this version…').waitFor();
+    assert.equal(await root.get('/edit/taken'), undefined);
+    await tab.button('Restore this version…').click();
+    await tab.button('Restore').click();
+    await tab.sees('3 versions', '.history');
+    assert.equal((await root.get('/edit/taken')).value.toString(), 'kept');
+  },
+
+  async 'deleting a prefix needs its name and a current count'({ tab, root }) {
+    await root.put('/many0', 'just after the prefix');
+    await tab.go('#keys?root=/edit/&prefix=/many/');
+    await tab.button('Delete prefix').click();
+    await tab.sees('201 keys', 'dialog');
+    await tab.field('Type the prefix to confirm').fill('/many');
+    assert.ok(await tab.button('Delete keys').isDisabled());
+    await tab.field('Type the prefix to confirm').fill('/many/');
+    await root.put('/many/late', '');
+    await tab.button('Delete keys').click();
+    await tab.sees('202 keys', 'dialog');
+    await tab.button('Delete keys').click();
+    await tab.dialogClosed();
+    assert.equal(await root.get('/many/late'), undefined);
+    assert.ok(await root.get('/many0'));
+  },
+};

@@ -1,0 +1,169 @@
+// Three real members on loopback, with authentication and backups, and a small client for them.
+import { spawn } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+
+export const MODULE = resolve(import.meta.dirname, '../../../..');
+export const PASSWORD = 'correct horse';
+export const TIMEOUT_MILLIS = 1000 * Number(process.env.TIMEOUT_SECONDS ?? 90);
+
+const LAUNCHER = resolve(MODULE, '../../cli/target/dist/bin/keelson');
+
+export const base64 = (data) => Buffer.from(data).toString('base64');
+
+/** Repeats a check until it returns a true value without throwing. */
+export async function eventually(check) {
+  const deadline = Date.now() + 180_000;
+  for (;;) {
+    try {
+      const result = await check();
+      if (result) return result;
+      throw new Error(`still false: ${check}`);
+    } catch (error) {
+      if (Date.now() > deadline) throw error;
+    }
+    await pause(50);
+  }
+}
+
+/** Ports below the range from which the system assigns ports to connections. */
+async function freePorts(wanted) {
+  const ports = new Set();
+  for (let tries = 0; ports.size < wanted && tries < 1000; tries++) {
+    const port = randomInt(7000, 10_000);
+    const server = createServer().listen(port, '127.0.0.1');
+    const free = await once(server, 'listening').then(
+      () => true,
+      () => false,
+    );
+    if (free) await new Promise((closed) => server.close(closed));
+    if (free) ports.add(port);
+  }
+  return [...ports];
+}
+
+export class Client {
+  constructor(url, token) {
+    Object.assign(this, { url, token });
+  }
+
+  static async signIn(url, name) {
+    return new Client(url, (await new Client(url).call('auth/authenticate', { name, password: PASSWORD })).token);
+  }
+
+  async call(path, request = {}) {
+    const headers = this.token ? { Authorization: this.token } : {};
+    const response = await fetch(`${this.url}/v3/${path}`, {
+      method: 'POST',
+      headers,
+      body: JSON.stringify(request),
+      signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+    });
+    const text = await response.text();
+    if (!response.ok) throw new Error(`${path}: ${text}`);
+    return JSON.parse(text);
+  }
+
+  async put(key, value, lease) {
+    return (await this.call('kv/put', { key: base64(key), value: base64(value), lease })).header.revision;
+  }
+
+  async putAll(entries) {
+    for (let start = 0; start < entries.length; start += 128) {
+      const success = entries
+        .slice(start, start + 128)
+        .map(([key, value]) => ({ request_put: { key: base64(key), value: base64(value) } }));
+      await this.call('kv/txn', { success });
+    }
+  }
+
+  delete(key) {
+    return this.call('kv/deleterange', { key: base64(key) });
+  }
+
+  async get(key) {
+    const [kv] = (await this.call('kv/range', { key: base64(key) })).kvs ?? [];
+    return kv && { ...kv, value: Buffer.from(kv.value ?? '', 'base64') };
+  }
+
+  /** Opens a watch on a prefix, which lasts until the member stops. */
+  async watch(prefix) {
+    const body = JSON.stringify({ create_request: { key: base64(prefix), range_end: base64(`${prefix.slice(0, -1)}0`) } });
+    const response = await fetch(`${this.url}/v3/watch`, { method: 'POST', headers: { Authorization: this.token }, body });
+    response.body.pipeTo(new WritableStream()).catch(() => {});
+  }
+}
+
+export class Cluster {
+  members = [];
+  directory = mkdtempSync(join(tmpdir(), 'keelson-console-'));
+
+  async start() {
+    const ports = await freePorts(6);
+    this.members = ['m1', 'm2', 'm3'].map((name, index) => ({
+      name,
+      url: `http://127.0.0.1:${ports[index]}`,
+      peer: `http://127.0.0.1:${ports[index + 3]}`,
+    }));
+    mkdirSync(join(MODULE, 'target/logs'), { recursive: true });
+    for (const member of this.members) this.#launch(member);
+    process.once('exit', () => this.#killAll());
+    for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => this.stop().then(() => process.exit(1)));
+    for (const { url } of this.members) await eventually(async () => (await fetch(`${url}/readyz`)).ok);
+    return this;
+  }
+
+  #launch(member) {
+    const flags = {
+      name: member.name,
+      'data-dir': member.name,
+      'listen-client-urls': member.url,
+      'advertise-client-urls': member.url,
+      'listen-peer-urls': member.peer,
+      'initial-advertise-peer-urls': member.peer,
+      'initial-cluster': this.members.map(({ name, peer }) => `${name}=${peer}`).join(),
+      'backup-dir': 'backups',
+      cors: 'none',
+      'bcrypt-cost': 4,
+      'auth-token-ttl': 3600,
+      // A busy machine must not cause elections.
+      'election-timeout': 3000,
+    };
+    const log = openSync(join(MODULE, `target/logs/${member.name}.log`), 'w');
+    member.process = spawn(LAUNCHER, ['server', ...Object.entries(flags).map(([name, value]) => `--${name}=${value}`)], {
+      cwd: this.directory,
+      env: { ...process.env, KEELSON_JAVA_OPTS: '-XX:TieredStopAtLevel=1' },
+      stdio: ['ignore', log, log],
+    });
+    member.exited = once(member.process, 'exit');
+  }
+
+  /** The leader first, then the followers that are running. */
+  async byRole(token) {
+    const running = this.members.filter((member) => !member.process.killed);
+    const leader = await eventually(async () => {
+      const states = await Promise.all(running.map(({ url }) => new Client(url, token).call('maintenance/status')));
+      return running[states.findIndex((state) => state.leader === state.header.member_id)];
+    });
+    return [leader, ...running.filter((member) => member !== leader)];
+  }
+
+  kill(member) {
+    member.process.kill('SIGKILL');
+    return member.exited;
+  }
+
+  #killAll() {
+    return Promise.all(this.members.map((member) => this.kill(member)));
+  }
+
+  async stop() {
+    await this.#killAll();
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}
