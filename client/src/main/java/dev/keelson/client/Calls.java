@@ -5,6 +5,7 @@ import dev.keelson.api.etcdserverpb.AuthenticateResponse;
 import dev.keelson.api.status.StatusCode;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -30,6 +31,7 @@ final class Calls implements AutoCloseable {
 
   private final ClientConfig config;
   private final IoLoop loop;
+  private final boolean readsOnLoop;
   private final EndpointPool pool;
   private final TokenSource tokens;
   private final LeaderFinder leader;
@@ -46,6 +48,7 @@ final class Calls implements AutoCloseable {
     this.config = config;
     Transport transport = config.transport().get();
     this.loop = new IoLoop(transport);
+    this.readsOnLoop = transport instanceof NettyTransport;
     try {
       this.pool = new EndpointPool(config, transport, loop);
     } catch (RuntimeException e) {
@@ -121,7 +124,28 @@ final class Calls implements AutoCloseable {
 
   /** Makes the call and waits for it. A failure has the stack trace of the waiting thread. */
   <Q, R, T> T await(Call<Q, R, T> call) {
-    return await(start(call));
+    return await(readsOnLoop && call.kind().isRead() ? startOnLoop(call) : start(call));
+  }
+
+  /**
+   * Starting a call from another thread hands several tasks and a buffer to Netty's loop. One task
+   * for the whole call costs less.
+   */
+  private <Q, R, T> CallFuture<T> startOnLoop(Call<Q, R, T> call) {
+    var running = new UnaryCall<>(this, call, true);
+    Runnable start =
+        () -> {
+          try {
+            running.start();
+          } catch (RuntimeException e) {
+            running.future().completeExceptionally(e);
+          }
+        };
+    // The call keeps the deadline and the cancellation of the caller's gRPC context.
+    if (!loop.offer(Context.current().wrap(start))) {
+      start.run(); // The client is closed, so this fails the call.
+    }
+    return running.future();
   }
 
   <T> T await(CallFuture<T> future) {

@@ -37,10 +37,17 @@ final class IoLoop implements Executor, AutoCloseable {
 
   /** Runs the task on the loop after the present one. */
   void later(Runnable task) {
+    // If the client is closed, nothing waits for the task any more.
+    offer(task);
+  }
+
+  /** Like {@link #later}, but returns false if the loop has stopped. */
+  boolean offer(Runnable task) {
     try {
       loop.execute(task);
+      return true;
     } catch (RejectedExecutionException e) {
-      // The client is closed, and nothing waits for the task any more.
+      return false;
     }
   }
 
