@@ -23,6 +23,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.openjdk.jmh.annotations.Threads;
+import org.openjdk.jmh.infra.BenchmarkParams;
 
 /** Typical calls of a service, on a cluster that runs elsewhere. */
 @State(Scope.Benchmark)
@@ -40,6 +41,9 @@ public class ClientBenchmarks {
   private static final int WATCHERS = 100;
   private static final byte[] WATCHED_BY_ONE = "bench/watched/1".getBytes(UTF_8);
   private static final byte[] WATCHED_BY_MANY = "bench/watched/n".getBytes(UTF_8);
+
+  /** A round trip waits for the disk each time, so it counts as this many warm-up calls. */
+  private static final int ROUND_TRIP_WEIGHT = 10;
 
   /** The client that is measured. */
   @Param({KEELSON, JETCD})
@@ -59,7 +63,8 @@ public class ClientBenchmarks {
     }
 
     @Setup(Level.Trial)
-    public void open(ClientBenchmarks benchmarks) {
+    public void open(ClientBenchmarks benchmarks, BenchmarkParams running)
+        throws InterruptedException {
       new Random(1).nextBytes(benchmarks.value);
       String endpoints = Optional.ofNullable(System.getProperty(ENDPOINTS)).orElseThrow();
       Subject subject = Subject.open(benchmarks.client, List.of(endpoints.split(",")));
@@ -68,6 +73,13 @@ public class ClientBenchmarks {
           .map(key -> subject.putLater(key, benchmarks.value))
           .toList()
           .forEach(CompletableFuture::join);
+      String name = running.getBenchmark();
+      switch (name.substring(name.lastIndexOf('.') + 1)) {
+        case "put" -> WarmUp.run(CALLERS, 1, () -> benchmarks.put(this));
+        case "get" -> WarmUp.run(CALLERS, 1, () -> benchmarks.get(this));
+        case "putLater" -> WarmUp.run(1, IN_FLIGHT, () -> benchmarks.putLater(this));
+        default -> {} // Watchers warm up after they have started.
+      }
     }
 
     @TearDown(Level.Trial)
@@ -82,8 +94,10 @@ public class ClientBenchmarks {
     private final Told told = new Told();
 
     @Setup(Level.Trial)
-    public void watch(Connected connected) throws InterruptedException {
+    public void watch(ClientBenchmarks benchmarks, Connected connected)
+        throws InterruptedException {
       told.stand(connected.subject(), WATCHED_BY_ONE, 1);
+      WarmUp.run(1, ROUND_TRIP_WEIGHT, () -> benchmarks.watchRoundTrip(connected, this));
     }
   }
 
@@ -93,8 +107,10 @@ public class ClientBenchmarks {
     private final Told told = new Told();
 
     @Setup(Level.Trial)
-    public void watch(Connected connected) throws InterruptedException {
+    public void watch(ClientBenchmarks benchmarks, Connected connected)
+        throws InterruptedException {
       told.stand(connected.subject(), WATCHED_BY_MANY, WATCHERS);
+      WarmUp.run(1, WATCHERS, () -> benchmarks.watchFanOut(connected, this));
     }
   }
 

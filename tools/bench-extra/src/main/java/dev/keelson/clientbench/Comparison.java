@@ -16,11 +16,17 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /**
  * Measures both clients in turn.
  *
+ * @param warmupCalls the number of operations before the timed warm-up
  * @param benchmark a regular expression of the benchmarks to run
  * @param processes 1, or 0 to measure in this JVM, which is only good for a test
  */
 record Comparison(
-    List<String> endpoints, Duration warmup, Duration length, String benchmark, int processes) {
+    List<String> endpoints,
+    int warmupCalls,
+    Duration warmup,
+    Duration length,
+    String benchmark,
+    int processes) {
   static final String ALL = "";
 
   private static final List<String> CLIENTS =
@@ -55,6 +61,9 @@ record Comparison(
             .addProfiler(ProcessProfiler.class)
             .jvmArgsAppend(
                 "-Xmx512m",
+                // ProcessProfiler cannot read the CPU time of a compiler thread that has exited.
+                "-XX:-UseDynamicNumberOfCompilerThreads",
+                "-D%s=%d".formatted(WarmUp.CALLS, warmupCalls),
                 "--sun-misc-unsafe-memory-access=allow",
                 "-D%s=%s".formatted(ClientBenchmarks.ENDPOINTS, String.join(",", endpoints)))
             .shouldFailOnError(true)

@@ -28,9 +28,15 @@ public final class Main implements Callable<Integer> {
   private int rounds;
 
   @Option(
+      names = "--warmup-calls",
+      defaultValue = "60000",
+      description = "Operations of warm-up for each benchmark (default: ${DEFAULT-VALUE}).")
+  private int warmupCalls;
+
+  @Option(
       names = "--warmup",
-      defaultValue = "6",
-      description = "Seconds of warm-up (default: ${DEFAULT-VALUE}).")
+      defaultValue = "1",
+      description = "Seconds of further warm-up (default: ${DEFAULT-VALUE}).")
   private int warmup;
 
   @Option(
@@ -49,7 +55,13 @@ public final class Main implements Callable<Integer> {
   @Override
   public Integer call() {
     var comparison =
-        new Comparison(endpoints, Duration.ofSeconds(warmup), Duration.ofSeconds(seconds), only, 1);
+        new Comparison(
+            endpoints,
+            warmupCalls,
+            Duration.ofSeconds(warmup),
+            Duration.ofSeconds(seconds),
+            only,
+            1);
     System.out.print(Table.of(comparison.rounds(rounds, System.out::println)));
     return 0;
   }

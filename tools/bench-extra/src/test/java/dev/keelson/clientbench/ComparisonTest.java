@@ -7,6 +7,7 @@ import dev.keelson.clientbench.Comparison.Measured;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,9 +24,10 @@ class ComparisonTest {
   void bothClientsAreMeasured(String benchmark) {
     try (var cluster = EmbeddedCluster.builder().members(1).start()) {
       System.setProperty(ClientBenchmarks.ENDPOINTS, String.join(",", cluster.endpoints()));
+      System.setProperty(WarmUp.CALLS, "200");
 
       var measured =
-          new Comparison(cluster.endpoints(), SHORT, SHORT, benchmark + "$", 0)
+          new Comparison(cluster.endpoints(), 200, SHORT, SHORT, benchmark + "$", 0)
               .rounds(1, progress -> {});
 
       assertThat(measured)
@@ -35,7 +37,21 @@ class ComparisonTest {
       assertThat(measured).allSatisfy(m -> assertThat(m.score()).isPositive());
     } finally {
       System.clearProperty(ClientBenchmarks.ENDPOINTS);
+      System.clearProperty(WarmUp.CALLS);
     }
+  }
+
+  @Test
+  void warmUpCountsOperationsOverAllThreads() throws InterruptedException {
+    var steps = new AtomicInteger();
+    System.setProperty(WarmUp.CALLS, "640");
+    try {
+      WarmUp.run(4, 64, steps::incrementAndGet);
+    } finally {
+      System.clearProperty(WarmUp.CALLS);
+    }
+
+    assertThat(steps).hasValue(10);
   }
 
   @Test
