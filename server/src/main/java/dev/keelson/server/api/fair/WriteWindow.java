@@ -19,8 +19,10 @@ final class WriteWindow {
   private static final double SHARED_GROWTH = 1.25;
   private static final double EXCLUSIVE_GROWTH = 2;
 
-  /** The base latency is measured again after this many rounds, because the load changes. */
-  private static final int PROBE_ROUNDS = 64;
+  // After this many rounds, one round at the minimum size measures the base latency again. A value
+  // from a slow period, such as the warm-up, would otherwise keep the window large.
+  private static final int SHARED_PROBE_ROUNDS = 8;
+  private static final int EXCLUSIVE_PROBE_ROUNDS = 64;
 
   /** Limits what one pause during a probe adds to the base latency. */
   private static final double MAX_BASE_GROWTH = 1.5;
@@ -28,6 +30,11 @@ final class WriteWindow {
   private long size = MIN;
   private double baseNanos = Double.MAX_VALUE;
   private int rounds;
+  private boolean probing;
+
+  // The last round that was not a probe. The window continues from there.
+  private long lastSize;
+  private double lastNanos;
 
   // A round ends when writes of one window's cost, all sent during the round, have completed.
   private int round;
@@ -66,12 +73,16 @@ final class WriteWindow {
   }
 
   private void resize(double meanNanos, boolean shared) {
-    if (size == MIN) {
-      baseNanos = Math.min(meanNanos, baseNanos * MAX_BASE_GROWTH);
-      rounds = 0;
+    // A larger window is never faster, so every round can lower the base latency.
+    baseNanos = Math.min(meanNanos, size == MIN ? baseNanos * MAX_BASE_GROWTH : baseNanos);
+    rounds = size == MIN ? 0 : rounds + 1;
+    if (!probing) {
+      lastSize = size;
+      lastNanos = meanNanos;
     }
+    probing = rounds >= (shared ? SHARED_PROBE_ROUNDS : EXCLUSIVE_PROBE_ROUNDS);
     double accepted = baseNanos * (shared ? SHARED_SLOWDOWN : EXCLUSIVE_SLOWDOWN);
-    double factor = Math.min(accepted / meanNanos, shared ? SHARED_GROWTH : EXCLUSIVE_GROWTH);
-    size = ++rounds > PROBE_ROUNDS ? MIN : Math.clamp((long) (size * factor), MIN, MAX);
+    double factor = Math.min(accepted / lastNanos, shared ? SHARED_GROWTH : EXCLUSIVE_GROWTH);
+    size = probing ? MIN : Math.clamp((long) (lastSize * factor), MIN, MAX);
   }
 }
