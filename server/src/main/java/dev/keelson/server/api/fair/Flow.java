@@ -33,6 +33,19 @@ public record Flow(List<Object> path) {
   @FunctionalInterface
   public interface Source {
     Flow flow();
+
+    /**
+     * Runs work on the connection's thread, after the responses that are already waiting there. It
+     * also runs if the call was cancelled.
+     */
+    default void afterResponses(Runnable work) {
+      work.run();
+    }
+
+    /** As {@link #afterResponses}, but the thread reads from its sockets first. */
+    default void afterReading(Runnable work) {
+      work.run();
+    }
   }
 
   /**
