@@ -60,6 +60,8 @@ public final class CommandTraining {
           "status -w json",
           "endpoint health",
           "endpoint status -w json",
+          "du",
+          "du -w json",
           "watch a --rev=1 -- false",
           "get --prefx a");
 

@@ -81,9 +81,12 @@ final class KeyCodec {
   /** The key of an entry. */
   static Bytes keyOf(byte[] entry) {
     int end = entry.length - REVISION_BYTES - TERMINATOR_BYTES;
-    byte[] key = new byte[end];
+    byte[] key = Arrays.copyOf(entry, end);
     int length = 0;
-    for (int i = 0; i < end; i++) {
+    while (length < end && key[length] != 0) { // most keys have nothing to unescape
+      length++;
+    }
+    for (int i = length; i < end; i++) {
       key[length++] = entry[i];
       if (entry[i] == 0) {
         i++;

@@ -85,8 +85,9 @@ public final class VersionSizes {
         byte[] entry = entries.key();
         boolean newest = !visited || !KeyCodec.isSameKey(entry, previous);
         previous = entry;
-        visited = KeyCodec.historyMain(entry) <= revision;
-        if (visited && !visit(entry, entries.value(), newest, visitor)) {
+        long written = KeyCodec.historyMain(entry);
+        visited = written <= revision;
+        if (visited && !visit(entry, written, entries.value(), newest, visitor)) {
           return Optional.of(Bytes.wrap(entry));
         }
         unchecked += entry.length;
@@ -101,9 +102,9 @@ public final class VersionSizes {
     return Optional.empty();
   }
 
-  private static boolean visit(byte[] entry, byte[] stored, boolean newest, Visitor visitor) {
+  private static boolean visit(
+      byte[] entry, long revision, byte[] stored, boolean newest, Visitor visitor) {
     var key = KeyCodec.keyOf(entry);
-    long revision = KeyCodec.historyMain(entry);
     if (stored.length == 0) {
       return visitor.visit(key, revision, ofDelete(key.length()), 0, newest);
     }
