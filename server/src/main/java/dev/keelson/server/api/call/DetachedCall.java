@@ -20,6 +20,16 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext 
   }
 
   @Override
+  public void afterResponses(Runnable work) {
+    lane.execute(work);
+  }
+
+  @Override
+  public void afterReading(Runnable work) {
+    lane.schedule(0, work);
+  }
+
+  @Override
   public void resumeAfter(long millis, Runnable work) {
     lane.schedule(
         millis,

@@ -318,6 +318,16 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   @Override
+  public void afterResponses(Runnable work) {
+    lane.execute(work);
+  }
+
+  @Override
+  public void afterReading(Runnable work) {
+    lane.schedule(0, work);
+  }
+
+  @Override
   public void identified(Caller caller) {
     if (caller instanceof Caller.User user) {
       client = ConnectionAttributes.clientOf(call.getAttributes()).named(user.name());

@@ -8,6 +8,7 @@ import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,10 @@ public final class WriteQueue {
   private final Replica replica;
   private final Clock clock;
 
-  /** The cost of the proposals without an outcome. */
+  /** The cost of the proposals whose outcome has not reached their connection's thread. */
   private final AtomicLong inFlight = new AtomicLong();
+
+  private final AtomicBoolean drainScheduled = new AtomicBoolean();
 
   /** Includes a write that has left the queue but may not be in the log yet. */
   private volatile int waiting;
@@ -57,7 +60,7 @@ public final class WriteQueue {
 
   /** As {@link Replica#propose}. */
   public void propose(Command command, Flow.Source call, Completion<ApplyResult> completion) {
-    var write = new Write(command, completion);
+    var write = new Write(command, call, completion);
     long before = inFlight.get();
     if (waiting == 0 && (before == 0 || before + write.cost <= WriteWindow.MIN)) {
       inFlight.addAndGet(write.cost);
@@ -110,6 +113,11 @@ public final class WriteQueue {
     inFlight.addAndGet(write.cost);
   }
 
+  private void drainAsScheduled() {
+    drainScheduled.set(false);
+    drain();
+  }
+
   /** One thread at a time drains, which keeps each flow's order and prevents recursion. */
   private void drain() {
     for (var write = next(false); write != null; write = next(true)) {
@@ -157,6 +165,7 @@ public final class WriteQueue {
 
   private final class Write implements Completion<ApplyResult> {
     private final Command command;
+    private final Flow.Source call;
     private final Completion<ApplyResult> completion;
     private final long cost;
 
@@ -170,8 +179,9 @@ public final class WriteQueue {
     /** When it was queued, and later when it was sent. */
     private long sinceNanos;
 
-    Write(Command command, Completion<ApplyResult> completion) {
+    Write(Command command, Flow.Source call, Completion<ApplyResult> completion) {
       this.command = command;
+      this.call = call;
       this.completion = completion;
       this.cost = WriteCost.of(command);
     }
@@ -188,13 +198,21 @@ public final class WriteQueue {
       if (timingOut != timedOut) {
         timingOut = timedOut;
       }
+      boolean applied = outcome instanceof Outcome.Success;
+      completion.complete(outcome);
+      // If the event loop is slower than apply, an earlier release would keep this queue empty. A
+      // flood would then wait in the sockets and the loop's tasks, which are served in order.
+      call.afterResponses(() -> release(applied));
+    }
+
+    private void release(boolean applied) {
       if (ticket != null) {
-        finish(ticket, outcome instanceof Outcome.Success);
+        finish(ticket, applied);
       }
       inFlight.addAndGet(-cost);
-      completion.complete(outcome);
-      if (waiting > 0) {
-        drain();
+      // Without the pause, the loop would respond to the whole queue before it reads again.
+      if (waiting > 0 && drainScheduled.compareAndSet(false, true)) {
+        call.afterReading(WriteQueue.this::drainAsScheduled);
       }
     }
 

@@ -90,6 +90,69 @@ class WriteQueueTest {
   }
 
   @Test
+  void aSlowWarmUpDoesNotKeepTheWindowLarge() {
+    flood(5_000, PUT);
+    int ahead = 0;
+    for (int round = 0; round < 40; round++) {
+      queue.propose(PUT, () -> LIGHT, outcomes::add);
+      ahead = commit(round < 10 ? 200 * MILLI : MILLI, 25_000, APPLIED);
+    }
+
+    assertThat((long) ahead).isLessThan(3 * MIN_PUTS);
+  }
+
+  @Test
+  void twoClientsFillALogWithHighLatencyBetweenProbes() {
+    flood(3_000, PUT);
+    int writes = 0;
+    for (int round = 0; round < 200; round++) {
+      queue.propose(PUT, () -> LIGHT, outcomes::add);
+      int batch = commit(200 * MILLI, 25_000, APPLIED);
+      writes += round < 100 ? 0 : batch;
+    }
+
+    assertThat(writes / 100).isGreaterThan(2_500);
+  }
+
+  @Test
+  void aFloodAdvancesOnlyAfterTheEventLoopHasRespondedAndReadAgain() {
+    var afterResponses = new ArrayList<Runnable>();
+    var afterReading = new ArrayList<Runnable>();
+    var call =
+        new Flow.Source() {
+          @Override
+          public Flow flow() {
+            return FLOOD;
+          }
+
+          @Override
+          public void afterResponses(Runnable work) {
+            afterResponses.add(work);
+          }
+
+          @Override
+          public void afterReading(Runnable work) {
+            afterReading.add(work);
+          }
+        };
+    for (int i = 0; i < 2_000; i++) {
+      queue.propose(PUT, call, outcomes::add);
+    }
+
+    int applied = commit(MILLI, 0, APPLIED);
+    queue.propose(PUT, call, outcomes::add);
+    assertThat(outcomes).hasSize(applied);
+    assertThat(replica.waiting).isEmpty();
+
+    afterResponses.forEach(Runnable::run);
+    assertThat(replica.waiting).isEmpty();
+    assertThat(afterReading).hasSize(1);
+
+    afterReading.getFirst().run();
+    assertThat(replica.waiting.size()).isBetween((int) MIN_PUTS, applied);
+  }
+
+  @Test
   void aSingleClientFillsALogWithHighLatency() {
     flood(3_000, PUT);
     int largest = 0;

@@ -8,6 +8,7 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -28,6 +29,11 @@ record Floods(ScenarioRun run, int seconds) {
   private static final int LIGHT_KEYS = 10;
   private static final int LIGHT_PER_SECOND = 200;
   private static final int WARMUP_SECONDS = 1;
+  private static final int MAX_SETTLE_SECONDS = 20;
+  private static final int IDLE_CPU_MILLIS = 100;
+
+  /** A member decides every 5 s whether to collect its whole heap. */
+  private static final int IDLE_SECONDS = 5;
 
   private record Flood(String name, int clients, Supplier<Message> requests) {}
 
@@ -42,11 +48,25 @@ record Floods(ScenarioRun run, int seconds) {
       for (var flood : floods()) { // until the code is compiled
         during(flood, heavy, light, 0);
       }
+      awaitIdle(member);
       report("alone", measureLight(light, seconds));
       for (var flood : floods()) {
         report("with " + flood.name, during(flood, heavy, light, seconds));
         report("with " + flood.name + " on its connection", during(flood, light, light, seconds));
       }
+    }
+  }
+
+  /** Compilers and compactions continue after the warm-up, and would inflate the baseline. */
+  private static void awaitIdle(Members member) {
+    var generator = ProcessHandle.current();
+    var used = Duration.ZERO;
+    int idle = 0;
+    for (int second = 0; second < MAX_SETTLE_SECONDS && idle < IDLE_SECONDS; second++) {
+      long _ = sleepUntil(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+      var now = member.cpuTime().plus(generator.info().totalCpuDuration().orElse(Duration.ZERO));
+      idle = now.minus(used).toMillis() <= IDLE_CPU_MILLIS ? idle + 1 : 0;
+      used = now;
     }
   }
 

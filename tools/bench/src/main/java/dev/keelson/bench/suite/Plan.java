@@ -107,7 +107,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case MILLION -> MILLION_SECONDS + 3 * measuredSeconds(load);
       case LARGE -> LARGE_SECONDS;
       case UNPAGED_RANGE, UNDO -> 20;
-      case FLOODS -> 25 + 9 * seconds;
+      case FLOODS -> 35 + 9 * seconds;
       case CONSOLE, QUOTA -> 15 + 6 * seconds;
       case FAULTS -> 40;
       case DISK_LOST, QUORUM_LOST, DISK_FULL, COMMANDS, UP -> 15;
