@@ -57,7 +57,8 @@ public final class Leases {
         throw e;
       }
       // An earlier attempt at this grant succeeded: no other client would draw the same id.
-      return find(id).map(state -> new LeaseGrant(id, state.ttl())).orElseThrow(() -> e);
+      // The lease may have expired since, which is no fault of the request.
+      return find(id).map(state -> new LeaseGrant(id, state.ttl())).orElseThrow(() -> notFound(id));
     }
   }
 

@@ -4,6 +4,7 @@ import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
@@ -119,6 +120,29 @@ class LeaseRenewalTest {
             () ->
                 assertThat(refused.ended().toCompletableFuture())
                     .isCompletedWithValue(KeptLease.End.NOT_RENEWED));
+  }
+
+  @Test
+  void aRepeatedGrantWhoseLeaseHasExpiredReportsItAsNotFound() {
+    var expired =
+        new LeaseGrpc.LeaseImplBase() {
+          @Override
+          public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> to) {
+            to.onError(ScriptedMember.failure(EtcdError.LEASE_EXIST));
+          }
+
+          @Override
+          public void leaseTimeToLive(
+              LeaseTimeToLiveRequest request, StreamObserver<LeaseTimeToLiveResponse> to) {
+            to.onNext(LeaseTimeToLiveResponse.newBuilder().setTTL(-1).build());
+            to.onCompleted();
+          }
+        };
+    try (var other = new ScriptedMember(expired);
+        var late = KeelsonClient.connect(other.endpoint())) {
+      assertThatThrownBy(() -> late.leases().keep(ofSeconds(9)))
+          .isInstanceOf(NotFoundException.class);
+    }
   }
 
   @Test
