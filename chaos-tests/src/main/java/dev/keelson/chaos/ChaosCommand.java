@@ -121,7 +121,10 @@ final class ChaosCommand implements Callable<Integer> {
       return CommandLine.ExitCode.USAGE;
     }
     if (!chosen.stream().allMatch(this::fits)) {
-      out.println("--env compose supports only scenarios with three members");
+      out.println(
+          env == Place.COMPOSE
+              ? "--env compose supports only scenarios with three members"
+              : "--env simulation does not support the scenario " + scenario);
       return CommandLine.ExitCode.USAGE;
     }
     if (env != Place.PROCESSES && programs.contains(Product.ETCD)) {
@@ -150,7 +153,11 @@ final class ChaosCommand implements Callable<Integer> {
   }
 
   private boolean fits(Scenario one) {
-    return env != Place.COMPOSE || one.members() == ComposeEnvironment.MEMBERS;
+    return switch (env) {
+      case PROCESSES -> true;
+      case COMPOSE -> one.members() == ComposeEnvironment.MEMBERS;
+      case SIMULATION -> !one.workload().needsNetwork();
+    };
   }
 
   private boolean run(

@@ -101,6 +101,9 @@ final class Attribution {
         continue;
       }
       List<Change> changes = log.at(revision);
+      if (changes.stream().allMatch(ControllerChecker::isOfAService)) {
+        continue; // their calls are not recorded; ControllerChecker checks their changes
+      }
       List<Operation> candidates = candidates(revision, changes);
       if (endOfALease(revision, changes)) {
         // An operation that could also have made it need not have: that proves nothing.

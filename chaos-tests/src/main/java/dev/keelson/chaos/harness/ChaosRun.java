@@ -150,6 +150,21 @@ public final class ChaosRun {
     try (var first = new Session(recorder, environment, scenario.clients(), plan.seed())) {
       await(() -> scenario.workload().prepare(first));
     }
+    try (var _ = scenario.workload().startServices(environment, plan.seed())) {
+      workUnderFaults(recorder, witness);
+      try (var session = new Session(recorder, environment, scenario.clients() + 2, plan.seed())) {
+        await(() -> scenario.workload().isSettled(session));
+      }
+    }
+    finish(recorder, audience);
+    WholeStates.compare(environment, recorder, plan.patience());
+    recorder.mark(Item.Moment.WORK_ENDED);
+    if (!broken.isEmpty()) {
+      throw new IllegalStateException("a client failed unexpectedly", broken.peek());
+    }
+  }
+
+  private void workUnderFaults(Recorder recorder, Witness witness) {
     recorder.mark(Item.Moment.WORK_STARTED);
     startClients(recorder);
     letThemWork(recorder);
@@ -165,12 +180,6 @@ public final class ChaosRun {
     letThemWork(recorder);
     stopped = true;
     join();
-    finish(recorder, audience);
-    WholeStates.compare(environment, recorder, plan.patience());
-    recorder.mark(Item.Moment.WORK_ENDED);
-    if (!broken.isEmpty()) {
-      throw new IllegalStateException("a client failed unexpectedly", broken.peek());
-    }
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.keelson.chaos.harness;
 import dev.keelson.chaos.checkers.LeaseChecker;
 import dev.keelson.chaos.nemesis.FaultKind;
 import dev.keelson.chaos.workload.BankWorkload;
+import dev.keelson.chaos.workload.ControllerWorkload;
 import dev.keelson.chaos.workload.HistoryWorkload;
 import dev.keelson.chaos.workload.LeaseWorkload;
 import dev.keelson.chaos.workload.ListWorkload;
@@ -99,6 +100,15 @@ public record Scenario(
             List.of(
                 FaultKind.KILL_LEADER,
                 FaultKind.PAUSE_LEADER,
+                FaultKind.ROLLING_RESTART,
+                FaultKind.HANG_DISK)),
+        of(
+            new ControllerWorkload(),
+            List.of(
+                FaultKind.KILL_ALL,
+                FaultKind.KILL_LEADER,
+                FaultKind.PAUSE_LEADER,
+                FaultKind.ISOLATE_LEADER,
                 FaultKind.ROLLING_RESTART,
                 FaultKind.HANG_DISK)),
         amongFive());

@@ -12,6 +12,27 @@ public interface Workload {
     return true;
   }
 
+  /** Whether it needs real ports and real time, which a simulation does not have. */
+  default boolean needsNetwork() {
+    return false;
+  }
+
+  /** Starts programs that run in the background while the clients work. */
+  default Services startServices(Cluster cluster, long seed) {
+    return () -> {};
+  }
+
+  /** The background programs of one run. */
+  interface Services extends AutoCloseable {
+    @Override
+    void close();
+  }
+
+  /** Whether the services have finished their work. Repeated after the last step until true. */
+  default boolean isSettled(Session session) {
+    return true;
+  }
+
   /** One operation of a client, in as many calls as it needs. Called by many threads. */
   void step(Session session);
 

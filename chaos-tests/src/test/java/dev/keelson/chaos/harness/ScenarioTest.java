@@ -58,6 +58,7 @@ class ScenarioTest {
           "members", List.of(FaultKind.EXCHANGE_LEADER, FaultKind.LOSE_QUORUM),
           "lease", List.of(FaultKind.SHIFT_CLOCKS, FaultKind.KILL_LEADER),
           "lock", List.of(FaultKind.ROLLING_RESTART, FaultKind.KILL_LEADER),
+          "controller", List.of(FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER),
           "five", List.of(FaultKind.RING, FaultKind.HALVES));
 
   /** The others run with {@code .ci/run --all}, or when a duration or a seed is given. */

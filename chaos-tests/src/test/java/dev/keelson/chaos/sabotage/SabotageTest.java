@@ -8,15 +8,18 @@ import dev.keelson.chaos.harness.ProcessEnvironment;
 import dev.keelson.chaos.harness.Scenario;
 import dev.keelson.chaos.harness.ValidRun;
 import dev.keelson.chaos.nemesis.FaultKind;
+import dev.keelson.chaos.workload.ControllerWorkload;
 import dev.keelson.chaos.workload.ListWorkload;
 import dev.keelson.chaos.workload.RegisterWorkload;
 import dev.keelson.chaos.workload.Workload;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -74,6 +77,43 @@ class SabotageTest {
         "set-lost",
         ListWorkload.set(),
         List.of(FaultKind.POWER_LOSS_ALL));
+  }
+
+  @Test
+  void servicesThatWriteWithoutTheirFenceAreConvicted() throws IOException {
+    var unfenced = new ControllerWorkload((write, _, client) -> client.kv().run(write));
+    isConvicted("fence-controller", unfenced);
+  }
+
+  @Test
+  void aControllerThatLosesWorkIsConvicted() throws IOException {
+    var writes = new AtomicInteger();
+    var losing =
+        new ControllerWorkload(
+            (write, fenced, _) -> {
+              boolean reconciles = Thread.currentThread().getName().contains("reconcile");
+              if (!reconciles || writes.incrementAndGet() < 20) {
+                fenced.accept(write);
+              }
+            });
+    isConvicted("controller-converges", losing);
+  }
+
+  /** Runs a workload with a planted bug on unaltered members. */
+  private void isConvicted(String rule, Workload workload) throws IOException {
+    var scenario = new Scenario(workload, List.of(FaultKind.KILL_LEADER), 3, 6, FLAGS);
+    ValidRun.convicts(
+        rule,
+        Long.getLong("keelson.seed", 1L),
+        directory,
+        (seed, place) -> {
+          try (var cluster = ProcessEnvironment.of(Members.ofThisBuild(), scenario, place)) {
+            var plan = new ChaosRun.Plan(seed, FAULTS_LAST, QUIET, PATIENCE, Duration.ofMillis(10));
+            return new ChaosRun(scenario, plan, cluster, _ -> {})
+                .run(place.resolve("history"))
+                .verdict();
+          }
+        });
   }
 
   private void isConvicted(

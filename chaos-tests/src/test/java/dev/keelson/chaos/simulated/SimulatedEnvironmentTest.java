@@ -40,7 +40,9 @@ class SimulatedEnvironmentTest {
   @TempDir private Path directory;
 
   static Stream<Arguments> scenarios() {
-    return Scenario.all().stream().map(scenario -> Arguments.of(scenario.name(), SEED));
+    return Scenario.all().stream()
+        .filter(scenario -> !scenario.workload().needsNetwork())
+        .map(scenario -> Arguments.of(scenario.name(), SEED));
   }
 
   @ParameterizedTest(name = "{0}, seed {1}")
