@@ -7,7 +7,8 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -29,6 +30,9 @@ final class Applications {
           SslAutoConfiguration.class,
           KeelsonAutoConfiguration.class,
           KeelsonHealthAutoConfiguration.class);
+
+  /** Bound but not listening, so that no member of a parallel test can take the port. */
+  private static final Socket RESERVED = reservePort();
 
   private Applications() {}
 
@@ -64,8 +68,14 @@ final class Applications {
   }
 
   static String closedEndpoint() {
-    try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return "127.0.0.1:" + socket.getLocalPort();
+    return "127.0.0.1:" + RESERVED.getLocalPort();
+  }
+
+  private static Socket reservePort() {
+    try {
+      var socket = new Socket();
+      socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      return socket;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -141,12 +141,13 @@ abstract class StarterContract {
   @Test
   void importUsesEndpointsFromAProfileFileAndOverridesItsOwnFile(@TempDir Path directory)
       throws IOException {
-    put("shop/greeting", "store");
+    put("shop/greeting", "store", "shop/size", "store");
     Files.writeString(
         directory.resolve("application.properties"),
         "spring.config.import=keelson:shop/\ngreeting=file\nkeelson.endpoints=invalid");
     Files.writeString(
-        directory.resolve("application-prod.properties"), "keelson.endpoints=" + endpoint());
+        directory.resolve("application-prod.properties"),
+        "size=profile\nkeelson.endpoints=" + endpoint());
 
     try (var context =
         Applications.start(
@@ -154,6 +155,7 @@ abstract class StarterContract {
             "spring.config.location=" + directory + "/",
             "spring.profiles.active=prod")) {
       assertThat(context.getEnvironment().getProperty("greeting")).isEqualTo("store");
+      assertThat(context.getEnvironment().getProperty("size")).isEqualTo("profile");
     }
   }
 
