@@ -44,6 +44,10 @@ final class Browser {
     return new Browser(arguments, new InspectClient(session, consistency.equals("l")));
   }
 
+  static String historyIsCompacted(long compactRevision) {
+    return "History before revision " + compactRevision + " is compacted. " + BACKUPS;
+  }
+
   InspectClient client() {
     return client;
   }
@@ -93,6 +97,21 @@ final class Browser {
       say("At " + Times.withZone(time) + ", the store was at revision " + revision + ".");
     }
     return revision;
+  }
+
+  /**
+   * Rejects a revision above the limit. Such a number is often a time without its colon, and an
+   * empty or complete list would be a wrong answer.
+   */
+  void rejectFuture(String flag, long highest, long current) throws CtlException {
+    if (arguments.isGiven(flag)
+        && moment(flag) instanceof Moment.Revision(long number)
+        && number > highest) {
+      throw new CtlException(
+          CtlException.FAILED,
+          "--%s=%d is a future revision: the store is at revision %d. Write a time as 14:05 or 10m"
+              .formatted(flag, number, current));
+    }
   }
 
   /** The first piece of a value. */

@@ -3,7 +3,9 @@ package dev.keelson.cli.history;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.inspect.ValueResponse;
+import dev.keelson.api.inspect.Version;
 import dev.keelson.api.inspect.VersionsRequest;
+import dev.keelson.api.inspect.VersionsResponse;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
@@ -15,10 +17,15 @@ import java.util.List;
 public final class DiffCommand extends BrowseCommand {
   /** A value as of a revision. */
   private record Side(long revision, ValueResponse value) {
-    String heading(ZoneId zone) {
-      return value.hasVersion()
-          ? HistoryCommand.describe(value.getVersion(), zone)
-          : "does not exist at revision " + revision;
+    String heading(ByteString key, Browser browser) throws CtlException {
+      if (value.hasVersion()) {
+        return HistoryCommand.describe(value.getVersion(), browser.zone());
+      }
+      return lastChange(key, revision, browser).getVersionsList().stream()
+          .filter(Version::getDeleted)
+          .map(delete -> "deleted at " + HistoryCommand.describe(delete, browser.zone()))
+          .findFirst()
+          .orElse("does not exist at revision " + revision);
     }
 
     String json(ZoneId zone) {
@@ -63,10 +70,10 @@ public final class DiffCommand extends BrowseCommand {
     long toRevision = browser.revision("to");
     ValueResponse newer = browser.value(key, toRevision, false);
     var to = new Side(toRevision == 0 ? newer.getHeader().getRevision() : toRevision, newer);
-    if (fromRevision == 0) {
-      fromRevision = beforeLastChange(key, to.revision(), browser);
-    }
-    var from = new Side(fromRevision, browser.value(key, fromRevision, false));
+    Side from =
+        fromRevision == 0
+            ? beforeLastChange(key, to.revision(), browser)
+            : new Side(fromRevision, browser.value(key, fromRevision, false));
     if (!from.value().hasVersion() && !newer.hasVersion()) {
       throw new CtlException(
           CtlException.FAILED,
@@ -84,7 +91,7 @@ public final class DiffCommand extends BrowseCommand {
     return !value.getMasked() && List.of("", "text", "json").contains(value.getFormat());
   }
 
-  private static long beforeLastChange(ByteString key, long revision, Browser browser)
+  private static VersionsResponse lastChange(ByteString key, long revision, Browser browser)
       throws CtlException {
     var request =
         VersionsRequest.newBuilder()
@@ -92,13 +99,32 @@ public final class DiffCommand extends BrowseCommand {
             .setMaxRevision(revision)
             .setLimit(1)
             .setLinearizable(browser.client().linearizable());
-    var last = browser.client().call(InspectGrpc.getVersionsMethod(), request.build());
-    if (last.getVersionsCount() == 0) {
+    return browser.client().call(InspectGrpc.getVersionsMethod(), request.build());
+  }
+
+  private static Side beforeLastChange(ByteString key, long revision, Browser browser)
+      throws CtlException {
+    VersionsResponse found = lastChange(key, revision, browser);
+    long compacted = found.getCompactRevision();
+    if (found.getVersionsCount() == 0) {
       throw new CtlException(
           CtlException.FAILED,
-          "no versions of " + Escaped.line(key) + " up to revision " + revision);
+          "no versions of %s up to revision %d".formatted(Escaped.line(key), revision)
+              + (compacted > 0 ? ". " + Browser.historyIsCompacted(compacted) : ""));
     }
-    return last.getVersions(0).getRevision() - 1;
+    Version last = found.getVersions(0);
+    long before = last.getRevision() - 1;
+    if (before >= compacted) {
+      return new Side(before, browser.value(key, before, false));
+    }
+    if (!last.getDeleted() && last.getVersion() == 1) {
+      return new Side(before, ValueResponse.getDefaultInstance());
+    }
+    throw new CtlException(
+        CtlException.FAILED,
+        "%s last changed at %s, and its previous version is compacted. %s"
+            .formatted(
+                Escaped.line(key), HistoryCommand.describe(last, browser.zone()), Browser.BACKUPS));
   }
 
   private static String text(ByteString key, Side side, boolean decode, Browser browser)
@@ -111,8 +137,8 @@ public final class DiffCommand extends BrowseCommand {
     return value.getContent().toStringUtf8();
   }
 
-  private static void print(
-      ByteString key, Side from, Side to, List<String> lines, Browser browser) {
+  private static void print(ByteString key, Side from, Side to, List<String> lines, Browser browser)
+      throws CtlException {
     ZoneId zone = browser.zone();
     boolean masked = from.value().getMasked() || to.value().getMasked();
     if (browser.printsJson()) {
@@ -127,8 +153,8 @@ public final class DiffCommand extends BrowseCommand {
                           .text("diff", lines.isEmpty() ? "" : String.join("\n", lines) + "\n")));
       return;
     }
-    browser.out().line("--- " + Escaped.line(key) + "  " + from.heading(zone));
-    browser.out().line("+++ " + Escaped.line(key) + "  " + to.heading(zone));
+    browser.out().line("--- " + Escaped.line(key) + "  " + from.heading(key, browser));
+    browser.out().line("+++ " + Escaped.line(key) + "  " + to.heading(key, browser));
     lines.forEach(line -> browser.out().line(Escaped.block(line)));
     if (masked) {
       browser.say("Secret values are masked, so changes to them are not shown. Use --reveal.");

@@ -61,6 +61,8 @@ public final class HistoryCommand extends BrowseCommand {
       found.addAll(page.getVersionsList());
       request.setCursor(page.getCursor());
     } while (!page.getCursor().isEmpty() && found.size() <= limit);
+    long current = page.getHeader().getRevision();
+    browser.rejectFuture("until", current, current);
     List<Version> shown = found.stream().limit(limit).toList();
     boolean more = found.size() > limit;
     long compacted = page.getCompactRevision();
@@ -87,7 +89,7 @@ public final class HistoryCommand extends BrowseCommand {
       browser.say("No versions of " + Escaped.line(key) + ". For a prefix, use `keelson log`.");
     }
     if (!more && compacted > 0 && (found.isEmpty() || found.getLast().getVersion() != 1)) {
-      browser.say("History before revision " + compacted + " is compacted. " + Browser.BACKUPS);
+      browser.say(Browser.historyIsCompacted(compacted));
     }
   }
 

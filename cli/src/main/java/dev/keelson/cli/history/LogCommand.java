@@ -58,6 +58,10 @@ public final class LogCommand extends BrowseCommand {
     try (printer) {
       do {
         page = browser.client().call(InspectGrpc.getChangesMethod(), request.build());
+        long current = page.getHeader().getRevision();
+        // A script that polls asks for the revision after the last one that it has seen.
+        browser.rejectFuture("since", current + 1, current);
+        browser.rejectFuture("until", current, current);
         page.getRevisionsList().forEach(printer::add);
         request.setCursor(page.getCursor());
       } while (!page.getCursor().isEmpty() && !printer.isFull());

@@ -164,10 +164,47 @@ class HistoryCommandsTest {
             "+ \"replicas\": 3,",
             "   \"name\": \"shop\"",
             " }");
-    assertThat(lines("diff", "/app/jobs/a"))
-        .contains("+++ /app/jobs/a does not exist at revision 13", "-x");
     assertThat(json("diff", "/app/jobs/a", "--from=5", "--to=6").get("diff").getAsString())
         .endsWith("\n+x\n");
+  }
+
+  @Test
+  void diffNamesWhoDeletedTheKey() {
+    assertThat(lines("diff", "/app/jobs/a"))
+        .contains("+++ /app/jobs/a deleted at revision 8, T, 127.0.0.1", "-x");
+    assertThat(lines("diff", "/app/jobs/a", "--from=6", "--to=5"))
+        .contains("+++ /app/jobs/a does not exist at revision 5");
+  }
+
+  @Test
+  void diffShowsACreationWhosePreviousRevisionIsCompacted() {
+    assertThat(lines("diff", "/app/config", "--to=4"))
+        .contains("+{\"replicas\":1,\"name\":\"shop\"}");
+  }
+
+  @Test
+  void diffSaysThatThePreviousVersionIsCompacted() {
+    Run run = run("diff", "/old");
+
+    assertThat(run.exitCode()).isEqualTo(1);
+    assertThat(run.said()).contains("/old last changed at revision 3", "version is compacted");
+    assertThat(run("diff", "/none").said()).contains("History before revision 4 is compacted");
+  }
+
+  @Test
+  void timeTypedAsDigitsIsNotAnEmptyPeriod() {
+    assertThat(
+            List.of(
+                run("log", "--since=1405"),
+                run("log", "--since=1405", "-wjson"),
+                run("log", "--until=1405"),
+                run("history", "/old", "--until=1405")))
+        .allSatisfy(
+            run -> {
+              assertThat(run.exitCode()).isEqualTo(1);
+              assertThat(run.said()).startsWith("Error:").contains("at revision 13", "14:05");
+            });
+    assertThat(lines("log", "--since=14")).containsExactly("No changes.");
   }
 
   @Test
