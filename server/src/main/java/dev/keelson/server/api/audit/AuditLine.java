@@ -173,10 +173,22 @@ final class AuditLine {
     var copied = new JsonObject();
     for (var field : message.getDescriptorForType().getFields()) {
       if (names.contains(field.getName()) && isShown(message, field)) {
-        add(copied, field.getName(), message.getField(field));
+        add(copied, field.getName(), value(message, field));
       }
     }
     return copied;
+  }
+
+  /** Commands print a lease ID with 16 digits, and a member ID without leading zeros. */
+  private static Object value(Message message, FieldDescriptor field) {
+    Object value = message.getField(field);
+    if (value instanceof Long id && IDS.contains(field.getName())) {
+      boolean isLease =
+          field.getName().equals("lease")
+              || field.getContainingType().getName().startsWith("Lease");
+      return isLease ? HexFormat.of().toHexDigits(id) : Long.toHexString(id);
+    }
+    return value;
   }
 
   /** The default of an enum has a meaning, such as the permission to read. */
@@ -190,8 +202,6 @@ final class AuditLine {
     if (value instanceof ByteString bytes && !bytes.isValidUtf8()) {
       var shown = bytes.substring(0, Math.min(bytes.size(), MAX_TEXT)).toByteArray();
       target.addProperty(name + "_base64", Base64.getEncoder().encodeToString(shown));
-    } else if (value instanceof Long id && IDS.contains(name)) {
-      target.addProperty(name, Long.toHexString(id));
     } else {
       target.add(name, element(value));
     }

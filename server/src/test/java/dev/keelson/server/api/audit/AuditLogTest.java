@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
+import dev.keelson.api.etcdserverpb.MemberRemoveRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
@@ -77,6 +79,25 @@ class AuditLogTest {
         .filter(l -> l.has("lost"))
         .mapToLong(l -> l.get("lost").getAsLong())
         .sum();
+  }
+
+  @Test
+  void idsAreWrittenAsTheCommandsPrintThem() {
+    try (var audit = open(this::keep)) {
+      for (var request :
+          List.of(
+              PutRequest.newBuilder().setLease(0xabc).build(),
+              LeaseRevokeRequest.newBuilder().setID(0xabc).build(),
+              MemberRemoveRequest.newBuilder().setID(0xabc).build())) {
+        audit.ended("any", () -> Client.LOCAL, request, CallAudit.NO_MESSAGE, Status.OK);
+      }
+      AuditLines.until(audit::written, written -> written == 3);
+    }
+
+    assertThat(lines)
+        .map(line -> line.get("request").toString().replace('"', '\''))
+        .containsExactly(
+            "{'lease':'0000000000000abc'}", "{'ID':'0000000000000abc'}", "{'ID':'abc'}");
   }
 
   @Test
