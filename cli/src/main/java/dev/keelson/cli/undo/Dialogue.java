@@ -118,10 +118,8 @@ final class Dialogue {
 
   private int finish(String status) {
     if (plan.keys().count(Action.CONFLICT) > 0 && goal instanceof Goal.Revert) {
-      say(
-          ("To see a newer change, run `keelson history KEY`."
-                  + " To overwrite it, run `keelson undo KEY --to=%d`.")
-              .formatted(goal.base()));
+      say("To see a newer change: " + request.history());
+      say("To overwrite it: " + request.overwrite(goal));
     }
     printJson(status, Optional.empty());
     terminal.out().flush();

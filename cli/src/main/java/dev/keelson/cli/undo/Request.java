@@ -191,6 +191,16 @@ final class Request {
     return command(written.words(), flags, List.of("prefix", "backups", "identity"));
   }
 
+  /** The command that lists the versions of a skipped key. */
+  String history() {
+    return FollowUp.command(session, arguments, List.of("history", "KEY"));
+  }
+
+  /** The command that returns a skipped key to the earlier state. */
+  String overwrite(Goal goal) {
+    return command(List.of("KEY"), List.of("--to=" + goal.base()), List.of("backups", "identity"));
+  }
+
   private String commonPrefix() {
     var prefixes =
         arguments.words().stream().map(word -> KeyPattern.parse(word).literalPrefix()).toList();

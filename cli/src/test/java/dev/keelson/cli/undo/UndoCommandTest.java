@@ -92,6 +92,18 @@ class UndoCommandTest {
   }
 
   @Test
+  void commandThatOverwritesASkippedKeyReachesTheSameCluster() {
+    long first = store.put("/hint", "1");
+    long second = store.put("/hint", "2");
+    store.put("/hint", "3");
+    String connection = " --insecure-transport=true";
+
+    assertThat(store.run("undo " + second + " --yes" + connection).said())
+        .contains(
+            "keelson history KEY" + connection, "keelson undo KEY --to=" + first + connection);
+  }
+
+  @Test
   void printedCommandUndoesTheUndo() {
     fill("/twice/", 3, "v");
     long deleted = store.delete("/twice/");
