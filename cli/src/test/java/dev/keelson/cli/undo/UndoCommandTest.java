@@ -256,6 +256,28 @@ class UndoCommandTest {
   }
 
   @Test
+  void retryDoesNotRestoreAKeyThatWasDeletedAgain() {
+    store.put("/queue/job", "v");
+    long deleted = store.delete("/queue/");
+    var sent = new AtomicInteger();
+    UnaryOperator<PlanWriter.Sender> consumed =
+        real ->
+            request -> {
+              var response = real.send(request);
+              if (sent.getAndIncrement() == 0) {
+                store.delete("/queue/");
+                throw TestStore.timeout();
+              }
+              return response;
+            };
+
+    Run run = store.undo("undo " + deleted + " --yes", store.tuning(1 << 20, consumed));
+
+    assertThat(run.said()).contains("/queue/job  (deleted at revision " + (deleted + 2) + ")");
+    assertThat(store.values("/queue/")).isEmpty();
+  }
+
+  @Test
   void patternWithoutMatchIsAnError() {
     long revision = store.put("/typo/a", "v");
 
