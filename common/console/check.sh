@@ -2,7 +2,8 @@
 # Checks the web console. The build and the product need none of these tools.
 #   check.sh               Biome and TypeScript, and that the libraries are those of package.json
 #   check.sh fix           format, and apply Biome's safe fixes
-#   check.sh test [--all]  unit and browser tests against cli/target/dist; --all adds the screenshots
+#   check.sh test [--all]  unit and browser tests against cli/target/dist; --all adds the extended
+#                          scenarios and the screenshots
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 
@@ -55,6 +56,6 @@ case $* in
     ;;
   fix) node_modules/.bin/biome check --write ;;
   test) run_tests bytes console ;;
-  'test --all') run_tests bytes console screenshots ;;
+  'test --all') EXTENDED=true run_tests bytes console screenshots ;;
   *) fail "unknown arguments '$*'; usage: check.sh [fix | test [--all]]" 2 ;;
 esac

@@ -1,4 +1,5 @@
-// The browser tests of every commit. They share one cluster and one browser, and run in order.
+// The browser tests. They share one cluster and one browser, and run in order. EXTENDED=true adds the
+// scenarios that do not run on every commit.
 import { after, before, describe, it } from 'node:test';
 import * as access from './scenarios/access.js';
 import * as editing from './scenarios/editing.js';
@@ -28,8 +29,8 @@ describe('console.BrowserTest', () => {
   });
 
   // The failures come last, because they stop the members.
-  for (const { scenarios } of [keys, editing, hostile, views, access, failures]) {
-    for (const [name, scenario] of Object.entries(scenarios)) {
+  for (const { scenarios, extended } of [keys, editing, hostile, views, access, failures]) {
+    for (const [name, scenario] of Object.entries({ ...scenarios, ...(process.env.EXTENDED && extended) })) {
       it(name, async () => {
         try {
           await scenario(world);

@@ -15,17 +15,6 @@ async function writeAndRead([url, body]) {
 }
 
 export const scenarios = {
-  async 'an access check names the grant'({ tab }) {
-    await tab.go('#access');
-    await tab.role('combobox').selectOption('dns-sync');
-    await tab.field('Key').fill('/services/search/1');
-    await tab.press('Enter');
-    await tab.sees(/dns-sync may read, but not write.*\/services\/ prefix/, 'main [role=status]');
-    await tab.field('Key').fill('/registry/pods/a');
-    await tab.button('Check').click();
-    await tab.sees('dns-sync may neither read nor write');
-  },
-
   async 'a restricted user sees only their keys, and keeps a draft when the token expires'({ browser, root, tab: other }) {
     const tab = await Tab.open(browser, root.url);
     await tab.field('User').fill('billing');
@@ -94,5 +83,18 @@ export const scenarios = {
       await tab.signIn('root');
     }
     tab.assertNoErrors(/status of 40[01] /);
+  },
+};
+
+export const extended = {
+  async 'an access check names the grant'({ tab }) {
+    await tab.go('#access');
+    await tab.role('combobox').selectOption('dns-sync');
+    await tab.field('Key').fill('/services/search/1');
+    await tab.press('Enter');
+    await tab.sees(/dns-sync may read, but not write.*\/services\/ prefix/, 'main [role=status]');
+    await tab.field('Key').fill('/registry/pods/a');
+    await tab.button('Check').click();
+    await tab.sees('dns-sync may neither read nor write');
   },
 };

@@ -9,21 +9,6 @@ async function save(tab) {
 const saved = (tab) => tab.field('Draft').waitFor({ state: 'detached' });
 
 export const scenarios = {
-  async 'a new key never replaces an existing one'({ tab, root }) {
-    await root.put('/edit/taken', 'kept');
-    await tab.go('#keys?root=/edit/');
-    await tab.button('New key').click();
-    await tab.field('Key').fill('/edit/taken');
-    await tab.field('Value').fill('grüße\n');
-    await tab.button('Create').click();
-    await tab.sees('already exists', 'dialog');
-    await tab.field('Key').fill('/edit/new');
-    await tab.press('Enter');
-    await tab.sees('grüße', '.code');
-    assert.equal((await root.get('/edit/new')).value.toString(), 'grüße\n');
-    assert.equal((await root.get('/edit/taken')).value.toString(), 'kept');
-  },
-
   async 'a conflict shows both versions and keeps the draft and the lease'({ tab, root }) {
     const { ID } = await root.call('lease/grant', { TTL: 3600, ID: '9007199254740993' });
     await root.put('/edit/config', 'original', ID);
@@ -62,6 +47,23 @@ export const scenarios = {
       await saved(tab);
       assert.deepEqual((await root.get(`/edit/bytes${index}`)).value, Buffer.concat([value, Buffer.from('!')]));
     }
+  },
+};
+
+export const extended = {
+  async 'a new key never replaces an existing one'({ tab, root }) {
+    await root.put('/edit/taken', 'kept');
+    await tab.go('#keys?root=/edit/');
+    await tab.button('New key').click();
+    await tab.field('Key').fill('/edit/taken');
+    await tab.field('Value').fill('grüße\n');
+    await tab.button('Create').click();
+    await tab.sees('already exists', 'dialog');
+    await tab.field('Key').fill('/edit/new');
+    await tab.press('Enter');
+    await tab.sees('grüße', '.code');
+    assert.equal((await root.get('/edit/new')).value.toString(), 'grüße\n');
+    assert.equal((await root.get('/edit/taken')).value.toString(), 'kept');
   },
 
   async 'a masked value can be edited only after Reveal'({ tab, root }) {

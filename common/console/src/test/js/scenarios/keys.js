@@ -27,6 +27,38 @@ export const scenarios = {
     await tab.sees('checkout', '[aria-selected=true]');
   },
 
+  async 'a Secret reaches the browser only after Reveal'({ tab, apiserver }) {
+    const first = (await apiserver.get(SECRET)).mod_revision;
+    await apiserver.put(SECRET, secret(`${SECRET_TEXT}-2`));
+    const received = [];
+    const record = (response) =>
+      received.push(
+        response.json().then(
+          ({ content = '' }) => Buffer.from(content, 'base64').toString(),
+          () => '',
+        ),
+      );
+    tab.page.on('response', record);
+    await tab.go(`#keys?key=${SECRET}&version=${first}&as=HEX`);
+    await tab.sees('password: <masked>', '.code');
+    await tab.sees('Wrote hidden data', '.history');
+    tab.page.off('response', record);
+    const contents = (await Promise.all(received)).join();
+    assert.match(contents, /masked/);
+    assert.ok(!contents.includes(SECRET_TEXT) && !contents.includes(base64(SECRET_TEXT).slice(0, 20)));
+    await tab.button('YAML').click();
+    await tab.button('Reveal').click();
+    await tab.sees(base64(SECRET_TEXT), '.del');
+
+    await tab.button('Restore this version…').click();
+    await tab.sees('bypasses the Kubernetes API server', 'dialog');
+    await tab.button('Restore').click();
+    await tab.dialogClosed();
+    assert.deepEqual((await apiserver.get(SECRET)).value, secret(SECRET_TEXT));
+  },
+};
+
+export const extended = {
   async 'the tree and the search field work by keyboard'({ tab }) {
     await tab.go('#keys?root=/registry/namespaces');
     await item(tab, 'billing').waitFor();
@@ -63,36 +95,6 @@ export const scenarios = {
     await item(tab, 'Show more').click();
     await item(tab, '1200').click();
     await tab.sees('The value is empty');
-  },
-
-  async 'a Secret reaches the browser only after Reveal'({ tab, apiserver }) {
-    const first = (await apiserver.get(SECRET)).mod_revision;
-    await apiserver.put(SECRET, secret(`${SECRET_TEXT}-2`));
-    const received = [];
-    const record = (response) =>
-      received.push(
-        response.json().then(
-          ({ content = '' }) => Buffer.from(content, 'base64').toString(),
-          () => '',
-        ),
-      );
-    tab.page.on('response', record);
-    await tab.go(`#keys?key=${SECRET}&version=${first}&as=HEX`);
-    await tab.sees('password: <masked>', '.code');
-    await tab.sees('Wrote hidden data', '.history');
-    tab.page.off('response', record);
-    const contents = (await Promise.all(received)).join();
-    assert.match(contents, /masked/);
-    assert.ok(!contents.includes(SECRET_TEXT) && !contents.includes(base64(SECRET_TEXT).slice(0, 20)));
-    await tab.button('YAML').click();
-    await tab.button('Reveal').click();
-    await tab.sees(base64(SECRET_TEXT), '.del');
-
-    await tab.button('Restore this version…').click();
-    await tab.sees('bypasses the Kubernetes API server', 'dialog');
-    await tab.button('Restore').click();
-    await tab.dialogClosed();
-    assert.deepEqual((await apiserver.get(SECRET)).value, secret(SECRET_TEXT));
   },
 
   async 'the past is read-only'({ tab, root }) {

@@ -27,7 +27,9 @@ export const scenarios = {
       await tab.assertAccessible();
     }
   },
+};
 
+export const extended = {
   async 'every view opens by mouse and fits a narrow window'({ tab }) {
     await tab.page.setViewportSize(NARROW);
     for (const [title, content] of Object.entries(CONTENT)) {

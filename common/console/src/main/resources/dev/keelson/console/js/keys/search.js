@@ -31,9 +31,10 @@ function result(hit, { text, selected }) {
   const key = fromBase64(hit.key);
   const offset = hit.excerpt_offset ?? 0;
   const from = Math.max(0, offset - 16);
+  // Protobuf's field headers and line breaks would crowd out the text.
   const excerpt = fromBase64(hit.excerpt)
     .slice(from)
-    .replace(/[\n\t]/g, ' ');
+    .replace(/[^ -\xff]/g, ' ');
   return html`
     <li>
       <a href=${selection({ key })} aria-current=${key === selected}>

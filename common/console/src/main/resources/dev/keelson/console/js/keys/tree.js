@@ -35,15 +35,14 @@ async function loadLevel(prefix, { at, deleted }, wanted, signal) {
   return { rows, more: Boolean(cursor) };
 }
 
-/** Prefixes that are too large to count take their figures from the usage scan. @param {Api.Child} child @param {Api.Usage | undefined} scan */
+/** The usage scan has the size of a prefix, and its keys if they are too many to count. @param {Api.Child} child @param {Api.Usage | undefined} scan */
 function figures(child, scan) {
   if (child.deleted) return html`<span class="n both">${tag('Deleted', 'bad')}</span>`;
   if (!child.is_prefix) return html`<span class="n both">${size(child.version?.value_bytes)}</span>`;
-  const scanned = child.at_least && scan?.children?.find((space) => space.prefix === child.key);
-  if (scan && scanned)
-    return html`<span class="n" title=${countedAgo(scan)}>≈${count(scanned.keys)}</span><span class="n">${size(scanned.live_bytes)}</span>`;
-  if (child.at_least) return html`<span class="n both">${child.keys ? `at least ${count(child.keys)} keys` : 'not counted'}</span>`;
-  return html`<span class="n">${count(child.keys)}</span><span class="n">${size(child.value_bytes)}</span>`;
+  const scanned = scan?.children?.find((space) => space.prefix === child.key);
+  const keys = child.at_least ? (scanned ? `≈${count(scanned.keys)}` : `${count(child.keys)}+`) : count(child.keys);
+  const age = scan && countedAgo(scan);
+  return html`<span class="n" title=${child.at_least && age}>${keys}</span><span class="n" title=${age}>${scanned && size(scanned.live_bytes)}</span>`;
 }
 
 /** @param {number} depth */
@@ -87,10 +86,10 @@ function useLevel(prefix, options) {
   const loaded = useKept(
     useLoad((signal) => loadLevel(prefix, options, wanted, signal), [prefix, at, deleted, wanted], at ? 0 : REFRESH_MILLIS),
   );
-  const uncounted = !at && Boolean(loaded.data?.rows.some((child) => child.at_least));
+  const hasPrefixes = !at && Boolean(loaded.data?.rows.some((child) => child.is_prefix));
   const scan = useLoad(
-    async (signal) => (uncounted ? usage(prefix, { limit: 1000 }, signal) : undefined),
-    [prefix, uncounted],
+    async (signal) => (hasPrefixes ? usage(prefix, { limit: 1000 }, signal) : undefined),
+    [prefix, hasPrefixes],
     REFRESH_MILLIS,
   );
   const error = loaded.data && disconnectedSince.get() ? undefined : loaded.error;

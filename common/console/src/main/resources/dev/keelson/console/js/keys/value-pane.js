@@ -57,7 +57,7 @@ function comparison(lines, { previous, selected, current }) {
       <option value="" disabled=${selected === current}>Compared with current</option>
       <option value="previous">Compared with previous</option>
     </select>
-    <span class="key good toned">+${total('add')}</span><span class="key bad toned">−${total('del')}</span>`;
+    <span class="row optional"><span class="key good toned">+${total('add')}</span><span class="key bad toned">−${total('del')}</span></span>`;
 }
 
 /**

@@ -9,18 +9,21 @@ import { html } from '../parts/html.js';
 import { Card, table } from '../parts/layout.js';
 import { Empty, whenLoaded } from '../parts/states.js';
 import { clientLink } from '../views/clients.js';
-import { countedAgo, spaceTable } from '../views/space-table.js';
+import { bytesOf, countedAgo, spaceTable } from '../views/space-table.js';
 
 const ROWS = 5;
 
-/** Skips levels with a single prefix, such as `/registry/`. @param {AbortSignal} signal */
+/** Skips levels at which one prefix, such as `/registry/`, has nearly everything. @param {AbortSignal} signal */
 async function loadLargest(signal) {
   let prefix = '';
+  let above = { prefix, level: /** @type {Api.Usage} */ ({ header: {} }) };
   for (let depth = 0; ; depth++) {
     const level = await usage(prefix, { limit: ROWS }, signal);
-    const [only, second] = level.children ?? [];
-    if (!only || second || level.direct?.keys || depth === 3) return { prefix, level };
-    prefix = fromBase64(only.prefix);
+    const [largest] = level.children ?? [];
+    if (depth > 0 && !largest) return above;
+    above = { prefix, level };
+    if (!largest || bytesOf(largest) < 0.95 * bytesOf(level.total) || depth === 3) return above;
+    prefix = fromBase64(largest.prefix);
   }
 }
 

@@ -7,7 +7,7 @@ import { Card } from '../parts/layout.js';
 import { Empty } from '../parts/states.js';
 import { keyText } from '../parts/text.js';
 
-const COLUMNS = 60;
+const FEWEST_COLUMNS = 15;
 
 /** @param {{prefix: import('../core/bytes.js').Bytes, map: Api.HeatMap}} props */
 export function HeatMap({ prefix, map: { columns = [], rows = [] } }) {
@@ -19,7 +19,7 @@ export function HeatMap({ prefix, map: { columns = [], rows = [] } }) {
     (row.written_bytes ?? []).map((bytes, column) => (num(bytes) * 60_000) / Math.max(1, num(columns[column]?.millis))),
   );
   const most = Math.max(1, ...perMinute.flat());
-  const unrecorded = Array.from({ length: COLUMNS - columns.length }, () => html`<i class="unrecorded" />`);
+  const unrecorded = Array.from({ length: FEWEST_COLUMNS - columns.length }, () => html`<i class="unrecorded" />`);
   /** @param {number} bytes @param {number} column */
   const cell = (bytes, column) =>
     html`<i style=${{ '--heat': `${bytes && 12 + 88 * Math.sqrt(bytes / most)}%` }} title="${time(column)}: ${size(bytes)} per minute" />`;
