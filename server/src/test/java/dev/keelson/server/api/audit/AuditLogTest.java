@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.MemberRemoveRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
@@ -85,7 +86,7 @@ class AuditLogTest {
   void idsAreWrittenAsTheCommandsPrintThem() {
     try (var audit = open(this::keep)) {
       for (var request :
-          List.of(
+          List.<Message>of(
               PutRequest.newBuilder().setLease(0xabc).build(),
               LeaseRevokeRequest.newBuilder().setID(0xabc).build(),
               MemberRemoveRequest.newBuilder().setID(0xabc).build())) {
