@@ -52,9 +52,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A client port on loopback, over a store in memory. */
 public final class TestPort implements AutoCloseable {
+  /** These need a whole member. */
+  public static final List<String> MISSING_METHODS =
+      Stream.of("Usage", "Clients", "Cluster", "Watchers")
+          .map("keelson.inspect.Inspect/"::concat)
+          .toList();
+
   public static final long CLUSTER = 0xabcL;
   public static final long OTHER_VOTER = 0x22;
   public static final long LEARNER = 0x33;

@@ -66,10 +66,7 @@ class ClientServicesTest {
             "grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
             "grpc.reflection.v1alpha.ServerReflection/ServerReflectionInfo");
 
-    // These need a whole member, which the test port lacks.
-    var ofMembers =
-        Stream.of("Usage", "Clients", "Cluster", "Watchers")
-            .map("keelson.inspect.Inspect/"::concat);
+    var ofMembers = TestPort.MISSING_METHODS.stream();
 
     assertThat(Stream.concat(declared().stream().map(ApiMethod::name), ofMembers))
         .containsExactlyInAnyOrderElementsOf(

@@ -23,6 +23,7 @@ import io.grpc.stub.ClientCalls;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,7 +83,10 @@ class ReflectionServiceTest {
 
     assertThat(described)
         .containsExactlyInAnyOrderElementsOf(
-            port.services().methods().stream().map(ApiMethod::name).toList());
+            Stream.concat(
+                    port.services().methods().stream().map(ApiMethod::name),
+                    TestPort.MISSING_METHODS.stream())
+                .toList());
     reflection.halfClose();
     assertThat(reflection.read()).isNull();
   }
