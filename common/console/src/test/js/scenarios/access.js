@@ -87,6 +87,30 @@ export const scenarios = {
 };
 
 export const extended = {
+  async 'a draft survives when authentication is disabled or enabled'({ tab, root }) {
+    await root.put('/edit/switch', 'stored');
+    await tab.go('#keys?root=/edit/&key=/edit/switch');
+    await tab.button('Edit').click();
+    await tab.field('Draft').fill('as root');
+    await root.call('auth/disable');
+    try {
+      await tab.sees('Authentication off', '.top');
+      assert.equal(await tab.field('Draft').inputValue(), 'as root');
+      await tab.button('Discard').click();
+      await tab.button('Edit').click();
+      await tab.field('Draft').fill('anonymous');
+    } finally {
+      await new Client(root.url).call('auth/enable');
+      Object.assign(root, await Client.signIn(root.url, 'root'));
+    }
+    await tab.sees('Authentication has been enabled', 'dialog');
+    await tab.signIn('root');
+    await tab.sees('root', '.top');
+    assert.equal(await tab.field('Draft').inputValue(), 'anonymous');
+    await tab.button('Discard').click();
+    tab.assertNoErrors(/status of 40[01] /);
+  },
+
   async 'an access check names the grant'({ tab }) {
     await tab.go('#access');
     await tab.role('combobox').selectOption('dns-sync');

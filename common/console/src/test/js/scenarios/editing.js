@@ -13,7 +13,7 @@ export const scenarios = {
     const { ID } = await root.call('lease/grant', { TTL: 3600, ID: '9007199254740993' });
     await root.put('/edit/config', 'original', ID);
     await tab.go('#keys?root=/edit/&key=/edit/config');
-    await tab.sees('20000000000001', '.title');
+    await tab.sees('0020000000000001', '.title');
     await tab.button('Edit').click();
     await tab.field('Draft').fill('mine');
     await root.put('/edit/config', 'theirs', ID);

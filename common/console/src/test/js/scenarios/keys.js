@@ -42,6 +42,8 @@ export const scenarios = {
     await tab.go(`#keys?key=${SECRET}&version=${first}&as=HEX`);
     await tab.sees('password: <masked>', '.code');
     await tab.sees('Wrote hidden data', '.history');
+    await tab.sees('Masked data is not compared', '.value');
+    assert.doesNotMatch(await tab.page.locator('.value header').textContent(), /\+0|Hex/);
     tab.page.off('response', record);
     const contents = (await Promise.all(received)).join();
     assert.match(contents, /masked/);
@@ -52,6 +54,7 @@ export const scenarios = {
 
     await tab.button('Restore this version…').click();
     await tab.sees('bypasses the Kubernetes API server', 'dialog');
+    await tab.sees('its changes are not shown', 'dialog');
     await tab.button('Restore').click();
     await tab.dialogClosed();
     assert.deepEqual((await apiserver.get(SECRET)).value, secret(SECRET_TEXT));
@@ -87,6 +90,30 @@ export const extended = {
     await tab.sees(/^240 matches$/, '.progress');
     await tab.page.locator('.hits a').first().click();
     await tab.sees('reason: Pulled', '.code');
+  },
+
+  async 'a search without matches says what it has skipped'({ tab }) {
+    await tab.go(`#keys?search=${SECRET_TEXT}`);
+    await tab.sees(/No matches.*Masked values were not searched/, '.listing');
+  },
+
+  async 'the last data stays until the first refresh after an outage'({ tab }) {
+    await tab.go(`#keys?key=${CHECKOUT}`);
+    await tab.sees('name: checkout', '.code');
+    await tab.settled();
+    const failed = tab.page.waitForEvent('requestfailed', (request) => request.url().endsWith('/versions'));
+    let handle = (route) => route.abort();
+    await tab.page.route('**/v3/**', (route) => handle(route));
+    try {
+      await failed;
+      await tab.sees('does not respond', '.banner');
+      handle = (route) => route.request().url().endsWith('/rights') && route.continue();
+      await tab.sees('Live from', '.top');
+      assert.doesNotMatch(await tab.page.locator('main').textContent(), /Loading failed/);
+    } finally {
+      await tab.page.unroute('**/v3/**');
+    }
+    tab.assertNoErrors(/net::ERR_FAILED/);
   },
 
   async 'a long level loads in pages'({ tab, root }) {

@@ -10,6 +10,7 @@ import com.google.protobuf.ByteString;
 import java.io.StringWriter;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.DumperOptions.ScalarStyle;
@@ -29,6 +30,9 @@ final class Rendering {
 
   /** Indentation can make the text of a deeply nested value a hundred times its size. */
   private static final int MAX_INDENTED_LINES = 4_000_000;
+
+  /** Booleans for kubectl, but not for SnakeYAML's resolver. */
+  private static final Set<String> SHORT_BOOLEANS = Set.of("y", "Y", "n", "N");
 
   private static final Resolver RESOLVER = new Resolver();
   private static final Gson GSON =
@@ -108,7 +112,8 @@ final class Rendering {
   }
 
   private static Node string(String text) {
-    var style = implicitTag(text).equals(Tag.STR) ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED;
+    boolean plain = implicitTag(text).equals(Tag.STR) && !SHORT_BOOLEANS.contains(text);
+    var style = plain ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED;
     return new ScalarNode(
         Tag.STR, text, null, null, text.contains("\n") ? ScalarStyle.LITERAL : style);
   }

@@ -81,6 +81,15 @@ class ValueDecoderTest {
         .endsWith("status: {}\n");
   }
 
+  @ParameterizedTest
+  @CsvSource({"y", "Y", "n", "N", "yes", "off"})
+  void aStringThatKubectlWouldReadAsABooleanIsQuoted(String word) throws UndecodableException {
+    var labels = new JsonObject();
+    labels.addProperty(word, word);
+
+    assertThat(Rendering.yaml(labels)).isEqualTo("\"%s\": \"%s\"\n".formatted(word, word));
+  }
+
   @Test
   void aSecretIsMaskedUnderAnyKeyAndInAnyEncoding() throws IOException {
     var secret = object("/registry/secrets/default/applied");

@@ -63,5 +63,8 @@ export function clock(millis) {
   return `${date.toLocaleDateString('en-GB', { day: 'numeric', month: 'short', year })} ${time}`;
 }
 
-/** The ID of a member, cluster or lease, as the commands print it. @param {Numeric} id */
+/** The ID of a member or cluster, as the commands print it. @param {Numeric} id */
 export const hexId = (id) => big(id).toString(16);
+
+/** The ID of a lease, which the commands pad to 16 characters. @param {Numeric} id */
+export const leaseId = (id) => (big(id) < 0n ? `-${hexId(-big(id)).padStart(15, '0')}` : hexId(id).padStart(16, '0'));

@@ -1,6 +1,6 @@
 // Hooks that load data and run changes.
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { signInNeeded } from './gateway.js';
+import { disconnectedSince, signInNeeded } from './gateway.js';
 import { createStore } from './store.js';
 
 export const POLL_MILLIS = 2000;
@@ -32,6 +32,7 @@ export function useLoad(load, inputs, interval = POLL_MILLIS) {
   useEffect(() => {
     let abort = new AbortController();
     let timer = 0;
+    let retried = false;
     const stop = () => {
       abort.abort();
       clearTimeout(timer);
@@ -48,6 +49,7 @@ export function useLoad(load, inputs, interval = POLL_MILLIS) {
       );
       if (signal.aborted || signInNeeded.get()) return;
       Object.assign(state, outcome);
+      if (!outcome.error) retried = false;
       render({});
       // A slow load, such as the count of a large prefix, must not keep the member busy.
       const rest = outcome.error ? 0 : 2 * (performance.now() - started);
@@ -55,10 +57,18 @@ export function useLoad(load, inputs, interval = POLL_MILLIS) {
     };
     const poll = () => interval && !document.hidden && run();
     const refresh = () => (interval || state.data === undefined) && run();
+    // An error from an outage is outdated when the member is back. Retry only once, so that a call that always times out shows its error.
+    const reconnect = () => {
+      if (disconnectedSince.get() || !state.error || retried) return;
+      retried = true;
+      state.error = undefined;
+      render({});
+      run();
+    };
     state.reload = run;
     refresh();
     document.addEventListener('visibilitychange', poll);
-    const subscriptions = [signInNeeded.subscribe(refresh), changesMade.subscribe(refresh)];
+    const subscriptions = [signInNeeded.subscribe(refresh), changesMade.subscribe(refresh), disconnectedSince.subscribe(reconnect)];
     return () => {
       stop();
       document.removeEventListener('visibilitychange', poll);

@@ -35,10 +35,14 @@ export function SignInPage() {
 }
 
 export function SignInDialog() {
-  const { fields, action, run } = useCredentials(useSession().user ?? '');
+  const { user = '', auth_enabled } = useSession();
+  const { fields, action, run } = useCredentials(user);
+  const reason = auth_enabled
+    ? 'Your session has expired. Unsaved changes are kept if you sign in as the same user.'
+    : 'Authentication has been enabled. Unsaved changes are kept while you sign in.';
   return html`
-    <${Dialog} title="Sign in again" action=${action}>
-      <p>Your session has expired. Unsaved changes are kept while you sign in.</p>
+    <${Dialog} title=${auth_enabled ? 'Sign in again' : 'Sign in'} action=${action}>
+      <p>${reason}</p>
       ${fields}
       <footer class="row">
         <button type="button" onClick=${signOut}>Sign out</button>

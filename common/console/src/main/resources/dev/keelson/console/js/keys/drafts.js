@@ -12,7 +12,7 @@ import { createStore, useStore } from '../core/store.js';
  * @property {boolean} escapes whether the text uses escapes, for bytes that a text field would change or hide
  * @property {import('../core/inspect.js').Content} base the stored value from which the edit started
  * @property {boolean} reveal
- * @property {string} [user]
+ * @property {string} [user] the author, unless authentication was off
  */
 
 const KEPT = '\n\t';
@@ -38,9 +38,10 @@ export function setDraft(key, draft) {
 
 /** @param {Bytes} key */
 export function useDraft(key) {
-  const { user } = useSession();
+  const { user, auth_enabled } = useSession();
   const draft = useStore(drafts).get(key);
-  return draft?.user === user ? draft : undefined;
+  const foreign = auth_enabled && draft?.user && draft.user !== user;
+  return foreign ? undefined : draft;
 }
 
 /** @param {Bytes} key @param {boolean} reveal @param {string | undefined} user */

@@ -55,7 +55,7 @@ export function RestoreDialog({ name, version, onClose }) {
   const render = (/** @type {Awaited<ReturnType<typeof loadPreview>>} */ { old, current, lines }) => html`
     ${bypassWarning(old)}
     ${version.lease && liveRevision(current) === '0' && html`<${Notice} tone="warn">This version had a lease. The restored key has none, so it will not expire.<//>`}
-    ${old.masked && html`<${Notice} tone="quiet">Masked data is restored too, and the member logs that it was read.<//>`}
+    ${old.masked && html`<${Notice} tone="quiet">Masked data is restored too, but its changes are not shown. The member logs that the data was read.<//>`}
     <${Code} label="Changes" lines=${lines} structured=${formatOf(old).structured} />`;
   return html`
     <${Dialog} wide title="Restore revision ${count(revision)}?" onClose=${onClose} action=${action} submit=${{ label: 'Restore', run, disabled: !preview.data }}>

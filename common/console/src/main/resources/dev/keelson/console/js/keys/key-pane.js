@@ -2,7 +2,7 @@
 import { useMemo, useState } from 'preact/hooks';
 import { change, link, revisionIn } from '../core/address.js';
 import { toBase64 } from '../core/bytes.js';
-import { ago, count, hexId, plural, size } from '../core/format.js';
+import { ago, count, leaseId, plural, size } from '../core/format.js';
 import { versions, watchers } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
 import { mayWrite, useSession } from '../core/session.js';
@@ -56,7 +56,7 @@ function keyFacts(name, { deleted, origin, revision, version, value_bytes, lease
     ['Revision', count(revision)],
     !deleted && ['Version', count(version)],
     !deleted && ['Size', size(value_bytes)],
-    !deleted && ['Lease', lease ? html`<a class="key" href=${link('leases', { id: hexId(lease) })}>${hexId(lease)}</a>` : 'None'],
+    !deleted && ['Lease', lease ? html`<a class="key" href=${link('leases', { id: leaseId(lease) })}>${leaseId(lease)}</a>` : 'None'],
     root && ['Watched by', html`<${WatcherCount} name=${name} />`],
   ]);
 }

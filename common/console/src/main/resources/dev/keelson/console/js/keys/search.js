@@ -44,6 +44,10 @@ function result(hit, { text, selected }) {
     </li>`;
 }
 
+/** @param {Bytes} root @param {Progress} progress */
+const noMatches = (root, { masked }) =>
+  `No key or stored value that you can read${root ? ' below this prefix' : ''} contains this text.${masked ? ' Masked values were not searched.' : ''}`;
+
 /** @param {Props} props */
 function Search(props) {
   const { root, text } = props;
@@ -82,7 +86,7 @@ function Search(props) {
     </div>
     <div class="listing">
       ${error && html`<${Failed} error=${error} retry=${reload} />`}
-      ${done && hits.length === 0 && html`<${Empty} name="search" title="No matches" text="No key or value that you can read contains this text." />`}
+      ${done && hits.length === 0 && html`<${Empty} name="search" title="No matches" text=${noMatches(root, progress)} />`}
       <ul class="hits">${hits.map((hit) => result(hit, props))}</ul>
     </div>
     <footer>Searched ${plural(progress.keys, 'key')}, ${plural(progress.values, 'value')}${progress.masked > 0 && ` · skipped ${count(progress.masked)} masked`}</footer>`;

@@ -41,23 +41,24 @@ export const formatOf = (content) => FORMATS[content?.format ?? ''] ?? OTHER;
 export const versionName = ({ origin, revision }) => (origin?.time_millis ? clock(origin.time_millis) : `revision ${count(revision)}`);
 
 /** @param {Shown} shown @param {boolean} revealed */
-function footnote({ content, before }, revealed) {
+function footnote({ content, before, compared }, revealed) {
   if (content?.next_offset || before?.next_offset)
     return `Only the first ${size(content?.bytes.length)} are shown. Use keelson get for the whole value.`;
+  if (compared && (content?.masked || before?.masked)) return 'Masked data is not compared. Select Reveal to see whether it has changed.';
   if (content?.masked) return 'Secret data is masked.';
   if (revealed) return 'Revealed. The member has logged this access.';
   return safe(`${formatOf(content).note} ${content?.problem ?? ''}`);
 }
 
-/** @param {import('./lines.js').Line[]} lines @param {import('./values.js').Wanted} wanted */
-function comparison(lines, { previous, selected, current }) {
+/** @param {import('./lines.js').Line[]} lines @param {import('./values.js').Wanted} wanted @param {boolean | undefined} masked */
+function comparison(lines, { previous, selected, current }, masked) {
   const total = (/** @type {string} */ kind) => lines.filter((line) => line.change === kind).length;
   return html`
     <select class="small" aria-label="Compare with" value=${previous || selected === current ? 'previous' : ''} onChange=${onValue((against) => change({ against }))}>
       <option value="" disabled=${selected === current}>Compared with current</option>
       <option value="previous">Compared with previous</option>
     </select>
-    <span class="row optional"><span class="key good toned">+${total('add')}</span><span class="key bad toned">−${total('del')}</span></span>`;
+    ${!masked && html`<span class="row optional"><span class="key good toned">+${total('add')}</span><span class="key bad toned">−${total('del')}</span></span>`}`;
 }
 
 /**
@@ -73,13 +74,14 @@ export function ValuePane({ name, shown, wanted, onReveal, editable }) {
   const action = useAction();
   const { content, before, after, compared } = shown.data ?? {};
   const lines = useMemo(() => (compared ? difference(before?.text, after?.text) : linesOf(content?.text)), [shown.data]);
-  const { renderings, structured, editable: isText } = formatOf(content);
+  const { renderings: all, structured, editable: isText } = formatOf(content);
   const masked = content?.masked || before?.masked;
+  const renderings = all.filter((option) => !masked || option !== HEX);
   const automatic = structured ? (objectKind(content) ? 'YAML' : 'JSON') : 'AUTO';
   const rendering = renderings.some(([option]) => option === wanted.rendering) ? wanted.rendering : automatic;
   const body = () => {
     if (lines.length)
-      return html`<${Code} key=${wanted.selected} label="Value" lines=${lines} structured=${structured && (masked || rendering !== 'HEX')} />`;
+      return html`<${Code} key=${wanted.selected} label="Value" lines=${lines} structured=${structured && rendering !== 'HEX'} />`;
     return html`<${Empty} name="file" title=${content ? 'The value is empty' : 'The last value is compacted'} />`;
   };
   return html`
@@ -87,7 +89,7 @@ export function ValuePane({ name, shown, wanted, onReveal, editable }) {
       <header>
         <${Choice} label="Format" options=${renderings} value=${rendering} onChange=${(/** @type {string} */ as) => change({ as })} />
         <span class="push" />
-        ${wanted.selected && comparison(lines, wanted)}
+        ${wanted.selected && comparison(lines, wanted, masked)}
         ${(masked || wanted.reveal) && html`<button type="button" class="compact" onClick=${() => onReveal(!wanted.reveal)}>${icon('eye')}${wanted.reveal ? 'Mask' : 'Reveal'}</button>`}
         ${
           editable &&
@@ -100,6 +102,6 @@ export function ValuePane({ name, shown, wanted, onReveal, editable }) {
       </header>
       ${failure(action.error)}
       ${whenLoaded(shown, body, 8)}
-      <footer>${content && html`${icon(masked || !isText ? 'lock' : 'info')}<span>${footnote({ content, before, compared: false }, wanted.reveal)}</span>`}</footer>
+      <footer>${content && html`${icon(masked || !isText ? 'lock' : 'info')}<span>${footnote({ content, before, compared: Boolean(compared) }, wanted.reveal)}</span>`}</footer>
     </div>`;
 }

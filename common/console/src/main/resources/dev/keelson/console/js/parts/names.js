@@ -1,6 +1,6 @@
 // How clients and key ranges are named in all views.
 import { fromBase64, prefixEnd } from '../core/bytes.js';
-import { hexId } from '../core/format.js';
+import { leaseId } from '../core/format.js';
 import { tag } from './controls.js';
 import { html } from './html.js';
 import { keyText, safe } from './text.js';
@@ -10,7 +10,7 @@ export const clientName = (name, address) => html`${name ? safe(name) : 'anonymo
 
 /** @param {Api.Origin | undefined} origin */
 export function writerName(origin) {
-  if (origin?.expired_lease) return html`Expiry of lease <span class="key dim">${hexId(origin.expired_lease)}</span>`;
+  if (origin?.expired_lease) return html`Expiry of lease <span class="key dim">${leaseId(origin.expired_lease)}</span>`;
   return origin?.user || origin?.address ? clientName(origin.user, origin.address) : html`<span class="dim">Unknown client</span>`;
 }
 

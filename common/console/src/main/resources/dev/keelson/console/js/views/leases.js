@@ -2,9 +2,10 @@
 import { useState } from 'preact/hooks';
 import { change, linkWith } from '../core/address.js';
 import { fromBase64 } from '../core/bytes.js';
-import { count, duration, hexId, num, plural } from '../core/format.js';
+import { count, duration, leaseId, num, plural } from '../core/format.js';
 import { leases } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
+import { useSession } from '../core/session.js';
 import { command } from '../core/shell.js';
 import { Command, facts, meter, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
@@ -33,7 +34,7 @@ async function loadLeases(wanted, signal) {
 }
 
 /** @param {string | undefined} id */
-const leaseLink = (id) => html`<a class="key" href=${linkWith({ id: hexId(id) })}>${hexId(id)}</a>`;
+const leaseLink = (id) => html`<a class="key" href=${linkWith({ id: leaseId(id) })}>${leaseId(id)}</a>`;
 
 /** @param {Api.Lease} lease */
 const timeLeft = ({ remaining_seconds }) => (num(remaining_seconds) < 0 ? 'Unknown' : duration(num(remaining_seconds)));
@@ -78,11 +79,12 @@ function LeaseDialog({ id }) {
 
 /** @param {{params: import('../core/address.js').Params}} props */
 export function Leases({ params: { id = '' } }) {
+  const { root } = useSession();
   const [wanted, setWanted] = useState(PAGE);
   const loaded = useKept(useLoad((signal) => loadLeases(wanted, signal), [wanted]));
   const render = (/** @type {Awaited<ReturnType<typeof loadLeases>>} */ { list, queues, more, total }) => html`
     ${queues.length > 0 && html`<h2 class="unseen">Locks and elections</h2><ul class="queues">${queues.map(queueCard)}</ul>`}
-    <${Card} title="All leases" note=${more && total ? `${count(list.length)} of ${count(total)}` : plural(list.length, 'lease')}>
+    <${Card} title=${root ? 'All leases' : 'Leases whose keys you can read'} note=${more && total ? `${count(list.length)} of ${count(total)}` : plural(list.length, 'lease')}>
       ${
         list.length === 0
           ? html`<${Empty} name="leases" title="No leases" text="A lease deletes its keys when its owner stops renewing it."><${Command} line=${command('lease grant', ['60'])} /><//>`
