@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that systemd has started reports its state; the test acts as systemd. */
 @Timeout(600)
-@Tag("full")
+@Tag("extended")
 class ServiceManagerTest {
   private static final int TERMINATED = 143;
 

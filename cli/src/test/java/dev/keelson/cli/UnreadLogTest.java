@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A member goes on when the reader of its log stops reading. */
 @Timeout(600)
 @Tag("JV-log")
-@Tag("full")
+@Tag("extended")
 class UnreadLogTest {
   private static final int TERMINATED = 143;
 

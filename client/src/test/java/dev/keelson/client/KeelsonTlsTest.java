@@ -3,7 +3,7 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link TlsContract} on Keelson. */
-@Tag("full")
+@Tag("extended")
 class KeelsonTlsTest extends TlsContract {
   @Override
   protected StoreUnderTest open() {

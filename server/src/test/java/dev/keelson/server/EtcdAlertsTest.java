@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The alerts that etcd's mixin has for Prometheus are true for Keelson, but for a few. */
 @Timeout(300)
-@Tag("full")
+@Tag("extended")
 class EtcdAlertsTest {
   private static final String LEFT_OUT = "-";
 

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Doctor distinguishes a member that refuses this client from one that is down. */
-@Tag("full")
 @Timeout(300)
+@Tag("extended")
 class DoctorAccessTest {
   private static final Duration YEAR = Duration.ofDays(365);
 

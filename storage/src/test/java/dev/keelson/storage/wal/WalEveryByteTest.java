@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("DU-ack")
 @Tag("DU-vote")
 @Tag("DK-torn")
-@Tag("full")
+@Tag("extended")
 class WalEveryByteTest {
   private static final Path DIRECTORY = Path.of("/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** At the same time, as each load takes seconds. */
-@Tag("full")
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class LoadRunTest {
 
   @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("AU22")
 @Tag("AU27")
-@Tag("full")
+@Tag("extended")
 class SecureConformanceTest {
   private static final String CHEAP_PASSWORDS = "--bcrypt-cost=4";
   private static final String ROOT = "root";

@@ -7,12 +7,14 @@ import dev.keelson.raft.Message;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A plan read back from its text gives the same run, and the same failure. */
+@Tag("extended")
 class PlanTest {
   private static final int FEW_RUNS = 12;
   private static final int SEEDS = 60;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Repeats every run that once found a bug, reduced to the faults that it needs. */
-@Tag("full")
+@Tag("extended")
 class SavedRunsTest {
   private final QuietLogs quiet = new QuietLogs();
 

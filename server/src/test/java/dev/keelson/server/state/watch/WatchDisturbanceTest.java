@@ -57,9 +57,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Each case watches over all three protocols, with and without requiring a leader. {@link
  * WatchInvariantTest} covers slow clients.
  */
-@Tag("full")
 @Tag("WA-fresh")
 @Timeout(600)
+@Tag("extended")
 class WatchDisturbanceTest {
   private static final String HISTORY_READER = "keelson-watch-history";
   private static final String NO_LEADER = "etcdserver: no leader";
