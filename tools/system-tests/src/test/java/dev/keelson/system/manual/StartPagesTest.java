@@ -74,6 +74,8 @@ class StartPagesTest {
 
     startOnFreePorts(page.take("./keelson up --tls")).awaitLine("Ctrl-C");
     terminal.run(page.take("export ETCDCTL_ENDPOINTS"));
+    terminal.run(page.take("keelson quota set"));
+    terminal.run(page.take("keelson quota set"));
 
     page.assertCovered();
   }
