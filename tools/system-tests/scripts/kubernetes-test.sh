@@ -396,12 +396,13 @@ shop() {
 {.spec.clusterIP}{.data.password}{\"\n\"}{end}"
 }
 
+# Without pods: the ReplicaSet controller may see its restored ReplicaSet first, and replace them.
 shop_objects() {
   kube get namespace shop -o 'jsonpath={.metadata.uid} {.status.phase}{"\n"}' &&
-    shop deployments,replicasets,pods,services,secrets
+    shop deployments,replicasets,services,secrets
 }
 
-shop_has_pods() { [ "$(shop pods | wc -l)" = 2 ]; }
+shop_has_pods() { [ "$(shop pods | wc -l)" -ge 2 ]; }
 
 shop_is_back() { shop_objects | diff "$state/shop" -; }
 
@@ -424,6 +425,7 @@ undo_shop() {
     --dial-timeout=1m >"$state/undo.log" 2>&1 || fail 'keelson undo failed'
   grep -q 'Reading the backups' "$state/undo.log" || fail 'keelson undo did not read the backups'
   within 60 shop_is_back
+  [ "$(grep -c /registry/pods/shop/ "$state/undo.log")" -ge 2 ] || fail 'keelson undo did not restore the pods'
   say 'a deleted namespace came back from the backups, with the same UIDs, service address and secret'
 }
 

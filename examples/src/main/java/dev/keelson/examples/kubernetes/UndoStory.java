@@ -11,7 +11,9 @@ import java.util.List;
 
 /** A namespace is deleted by mistake, and {@code keelson undo} brings it back from the backups. */
 final class UndoStory implements Story {
-  private static final String KINDS = "deployments,pods,services,secrets";
+  /** Without pods: a controller that sees its restored ReplicaSet first creates new ones. */
+  private static final String KINDS = "deployments,replicasets,services,secrets";
+
   private static final String COLUMNS =
       "custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid,ADDRESS:.spec.clusterIP";
 
