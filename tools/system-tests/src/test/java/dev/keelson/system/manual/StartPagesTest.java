@@ -74,6 +74,7 @@ class StartPagesTest {
 
     startOnFreePorts(page.take("./keelson up --tls")).awaitLine("Ctrl-C");
     terminal.run(page.take("export ETCDCTL_ENDPOINTS"));
+    terminal.run(page.take("export ETCDCTL_CACERT"));
     terminal.run(page.take("keelson quota set"));
     terminal.run(page.take("keelson quota set"));
 
