@@ -12,12 +12,13 @@ import dev.keelson.server.support.log.LogLimiter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,23 +85,31 @@ public final class RateLimits {
     return rate == Rate.WRITE ? rule.getWritesPerSecond() : rule.getReadBytesPerSecond();
   }
 
-  /** The distinct limits that apply to these keys. */
+  /** The distinct limits that apply to these keys. Their prefixes share the keys' arrays. */
   public List<Limit> limitsOf(Rate rate, List<Bytes> keys) {
     var current = rules.get();
-    return keys.stream()
-        .map(current::find)
-        .flatMap(Optional::stream)
-        .filter(match -> perSecond(match.rule(), rate) > 0)
-        .map(
-            match ->
-                new Limit(
-                    rate,
-                    perSecond(match.rule(), rate),
-                    match.rule().getWarnOnly(),
-                    match.rule().getPattern(),
-                    Bytes.wrap(match.prefix().toArray())))
-        .distinct()
-        .toList();
+    if (keys.size() == 1) {
+      var limit = limitOf(current, rate, keys.getFirst());
+      return limit == null ? List.of() : List.of(limit);
+    }
+    var limits = new LinkedHashSet<Limit>();
+    for (var key : keys) {
+      var limit = limitOf(current, rate, key);
+      if (limit != null) {
+        limits.add(limit);
+      }
+    }
+    return List.copyOf(limits);
+  }
+
+  private static @Nullable Limit limitOf(QuotaRules rules, Rate rate, Bytes key) {
+    var match = rules.find(key).orElse(null);
+    if (match == null || perSecond(match.rule(), rate) == 0) {
+      return null;
+    }
+    var rule = match.rule();
+    return new Limit(
+        rate, perSecond(rule, rate), rule.getWarnOnly(), rule.getPattern(), match.prefix());
   }
 
   /**
@@ -114,10 +123,10 @@ public final class RateLimits {
     var exceeded = new ArrayList<Limit>(0);
     long wait = reserve(limits, maxWaitNanos, exceeded);
     boolean rejected = wait > maxWaitNanos;
-    var enforced = exceeded.stream().filter(limit -> !limit.warnOnly).findFirst();
-    enforced.ifPresent(limit -> report(limit, rejected ? Action.REJECTED : Action.DELAYED, client));
-    if (enforced.isEmpty() && !exceeded.isEmpty()) {
-      report(exceeded.getFirst(), Action.WARNED, client);
+    if (!exceeded.isEmpty()) {
+      var first = exceeded.getFirst();
+      var enforced = rejected ? Action.REJECTED : Action.DELAYED;
+      report(first, first.warnOnly ? Action.WARNED : enforced, client);
     }
     return rejected ? OptionalLong.empty() : OptionalLong.of(wait);
   }
@@ -126,8 +135,11 @@ public final class RateLimits {
   private synchronized long reserve(List<Limit> limits, long maxWaitNanos, List<Limit> exceeded) {
     long now = clock.nanoTime();
     long longest = 0;
-    for (var limit : limits) {
-      long wait = bucket(limit, now).nanosUntil(limit.rate == Rate.WRITE ? 1 : 0, now);
+    var found = new TokenBucket[limits.size()];
+    for (int i = 0; i < found.length; i++) {
+      var limit = limits.get(i);
+      found[i] = bucket(limit, now);
+      long wait = found[i].nanosUntil(limit.rate == Rate.WRITE ? 1 : 0, now);
       if (wait > longest && !limit.warnOnly) {
         longest = wait;
         exceeded.addFirst(limit);
@@ -135,9 +147,9 @@ public final class RateLimits {
         exceeded.add(limit);
       }
     }
-    for (var limit : limits) {
-      if (longest <= maxWaitNanos && limit.rate == Rate.WRITE) {
-        take(limit, 1, now);
+    for (int i = 0; i < found.length && longest <= maxWaitNanos; i++) {
+      if (limits.get(i).rate == Rate.WRITE) {
+        take(limits.get(i), found[i], 1, now);
       }
     }
     return longest;
@@ -146,11 +158,12 @@ public final class RateLimits {
   /** Charges what a read has cost, in equal parts to its limits. */
   public synchronized void chargeRead(List<Limit> limits, long bytes) {
     long now = clock.nanoTime();
-    limits.forEach(limit -> take(limit, Math.ceilDiv(bytes, limits.size()), now));
+    for (var limit : limits) {
+      take(limit, bucket(limit, now), Math.ceilDiv(bytes, limits.size()), now);
+    }
   }
 
-  private void take(Limit limit, long tokens, long nowNanos) {
-    var bucket = bucket(limit, nowNanos);
+  private static void take(Limit limit, TokenBucket bucket, long tokens, long nowNanos) {
     bucket.take(tokens, nowNanos);
     if (limit.warnOnly) {
       bucket.forgive(nowNanos); // the warnings end soon after the excess does
@@ -167,7 +180,8 @@ public final class RateLimits {
       nextSweepNanos = nowNanos + TokenBucket.SECOND_NANOS / 10;
     }
     return buckets.computeIfAbsent(
-        buckets.size() < MAX_BUCKETS ? limit : limit.withPrefix(Bytes.EMPTY),
+        limit.withPrefix(
+            buckets.size() < MAX_BUCKETS ? Bytes.wrap(limit.prefix.toArray()) : Bytes.EMPTY),
         unused -> new TokenBucket(limit.perSecond, nowNanos));
   }
 

@@ -1,7 +1,7 @@
 package dev.keelson.server.api.service;
 
-import com.google.protobuf.ByteString;
 import dev.keelson.api.command.Command;
+import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
@@ -18,9 +18,9 @@ import dev.keelson.server.api.fair.RateMeasures.Rate;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Client;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Delays or rejects the KV requests that exceed a rate quota. Nothing else is limited. */
 record RateGate(RateLimits rates, Admission admission) {
@@ -31,14 +31,27 @@ record RateGate(RateLimits rates, Admission admission) {
       then.run();
       return;
     }
-    // Permissions are checked in apply. A caller without them must not use up a prefix's rate.
-    var permissions = session.keyPermissions();
-    var keys =
-        putKeys(command)
-            .map(WireBytes::of)
-            .filter(key -> permissions.mayWrite(key, Bytes.EMPTY).isEmpty())
-            .toList();
+    var keys = new ArrayList<Bytes>(1);
+    if (command.hasPut()) {
+      addIfWritable(command.getPut(), session, keys);
+    } else {
+      forEachOperation(
+          command.getTxn(),
+          operation -> {
+            if (operation.hasRequestPut()) {
+              addIfWritable(operation.getRequestPut(), session, keys);
+            }
+          });
+    }
     pass(rates.limitsOf(Rate.WRITE, keys), call.client(), call::delay, answer::fail, then);
+  }
+
+  /** Permissions are checked in apply. A caller without them must not use up a prefix's rate. */
+  private static void addIfWritable(PutRequest put, AuthSession session, List<Bytes> keys) {
+    var key = WireBytes.of(put.getKey());
+    if (session.keyPermissions().mayWrite(key, Bytes.EMPTY).isEmpty()) {
+      keys.add(key);
+    }
   }
 
   /** Continues with a range or a read-only transaction that its caller may read. */
@@ -65,11 +78,13 @@ record RateGate(RateLimits rates, Admission admission) {
     if (!rates.hasAny(Rate.READ)) {
       return List.of();
     }
-    var ranges =
-        request instanceof TxnRequest txn
-            ? operations(txn).map(RequestOp::getRequestRange)
-            : Stream.of((RangeRequest) request);
-    return rates.limitsOf(Rate.READ, ranges.map(range -> WireBytes.of(range.getKey())).toList());
+    var keys = new ArrayList<Bytes>(1);
+    if (request instanceof TxnRequest txn) {
+      forEachOperation(txn, read -> keys.add(WireBytes.of(read.getRequestRange().getKey())));
+    } else {
+      keys.add(WireBytes.of(((RangeRequest) request).getKey()));
+    }
+    return rates.limitsOf(Rate.READ, keys);
   }
 
   /**
@@ -98,18 +113,16 @@ record RateGate(RateLimits rates, Admission admission) {
     }
   }
 
-  private static Stream<ByteString> putKeys(Command command) {
-    if (command.hasPut()) {
-      return Stream.of(command.getPut().getKey());
+  /** Visits the operations of both branches, including nested ones. */
+  private static void forEachOperation(TxnRequest txn, Consumer<RequestOp> visitor) {
+    for (var branch : List.of(txn.getSuccessList(), txn.getFailureList())) {
+      for (var operation : branch) {
+        if (operation.hasRequestTxn()) {
+          forEachOperation(operation.getRequestTxn(), visitor);
+        } else {
+          visitor.accept(operation);
+        }
+      }
     }
-    return operations(command.getTxn())
-        .filter(RequestOp::hasRequestPut)
-        .map(operation -> operation.getRequestPut().getKey());
-  }
-
-  /** The operations of both branches, including nested ones. */
-  private static Stream<RequestOp> operations(TxnRequest txn) {
-    return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-        .flatMap(op -> op.hasRequestTxn() ? operations(op.getRequestTxn()) : Stream.of(op));
   }
 }

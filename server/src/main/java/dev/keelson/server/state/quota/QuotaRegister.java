@@ -262,7 +262,7 @@ public final class QuotaRegister implements SizeListener {
 
   /** The error message if the put would exceed a quota. Call it before the put. */
   public Optional<String> check(WriteTxn txn, PutRequest put) {
-    if (ledgers.isEmpty()) {
+    if (ledgers.isEmpty() || hasSpace(put, 1, sizeOf(put))) {
       return Optional.empty();
     }
     var check = new WriteCheck(this, txn);
@@ -275,8 +275,12 @@ public final class QuotaRegister implements SizeListener {
     if (ledgers.isEmpty()) {
       return Optional.empty();
     }
+    var planned = operations.get();
+    if (hasSpace(planned)) {
+      return Optional.empty();
+    }
     var check = new WriteCheck(this, txn);
-    for (var operation : operations.get()) {
+    for (var operation : planned) {
       if (operation.hasRequestPut()) {
         check.put(operation.getRequestPut());
       } else if (operation.hasRequestDeleteRange()) {
@@ -284,6 +288,39 @@ public final class QuotaRegister implements SizeListener {
       }
     }
     return verdict(check.violations());
+  }
+
+  /** Whether the puts would fit even if all were new keys of one counter. */
+  private boolean hasSpace(List<RequestOp> operations) {
+    long keys = 0;
+    long bytes = 0;
+    for (var operation : operations) {
+      if (operation.hasRequestPut()) {
+        keys++;
+        bytes += sizeOf(operation.getRequestPut());
+        if (!hasSpace(operation.getRequestPut(), keys, bytes)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  /** Most writes are far from their limits, and so need no lookup of the sizes they replace. */
+  private boolean hasSpace(PutRequest put, long keys, long bytes) {
+    var match = rules.find(Bytes.wrap(put.getKey().toByteArray())).orElse(null);
+    if (match == null) {
+      return true;
+    }
+    var rule = match.rule();
+    var used = ledgerOf(match).counters.get(match.prefix());
+    return used != null
+        && (rule.getMaxKeys() == 0 || used.keys + keys <= rule.getMaxKeys())
+        && (rule.getMaxBytes() == 0 || used.bytes + bytes <= rule.getMaxBytes());
+  }
+
+  private static long sizeOf(PutRequest put) {
+    return (long) put.getKey().size() + put.getValue().size();
   }
 
   private Optional<String> verdict(List<Growth> violations) {

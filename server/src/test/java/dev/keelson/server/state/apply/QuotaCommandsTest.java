@@ -8,6 +8,7 @@ import dev.keelson.api.command.Command;
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.quota.QuotaCommand;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.StatusCode;
@@ -59,6 +60,26 @@ class QuotaCommandsTest {
                 StatusCode.RESOURCE_EXHAUSTED,
                 "etcdserver: prefix quota exceeded: prefix \"/\\x0a\\x22/\" uses 95 of 100 bytes,"
                     + " and the request adds 6 (rule \"/*/\")"));
+  }
+
+  @Test
+  void putsThatFitOneByOneAreRejectedTogether() {
+    set("/keys/", 2, 0);
+    set("/bytes/", 0, 50);
+    for (String prefix : new String[] {"/keys/", "/bytes/"}) {
+      put(prefix + "1", 10);
+      var txn = TxnRequest.newBuilder();
+      for (String name : new String[] {"2", "3"}) {
+        txn.addSuccessBuilder()
+            .getRequestPutBuilder()
+            .setKey(ByteString.copyFromUtf8(prefix + name))
+            .setValue(ByteString.copyFrom(new byte[10]));
+      }
+
+      assertThat(member.apply(Command.newBuilder().setTxn(txn)))
+          .isInstanceOf(ApplyResult.Rejected.class);
+      assertThat(put(prefix + "2", 10)).isInstanceOf(ApplyResult.PutDone.class);
+    }
   }
 
   @Test

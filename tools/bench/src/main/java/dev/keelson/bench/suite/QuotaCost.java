@@ -15,24 +15,29 @@ record QuotaCost(ScenarioRun run, int seconds) {
   void measure() throws SuiteException {
     var members = run.start(3);
     // Both paths run before the measurement, so that their code is compiled.
-    var _ = puts(members);
+    var _ = puts(members, 2 * seconds);
     setQuota(members.gateway(0));
-    var _ = puts(members);
-    // In this order, so that a store that grows slower over time favours neither.
-    double with = puts(members);
-    if (members.gateway(0).ask(PATH + "delete", "{" + PATTERN + "}").isEmpty()) {
-      throw new SuiteException("failed to delete the quota");
+    var _ = puts(members, 2 * seconds);
+    // Many short windows in this order, so that neither RocksDB's compactions nor a store that
+    // grows slower over time favour one side.
+    double with = 0;
+    double without = 0;
+    for (int cycle = 0; cycle < seconds; cycle++) {
+      with += puts(members, 1);
+      if (members.gateway(0).ask(PATH + "delete", "{" + PATTERN + "}").isEmpty()) {
+        throw new SuiteException("failed to delete the quota");
+      }
+      without += puts(members, 1) + puts(members, 1);
+      setQuota(members.gateway(0));
+      with += puts(members, 1);
     }
-    double without = puts(members) + puts(members);
-    setQuota(members.gateway(0));
-    with += puts(members);
     run.report(
         Reading.of(Reading.Section.RESOURCES, "put throughput lost to a quota", "%"),
         100 * (1 - with / without));
   }
 
-  private double puts(Members members) throws SuiteException {
-    return run.load(PUTS, members, 1, seconds).opsPerSecond();
+  private double puts(Members members, int duration) throws SuiteException {
+    return run.load(PUTS, members, 0, duration).opsPerSecond();
   }
 
   /** Also checks that the quota covers the keys of the load. */
