@@ -48,6 +48,12 @@ public final class ControlPlaneBench implements Callable<Integer> {
               + " are appended.")
   private @Nullable String peer;
 
+  @Option(
+      names = "--native",
+      paramLabel = "PROGRAM",
+      description = "Also measure this native Keelson program, as a further store.")
+  private @Nullable Path nativeProgram;
+
   @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds (default: 5).")
   private int rounds = 5;
 
@@ -120,8 +126,15 @@ public final class ControlPlaneBench implements Callable<Integer> {
 
   /** Keelson is the last one. */
   List<Store> stores() {
-    var keelson = Store.keelson(Store.quoted(launcher()) + " server");
-    return peer == null ? List.of(keelson) : List.of(new Store("peer", peer), keelson);
+    var stores = new ArrayList<Store>();
+    if (peer != null) {
+      stores.add(new Store("peer", peer));
+    }
+    if (nativeProgram != null) {
+      stores.add(Store.nativeKeelson(nativeProgram));
+    }
+    stores.add(Store.keelson(Store.quoted(launcher()) + " server"));
+    return stores;
   }
 
   /** The figures of each round, by store. */
@@ -139,7 +152,7 @@ public final class ControlPlaneBench implements Callable<Integer> {
                   : ApiServerStart.run(programs, members, objects);
           found.computeIfAbsent(store.name(), _ -> new ArrayList<>()).add(figures);
           var texts = figures.values().stream().map(ControlPlaneBench::text).toList();
-          System.err.printf("round %d  %-8s %s%n", round, store.name(), String.join("  ", texts));
+          System.err.printf("round %d  %-14s %s%n", round, store.name(), String.join("  ", texts));
         }
       }
     }

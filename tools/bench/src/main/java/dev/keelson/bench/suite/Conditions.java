@@ -15,6 +15,13 @@ final class Conditions {
   String loadOptions = "";
 
   @Option(
+      names = "--warm",
+      description =
+          "Before each throughput load, repeat it until the members' JIT compilers use less than"
+              + " 5%% of their CPU time, for at most a minute. This replaces the fixed warm-up.")
+  boolean warm;
+
+  @Option(
       names = "--keys",
       paramLabel = "N",
       description = "Keys in the snapshot and delete scenarios (default: 1000000).")

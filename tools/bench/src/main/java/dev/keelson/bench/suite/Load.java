@@ -50,6 +50,8 @@ enum Load {
   NODES_15000("15,000 Kubernetes nodes", true, "kubernetes --nodes 15000"),
   NODES_25000("25,000 Kubernetes nodes", true, "kubernetes --nodes 25000"),
   NODES_50000("50,000 Kubernetes nodes", true, "kubernetes --nodes 50000"),
+  LIGHT("start, idle and 200 txns/s"),
+  GET_COMMAND("a get command"),
   LEADER_KILLED("failover after leader crashes"),
   MILLION("one member with 1,000,000 keys"),
   LARGE("one member with 20 GB"),
@@ -110,6 +112,11 @@ enum Load {
 
   boolean isKubernetes() {
     return arguments.startsWith("kubernetes");
+  }
+
+  /** Whether it measures members that have been running for a while. */
+  boolean isSteady() {
+    return isRow() && !isKubernetes() && (!fromStart || usesTls());
   }
 
   /** Whether its rate and latency tell something; the others have figures of their own. */

@@ -203,9 +203,22 @@ public final class Members {
 
   /** The CPU time of the running members since their start. */
   public Duration cpuTime() {
-    return processes().stream()
-        .flatMap(process -> process.info().totalCpuDuration().stream())
-        .reduce(Duration.ZERO, Duration::plus);
+    return processes().stream().map(ThreadTimes::total).reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /** The part of {@link #cpuTime} that JIT compilers have used. */
+  Duration compileTime() {
+    return processes().stream().map(ThreadTimes::compilers).reduce(Duration.ZERO, Duration::plus);
+  }
+
+  /** The sum of a field of {@code /proc/PID/status} over the servers, without their shells. */
+  double memoryMiB(String field) {
+    return running.keySet().stream()
+            .flatMap(number -> server(number).stream())
+            .map(server -> Setting.field("/proc/" + server.pid() + "/status", field))
+            .mapToDouble(Setting::kilobytes)
+            .sum()
+        / 1024;
   }
 
   /** The arguments of {@code keelson bench} for a load on these members. */

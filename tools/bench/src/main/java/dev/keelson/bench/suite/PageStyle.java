@@ -8,10 +8,12 @@ final class PageStyle {
    */
   private static final String CSS =
       """
-      :root { color-scheme: light dark; --own: #0072b2; --peer: #c2500a; --text: #1c1f23;
+      :root { color-scheme: light dark; --own: #0072b2; --peer: #c2500a; --native: #007a5a;
+        --text: #1c1f23;
         --faint: #62686f; --line: #d9dde1; --back: #ffffff; --box: #f4f6f8 }
       @media (prefers-color-scheme: dark) {
-        :root { --own: #56b4e9; --peer: #f0a030; --text: #e6e8ea; --faint: #9aa2aa;
+        :root { --own: #56b4e9; --peer: #f0a030; --native: #3fc79a;
+          --text: #e6e8ea; --faint: #9aa2aa;
           --line: #3a4046; --back: #15181b; --box: #1f2428 }
       }
       * { box-sizing: border-box }
@@ -27,6 +29,10 @@ final class PageStyle {
       .stores { list-style: none; padding: 0 }
       .own b { color: var(--own) }
       .peer b { color: var(--peer) }
+      .native b, tr.native td:nth-child(2) { color: var(--native); font-weight: 600 }
+      .bar.native i { background: var(--native) }
+      svg path.native { stroke: var(--native) }
+      svg text.native { fill: var(--native) }
       .warning { border-left: 4px solid var(--peer); background: var(--box); padding: 8px 12px;
         white-space: pre-wrap; overflow-wrap: anywhere }
       .bars .load { margin-top: .6rem; font-weight: 600; font-size: .9rem }

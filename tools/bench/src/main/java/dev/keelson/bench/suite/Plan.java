@@ -109,6 +109,8 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case UNPAGED_RANGE, UNDO -> 20;
       case FLOODS -> 35 + 9 * seconds;
       case CONSOLE, QUOTA -> 15 + 6 * seconds;
+      case LIGHT -> START_SECONDS + 26;
+      case GET_COMMAND -> START_SECONDS;
       case FAULTS -> 40;
       case DISK_LOST, QUORUM_LOST, DISK_FULL, COMMANDS, UP -> 15;
       case SNAPSHOTS, SNAPSHOTS_PACED -> MILLION_SECONDS + 4 * seconds;

@@ -11,6 +11,7 @@ record Reading(Section section, String description, String unit, String key) {
   /** The sections of the results page that have measurements, in their order. */
   enum Section {
     THROUGHPUT("Throughput and latency"),
+    LIGHT("Light load"),
     FAILOVER("Failover"),
     RESOURCES("Resources"),
     KUBERNETES("Kubernetes");

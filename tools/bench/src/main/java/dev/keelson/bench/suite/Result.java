@@ -89,13 +89,27 @@ record Result(
     return Spread.of(of(load, store).mapToDouble(figure::of));
   }
 
-  /** Keelson's median in units of the other store's; not a number without both. */
-  double ratio(Load load, Figure figure) {
-    if (stores.size() < 2) {
-      return Double.NaN;
-    }
-    return median(load, stores.getLast().name(), figure)
-        / median(load, stores.getFirst().name(), figure);
+  /** Two stores whose figures are divided, by their positions in {@link #stores}. */
+  record Pair(String label, int numerator, int denominator) {}
+
+  /** Each Keelson to the other store, and the native program to the JVM. */
+  List<Pair> pairs() {
+    return switch (stores.size()) {
+      case 1 -> List.of();
+      case 2 -> List.of(new Pair("ratio", 1, 0));
+      default -> {
+        String peer = stores.getFirst().name();
+        yield List.of(
+            new Pair("JVM/" + peer, 2, 0),
+            new Pair("native/" + peer, 1, 0),
+            new Pair("native/JVM", 1, 2));
+      }
+    };
+  }
+
+  double ratio(Load load, Figure figure, Pair pair) {
+    return median(load, stores.get(pair.numerator()).name(), figure)
+        / median(load, stores.get(pair.denominator()).name(), figure);
   }
 
   /** The median of each second over the rounds. */

@@ -1,12 +1,13 @@
 package dev.keelson.bench.suite;
 
+import static dev.keelson.bench.suite.ResultText.number;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
@@ -222,9 +223,5 @@ final class ResultMarkdown {
   /** Versions and warnings contain the output of other programs, which must not become markup. */
   private static String plain(String text) {
     return text.replaceAll("\\s+", " ").replaceAll("[\\\\|<`*\\[]", "\\\\$0");
-  }
-
-  private static String number(double value) {
-    return value < 100 ? String.format(Locale.ROOT, "%.1f", value) : ResultText.whole(value);
   }
 }

@@ -72,7 +72,11 @@ final class ResultPage {
 
   /** Keelson has the same colour in every page. */
   private static String style(Result.Tested store) {
-    return store.name().equals(Store.KEELSON) ? "own" : "peer";
+    return switch (store.name()) {
+      case Store.KEELSON -> "own";
+      case Store.NATIVE -> "native";
+      default -> "peer";
+    };
   }
 
   /** Bars. Operations of different loads differ a thousandfold, so each has its own scale. */
@@ -215,10 +219,10 @@ final class ResultPage {
         text.append("</tr>\n");
         title = "";
       }
-      if (result.stores().size() > 1) {
-        text.append("<tr class=\"ratio\"><td></td><td>ratio</td>");
+      for (var pair : result.pairs()) {
+        add("<tr class=\"ratio\"><td></td><td>%s</td>", pair.label());
         for (var figure : Figure.values()) {
-          add("<td>%s</td>", ResultText.ratio(result.ratio(load, figure)));
+          add("<td>%s</td>", ResultText.ratio(result.ratio(load, figure, pair)));
         }
         text.append("</tr>\n");
       }
@@ -234,7 +238,7 @@ final class ResultPage {
       text.append("</tr>\n");
       for (var single : result.singles()) {
         add("<tr><td>%s</td>", single.title());
-        single.values().forEach(value -> add("<td>%s</td>", ResultText.whole(value)));
+        single.values().forEach(value -> add("<td>%s</td>", ResultText.number(value)));
         text.append("</tr>\n");
       }
       text.append("</table></div>\n");

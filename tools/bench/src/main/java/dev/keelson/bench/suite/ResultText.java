@@ -29,16 +29,15 @@ final class ResultText {
         text.append(row.formatted(title, name, values));
         title = "";
       }
-      if (!alone) {
-        var ratios = cells(figures, one -> ratio(result.ratio(load, one)));
-        text.append(row.formatted("", "ratio", ratios));
+      for (var pair : result.pairs()) {
+        var ratios = cells(figures, one -> ratio(result.ratio(load, one, pair)));
+        text.append(row.formatted("", pair.label(), ratios));
       }
     }
-    for (var single : result.singles()) {
-      text.append(single.title()).append(": ");
-      var values = single.values().stream().map(ResultText::whole);
-      text.append(values.collect(Collectors.joining(" / "))).append('\n');
+    if (!alone && !result.singles().isEmpty()) {
+      text.append(String.join(" / ", names)).append('\n');
     }
+    result.singles().forEach(single -> text.append(single(single, result.pairs())));
     if (alone) {
       loop(result)
           .ifPresent(
@@ -49,6 +48,22 @@ final class ResultText {
     }
     result.warnings().forEach(warning -> text.append(warning).append('\n'));
     return text.toString();
+  }
+
+  private static String single(Result.Single single, List<Result.Pair> pairs) {
+    var values = single.values();
+    // Scripts read the other figures as whole numbers.
+    boolean fine = single.reading().section() == Reading.Section.LIGHT;
+    var ratios = new StringBuilder();
+    for (var pair : pairs) {
+      double ratio = values.get(pair.numerator()) / values.get(pair.denominator());
+      ratios.append(Double.isFinite(ratio) ? "  " + pair.label() + " " + ratio(ratio) : "");
+    }
+    var numbers =
+        values.stream()
+            .map(value -> fine ? number(value) : whole(value))
+            .collect(Collectors.joining(" / "));
+    return single.title() + ": " + numbers + "\n" + (ratios.isEmpty() ? "" : ratios + "\n");
   }
 
   private static String cells(List<Figure> figures, Function<Figure, String> cell) {
@@ -69,6 +84,10 @@ final class ResultText {
 
   static String ratio(double value) {
     return Double.isFinite(value) ? String.format(Locale.ROOT, "%.2f", value) : "–";
+  }
+
+  static String number(double value) {
+    return value < 100 ? String.format(Locale.ROOT, "%.1f", value) : whole(value);
   }
 
   static String whole(double value) {

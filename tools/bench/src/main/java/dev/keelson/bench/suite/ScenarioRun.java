@@ -107,13 +107,9 @@ final class ScenarioRun {
       throw new SuiteException("cannot reset the peak memory of a member: " + e);
     }
     time(description, step);
-    double kib =
-        on.processes().stream()
-            .mapToDouble(
-                process ->
-                    Setting.kilobytes(Setting.field("/proc/" + process.pid() + "/status", "VmHWM")))
-            .sum();
-    report(Reading.of(Reading.Section.RESOURCES, description + ": peak memory", "MiB"), kib / 1024);
+    report(
+        Reading.of(Reading.Section.RESOURCES, description + ": peak memory", "MiB"),
+        on.memoryMiB("VmHWM"));
   }
 
   /** Runs a load while another thread runs a step, and then waits for that step. */

@@ -50,6 +50,8 @@ final class Scenarios {
     var outages = new Outages(run);
     try {
       switch (scenario) {
+        case LIGHT -> new LightLoad(run).measure();
+        case GET_COMMAND -> new LightLoad(run).getCommand();
         case LEADER_KILLED -> outages.killLeaders(plan.kills());
         case MILLION -> compactAndRestart();
         case LARGE -> grow();

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * What a result was measured on.
@@ -50,6 +51,11 @@ record Setting(Instant startedAt, String command, String machine, List<String> n
       notes.add("Keelson started without its AOT caches. Run './keelson prepare' to create them.");
     }
     return new Setting(now, command, machine, notes);
+  }
+
+  Setting with(List<String> more) {
+    return new Setting(
+        startedAt, command, machine, Stream.concat(notes.stream(), more.stream()).toList());
   }
 
   private static String prefixed(String prefix, String text) {

@@ -2,6 +2,8 @@ package dev.keelson.bench.suite;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +16,7 @@ import java.util.regex.Pattern;
  */
 public record Store(String name, String command) {
   static final String KEELSON = "Keelson";
+  static final String NATIVE = "Keelson native";
   private static final String OTHER_KEELSON = "other Keelson";
 
   /** The program in a command: the first word that sets no variable, without quotes and folders. */
@@ -23,6 +26,11 @@ public record Store(String name, String command) {
   /** The Keelson of this process, or what starts the one that is meant. */
   public static Store keelson(String command) {
     return new Store(KEELSON, command.isBlank() ? ownCommand() : command);
+  }
+
+  /** The native program at this path. */
+  public static Store nativeKeelson(Path program) {
+    return new Store(NATIVE, quoted(program.toAbsolutePath().toString()) + " server");
   }
 
   /**
@@ -42,11 +50,13 @@ public record Store(String name, String command) {
 
   /** The stores in the order of a round: each is the first one as often as the others. */
   public static List<Store> order(List<Store> stores, int round) {
-    return round % 2 == 1 ? stores : stores.reversed();
+    var order = new ArrayList<>(stores);
+    Collections.rotate(order, 1 - round);
+    return order;
   }
 
   boolean isKeelson() {
-    return name.equals(KEELSON) || name.equals(OTHER_KEELSON);
+    return name.equals(KEELSON) || name.equals(NATIVE) || name.equals(OTHER_KEELSON);
   }
 
   /** The command for client and offline operations: Keelson's own program, or else etcd's tool. */

@@ -72,6 +72,12 @@ public final class SuiteCommand implements Callable<Integer> {
   private String keelson = "";
 
   @Option(
+      names = "--native",
+      paramLabel = "PROGRAM",
+      description = "Also measure this native Keelson program, as a further store.")
+  private @Nullable Path nativeProgram;
+
+  @Option(
       names = "--minutes",
       paramLabel = "N",
       description = "Approximate total duration (default: 20 for each store).")
@@ -176,6 +182,9 @@ public final class SuiteCommand implements Callable<Integer> {
     if (peer != null) {
       stores.add(Store.peer(peer));
     }
+    if (nativeProgram != null) {
+      stores.add(Store.nativeKeelson(nativeProgram));
+    }
     stores.add(Store.keelson(keelson));
     return stores;
   }
@@ -245,7 +254,9 @@ public final class SuiteCommand implements Callable<Integer> {
     }
     var failures = new ArrayList<>(run.failures());
     end.ifPresent(e -> failures.add("The suite stopped early: " + e.getMessage()));
-    write(results, new Result(setting, plan, tested, run.trials(), run.samples(), failures));
+    write(
+        results,
+        new Result(setting.with(run.notes()), plan, tested, run.trials(), run.samples(), failures));
     return failures.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 

@@ -8,6 +8,10 @@ import java.util.stream.Collectors;
 
 /** Runs a plan: round after round all loads on each store, of which only one is up at a time. */
 final class SuiteRun {
+  private static final int WARMUP_STEP_SECONDS = 2;
+  private static final int MAX_WARMUP_STEPS = 30;
+  private static final double WARM_COMPILER_SHARE = 0.05;
+
   private final Plan plan;
   private final List<Store> stores;
   private final Workspace workspace;
@@ -18,6 +22,7 @@ final class SuiteRun {
   private final List<Result.Trial> trials = new ArrayList<>();
   private final List<Result.Sample> samples = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
+  private final List<String> notes = new ArrayList<>();
   private double secondsLeft;
 
   SuiteRun(
@@ -58,13 +63,19 @@ final class SuiteRun {
     return failures;
   }
 
+  List<String> notes() {
+    return notes;
+  }
+
   /** Compiles the generator's code. Shows first of all whether the other store can be started. */
   private void rehearse() throws SuiteException {
     var store = stores.getFirst();
     progress.running("warming up the load generator on " + store.name(), secondsLeft);
     calibration.warmUp();
     var members = Members.start(store, workspace, 3);
-    generator.run(members.arguments("mixed --no-prefill", 0, plan.rehearsalSeconds(), 0));
+    boolean light = plan.loads().contains(Load.LIGHT);
+    String load = light ? "txn --no-prefill --value-size 1500" : "mixed --no-prefill";
+    generator.run(members.arguments(load, 0, plan.rehearsalSeconds(), 0));
     workspace.clear();
     secondsLeft -= plan.totalSeconds() - plan.rounds() * stores.size() * secondsOfATrial();
   }
@@ -96,7 +107,7 @@ final class SuiteRun {
             members.isPresent()
                 ? trial(load, store, members.get(), round, loop)
                 : scenario(load, store);
-        progress.say("round %d  %-13s %-38s%s".formatted(round, store.name(), load.title(), found));
+        progress.say("round %d  %-14s %-38s%s".formatted(round, store.name(), load.title(), found));
       } catch (SuiteException e) {
         if (workspace.isClosed()) {
           throw e;
@@ -117,12 +128,12 @@ final class SuiteRun {
   /** Runs a load; returns what it has found, in a few words. */
   private String trial(Load load, Store store, Members members, int round, double loopMicros)
       throws SuiteException {
-    var arguments =
-        new ArrayList<>(
-            members.arguments(
-                load.arguments(), plan.warmupSeconds(load), plan.measuredSeconds(load), round));
-    arguments.addAll(conditions.loadArguments());
-    var measured = generator.run(arguments);
+    int warmup = plan.warmupSeconds(load);
+    if (conditions.warm && load.isSteady()) {
+      warmUp(load, store, members, round);
+      warmup = 1;
+    }
+    var measured = generate(load, members, warmup, plan.measuredSeconds(load), round);
     var trial = new Result.Trial(load, store.name(), round, loopMicros, measured);
     trials.add(trial);
     return load == Load.IDLE
@@ -130,6 +141,33 @@ final class SuiteRun {
         : "%9s/s  p99 %8s ms"
             .formatted(
                 Figure.OPS.text(Figure.OPS.of(trial)), Figure.P99.text(Figure.P99.of(trial)));
+  }
+
+  private Measurement generate(Load load, Members members, int warmup, int seconds, int round)
+      throws SuiteException {
+    var arguments = new ArrayList<>(members.arguments(load.arguments(), warmup, seconds, round));
+    arguments.addAll(conditions.loadArguments());
+    return generator.run(arguments);
+  }
+
+  /** Repeats the load until the JIT compilers are nearly idle. Other programs need no time. */
+  private void warmUp(Load load, Store store, Members members, int round) throws SuiteException {
+    if (members.compileTime().isZero()) {
+      return;
+    }
+    for (int step = 0; step < MAX_WARMUP_STEPS; step++) {
+      var total = members.cpuTime();
+      var compilers = members.compileTime();
+      generate(load, members, 0, WARMUP_STEP_SECONDS, round);
+      // The difference is negative if a compiler thread has exited.
+      if (members.compileTime().minus(compilers).abs().toNanos()
+          < WARM_COMPILER_SHARE * members.cpuTime().minus(total).toNanos()) {
+        return;
+      }
+    }
+    notes.add(
+        "%s, %s, round %d: the JIT compilers were still busy after the warm-up."
+            .formatted(store.name(), load.title(), round));
   }
 
   private Members start(Store store, Load load) throws SuiteException {
@@ -157,7 +195,7 @@ final class SuiteRun {
     new Scenarios(plan, run).run(load);
     return samples.stream()
         .skip(before)
-        .map(sample -> ResultText.whole(sample.value()) + " " + sample.reading().unit())
+        .map(sample -> ResultText.number(sample.value()) + " " + sample.reading().unit())
         .collect(Collectors.joining(", "));
   }
 }

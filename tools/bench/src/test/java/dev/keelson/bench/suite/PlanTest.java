@@ -53,5 +53,9 @@ class PlanTest {
 
     assertThat(Store.order(stores, 1)).extracting(Store::name).containsExactly("a", "b");
     assertThat(Store.order(stores, 2)).extracting(Store::name).containsExactly("b", "a");
+    var three = List.of(new Store("a", "a"), new Store("b", "b"), new Store("c", "c"));
+    assertThat(List.of(1, 2, 3))
+        .extracting(round -> Store.order(three, round).getFirst().name())
+        .containsExactly("a", "b", "c");
   }
 }

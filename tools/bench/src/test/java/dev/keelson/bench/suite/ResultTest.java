@@ -2,6 +2,8 @@ package dev.keelson.bench.suite;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.DoubleStream;
@@ -23,9 +25,10 @@ class ResultTest {
   void ratiosAreThoseOfTheMedians() {
     assertThat(result.median(Load.PUT, "etcd", Figure.OPS)).isEqualTo(8_000);
     assertThat(result.median(Load.PUT, Store.KEELSON, Figure.OPS)).isEqualTo(20_000);
-    assertThat(result.ratio(Load.PUT, Figure.OPS)).isEqualTo(2.5);
-    assertThat(result.ratio(Load.PUT, Figure.CPU)).isEqualTo(0.25);
-    assertThat(result.ratio(Load.GET, Figure.OPS)).isNaN();
+    var pair = result.pairs().getFirst();
+    assertThat(result.ratio(Load.PUT, Figure.OPS, pair)).isEqualTo(2.5);
+    assertThat(result.ratio(Load.PUT, Figure.CPU, pair)).isEqualTo(0.25);
+    assertThat(result.ratio(Load.GET, Figure.OPS, pair)).isNaN();
     assertThat(result.median(Load.PUT, "etcd", Figure.LOOPS)).isEqualTo(2);
   }
 
@@ -37,6 +40,21 @@ class ResultTest {
         .containsPattern("\n +ratio +2.50 +1.00 +1.00 +0.25 +1.00\n")
         .contains("first read, ms: 700 / 900\n")
         .doesNotContain("leader", "quiet", "Fewer");
+  }
+
+  @Test
+  void nativeProgramIsComparedWithBothOtherStores() {
+    var stores = new ArrayList<>(result.stores());
+    stores.add(1, new Result.Tested(Store.nativeKeelson(Path.of("/n/keelson")), "0.1.0"));
+    var trials = new ArrayList<>(result.trials());
+    trials.add(new Result.Trial(Load.PUT, Store.NATIVE, 1, 100, Results.measurement(16_000, 60)));
+    var samples = new ArrayList<>(result.samples());
+    samples.add(new Result.Sample(Reading.START, Store.NATIVE, 63));
+    var three = new Result(result.setting(), result.plan(), stores, trials, samples, List.of());
+
+    assertThat(ResultText.terminal(three))
+        .containsPattern("JVM/etcd +2.50 .*\n +native/etcd +2.00 .*\n +native/JVM +0.80 ")
+        .contains("700 / 63 / 900\n  JVM/etcd 1.29  native/etcd 0.09  native/JVM 0.07\n");
   }
 
   @Test
