@@ -6,6 +6,8 @@ import dev.keelson.api.etcdserverpb.RangeRequest.SortTarget;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseOp;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * An operation that reads keys. By default, the read is linearizable and uses the latest revision.
@@ -164,9 +166,11 @@ public final class Get extends Op<GetResult> {
   }
 
   static GetResult result(RangeResponse response, Namespace namespace) {
+    var found = new KeyValue[response.getKvsCount()];
+    Arrays.setAll(found, i -> namespace.inward(response.getKvs(i)));
     return new GetResult(
         response.getHeader().getRevision(),
-        response.getKvsList().stream().map(namespace::inward).toList(),
+        List.of(found),
         response.getMore(),
         response.getCount());
   }

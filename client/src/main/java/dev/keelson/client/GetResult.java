@@ -17,6 +17,6 @@ public record GetResult(long revision, List<KeyValue> keyValues, boolean more, l
   }
 
   public Optional<KeyValue> first() {
-    return keyValues.stream().findFirst();
+    return keyValues.isEmpty() ? Optional.empty() : Optional.of(keyValues.get(0));
   }
 }
