@@ -5,6 +5,8 @@ import dev.keelson.server.support.SocketFiles;
 import dev.keelson.tls.TlsContexts;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
@@ -52,6 +54,26 @@ final class Sockets implements AutoCloseable {
   /** Reads that grow to the size of a batch, so that a frame is seldom put together from parts. */
   private static final AdaptiveRecvByteBufAllocator READ_SIZES =
       new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, 512 << 10);
+
+  private static final int PAGE_BYTES = 8 << 10;
+
+  /** Chunks of 128 pages, 1 MiB, hold two reads of the maximum size. */
+  private static final int CHUNK_ORDER = 7;
+
+  /**
+   * With a heap of at most 512 MiB, Netty's default allocator does not pool buffers above 16 KiB,
+   * so every batch would allocate and clear new native memory.
+   */
+  private static final ByteBufAllocator BUFFERS =
+      new PooledByteBufAllocator(
+          true,
+          1,
+          1,
+          PAGE_BYTES,
+          CHUNK_ORDER,
+          PooledByteBufAllocator.defaultSmallCacheSize(),
+          PooledByteBufAllocator.defaultNormalCacheSize(),
+          false);
 
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(5);
 
@@ -117,6 +139,7 @@ final class Sockets implements AutoCloseable {
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
         .option(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+        .option(ChannelOption.ALLOCATOR, BUFFERS)
         .handler(initializer(channel -> security.dialled(channel, url, failed), unused -> handler));
   }
 
@@ -133,6 +156,7 @@ final class Sockets implements AutoCloseable {
             .group(loop)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
             .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+            .childOption(ChannelOption.ALLOCATOR, BUFFERS)
             .childHandler(initializer(secure, handlers));
     if (url.isSocketFile()) {
       return bootstrap.channel(
