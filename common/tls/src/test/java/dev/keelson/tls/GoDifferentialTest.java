@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Compares the verdicts of Keelson's handshakes on random chains with those of Go's. Repeat one
  * chain with {@code -Dkeelson.seed=N -Dkeelson.seeds=1}.
  */
-@Tag("full")
 @Tag("seeded")
+@Tag("extended")
 class GoDifferentialTest {
   /** The version that etcd 3.7 is built with. Older ones differ, for example in constraints. */
   private static final int MIN_GO_VERSION = 26;

@@ -38,8 +38,8 @@ import org.opentest4j.TestAbortedException;
  *
  * <p>Only puts without a response may differ: whether etcd commits them depends on its election.
  */
-@Tag("full")
 @Timeout(900)
+@Tag("extended")
 class TakeoverOracleTest {
   static LongStream seeds() {
     Long one = Long.getLong("keelson.seed");

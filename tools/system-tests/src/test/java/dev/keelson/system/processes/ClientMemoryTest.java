@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code -Dkeelson.seed=N} repeats a run, {@code -Dkeelson.seeds=N} makes several, and {@code
  * -Dkeelson.waves=UNREAD_CALLS,OPEN_STREAMS} picks the kinds of waves.
  */
-@Tag("full")
+@Tag("extended")
 class ClientMemoryTest {
   private static final Program SMALLEST =
       Program.Keelson.ofThisClassPath(
