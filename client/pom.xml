@@ -34,6 +34,18 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
+    <!-- gRPC needs it too. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
+    <!-- Only programs that use shedlock/ bring this. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>7.10.1</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Only programs that use the observers of observe/ bring these. -->
     <dependency>
       <groupId>io.micrometer</groupId>
@@ -105,6 +117,68 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- The contract tests of other projects, which a build of the product does not download. -->
+      <id>contracts</id>
+      <activation>
+        <property>
+          <name>!product</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>net.javacrumbs.shedlock</groupId>
+          <artifactId>shedlock-test-support</artifactId>
+          <version>6.6.1</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.reactivestreams</groupId>
+          <artifactId>reactive-streams-tck-flow</artifactId>
+          <version>1.0.4</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>org.testng</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <!-- Only for its assertions: WatchPublisherTckTest runs the rules under JUnit. -->
+        <dependency>
+          <groupId>org.testng</groupId>
+          <artifactId>testng</artifactId>
+          <version>7.3.0</version>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-surefire-plugin</artifactId>
+              <configuration>
+                <!-- Surefire adds this engine when it sees TestNG. -->
+                <excludeJUnit5Engines>testng</excludeJUnit5Engines>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!-- With -Dolder.java=PATH, the quick tests of the client also run on that older JVM. -->
       <id>older-jvm</id>

@@ -1,6 +1,7 @@
 package dev.keelson.client;
 
 import dev.keelson.api.mvccpb.Event;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,19 @@ public final class Change {
    */
   public Optional<KeyValue> previous() {
     return Optional.ofNullable(previous);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof Change change
+        && type == change.type
+        && current.equals(change.current)
+        && Objects.equals(previous, change.previous);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(type, current, previous);
   }
 
   @Override

@@ -57,7 +57,10 @@ final class WatchSubscription implements Flow.Subscription {
   private final Queue<Changes> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong demand = new AtomicLong();
-  private final AtomicInteger drains = new AtomicInteger();
+
+  /** Starts at one, so that no signal is sent until onSubscribe has returned (rule 1.3). */
+  private final AtomicInteger drains = new AtomicInteger(1);
+
   private volatile boolean cancelled;
   private volatile boolean ended;
   private volatile boolean parked;
@@ -81,6 +84,9 @@ final class WatchSubscription implements Flow.Subscription {
   /** Waits for the start revision: a change that the caller makes next must be delivered. */
   void begin() {
     boolean needsStart = !hasStart();
+    if (drains.getAndSet(0) > 1) {
+      drain();
+    }
     streams.add(this);
     if (needsStart) {
       streams.awaitStart(started);
