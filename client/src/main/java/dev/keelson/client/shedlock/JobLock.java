@@ -1,0 +1,210 @@
+package dev.keelson.client.shedlock;
+
+import dev.keelson.client.Bytes;
+import dev.keelson.client.Condition;
+import dev.keelson.client.Delete;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.client.OwnershipLostException;
+import dev.keelson.client.Put;
+import dev.keelson.client.Txn;
+import dev.keelson.client.TxnResult;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import net.javacrumbs.shedlock.core.ClockProvider;
+
+/**
+ * The lock under which a ShedLock job runs. A job that exceeds {@code lockAtMostFor} loses its lock
+ * without being stopped, so guard its writes with {@link #run} or {@link #token}. This class is
+ * thread-safe.
+ */
+public final class JobLock {
+  private static final Logger LOG = System.getLogger(JobLock.class.getName());
+  private static final Duration MIN_TTL = Duration.ofSeconds(1);
+
+  /** Concurrent, because another thread may unlock. */
+  private static final ThreadLocal<Deque<JobLock>> OPEN =
+      ThreadLocal.withInitial(ConcurrentLinkedDeque::new);
+
+  private final KeelsonClient client;
+  private final Bytes key;
+  private final long token;
+  private final Deque<JobLock> openInThread = OPEN.get();
+
+  /** Guards the fields below. */
+  private final ReentrantLock lock = new ReentrantLock();
+
+  private long lease;
+
+  /**
+   * Becomes true when the time is over, and false if it is cancelled. A lease counts whole seconds
+   * and has a minimum, so it only releases the lock of a process that has crashed.
+   */
+  private CompletableFuture<Boolean> expiry;
+
+  private Instant until;
+
+  private JobLock(KeelsonClient client, Bytes key, long token, long lease, Instant until) {
+    this.client = client;
+    this.key = key;
+    this.token = token;
+    this.lease = lease;
+    this.until = until;
+    this.expiry = expireAt(until);
+  }
+
+  static JobLock open(KeelsonClient client, Bytes key, long token, long lease, Instant until) {
+    var opened = new JobLock(client, key, token, lease, until);
+    // A caller may let its locks expire instead of unlocking them.
+    opened.openInThread.removeIf(earlier -> earlier.key.equals(key));
+    opened.openInThread.addLast(opened);
+    return opened;
+  }
+
+  /**
+   * Returns the lock that this thread acquired last and has not unlocked, even if it has expired.
+   *
+   * @throws IllegalStateException if there is no such lock
+   */
+  public static JobLock current() {
+    JobLock innermost = OPEN.get().peekLast();
+    if (innermost == null) {
+      throw new IllegalStateException("this thread holds no lock of a KeelsonLockProvider");
+    }
+    return innermost;
+  }
+
+  /**
+   * Returns the fencing token, which is greater than the token of every previous holder. Extending
+   * the lock does not change it.
+   */
+  public long token() {
+    return token;
+  }
+
+  /** Returns a transaction condition that holds until the lock is released or expires. */
+  public Condition guard() {
+    return Condition.on(key).createRevisionIs(token);
+  }
+
+  /**
+   * Executes a transaction if the lock is still held. The check and the transaction are atomic.
+   *
+   * @throws OwnershipLostException if the lock is no longer held, in which case the transaction was
+   *     not executed
+   */
+  public TxnResult run(Txn transaction) {
+    TxnResult outer = client.kv().run(Txn.when(guard()).then(transaction));
+    if (!outer.succeeded()) {
+      throw new OwnershipLostException(key + " with token " + token + " is no longer held");
+    }
+    return outer.of(transaction);
+  }
+
+  /** Moves the end of the lock. Returns false if the lock has expired. */
+  boolean holdUntil(Instant end) {
+    lock.lock();
+    try {
+      if (isOver(until) || !expiry.complete(false)) {
+        release();
+        return false;
+      }
+      try {
+        long next = grantUntil(client, end);
+        Txn move = Txn.when(guard()).then(Put.keepingValue(key, next));
+        if (!client.kv().run(move).succeeded()) {
+          discard(client, next);
+          return false;
+        }
+        long previous = lease;
+        lease = next;
+        until = end;
+        discard(client, previous);
+        return true;
+      } finally {
+        expiry = expireAt(until);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Releases the lock now, or at the given time if that is later. */
+  void close(Instant notBefore) {
+    openInThread.remove(this);
+    boolean interrupted = Thread.interrupted(); // the calls would fail at once
+    lock.lock();
+    try {
+      if (isOver(notBefore)) {
+        expiry.complete(false);
+        release();
+      } else {
+        boolean unused = holdUntil(notBefore);
+      }
+    } catch (KeelsonException e) {
+      // An exception would hide the result of the job.
+      LOG.log(
+          Level.WARNING,
+          "failed to release {0}, which may remain until lockAtMostFor is over: {1}",
+          key,
+          e.getMessage());
+    } finally {
+      lock.unlock();
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+
+  /** Deletes the key first: after an extension with a lost response, its lease is unknown. */
+  private void release() {
+    TxnResult unused = client.kv().run(deletion());
+    discard(client, lease);
+  }
+
+  private Txn deletion() {
+    return Txn.when(guard()).then(Delete.key(key));
+  }
+
+  private CompletableFuture<Boolean> expireAt(Instant end) {
+    var timer = new CompletableFuture<Boolean>();
+    var unused =
+        timer
+            .completeOnTimeout(true, left(end).toMillis(), TimeUnit.MILLISECONDS)
+            .thenAccept(
+                expired -> {
+                  if (expired) {
+                    var unusedToo = client.kv().async().run(deletion());
+                  }
+                });
+    return timer;
+  }
+
+  static long grantUntil(KeelsonClient client, Instant end) {
+    Duration left = left(end);
+    return client.leases().grant(left.compareTo(MIN_TTL) < 0 ? MIN_TTL : left).id();
+  }
+
+  static void discard(KeelsonClient client, long lease) {
+    try {
+      boolean unused = client.leases().revoke(lease);
+    } catch (KeelsonException e) {
+      LOG.log(Level.DEBUG, "failed to revoke a lease, which will expire: {0}", e.getMessage());
+    }
+  }
+
+  private static boolean isOver(Instant end) {
+    return !end.isAfter(ClockProvider.now());
+  }
+
+  private static Duration left(Instant end) {
+    return Duration.between(ClockProvider.now(), end);
+  }
+}

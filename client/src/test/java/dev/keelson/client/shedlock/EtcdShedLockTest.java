@@ -1,0 +1,12 @@
+package dev.keelson.client.shedlock;
+
+import dev.keelson.client.StoreUnderTest;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class EtcdShedLockTest extends ShedLockContract {
+  @Override
+  protected StoreUnderTest open() {
+    return StoreUnderTest.etcd(1);
+  }
+}

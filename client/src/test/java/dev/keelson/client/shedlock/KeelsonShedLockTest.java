@@ -1,0 +1,12 @@
+package dev.keelson.client.shedlock;
+
+import dev.keelson.client.StoreUnderTest;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class KeelsonShedLockTest extends ShedLockContract {
+  @Override
+  protected StoreUnderTest open() {
+    return StoreUnderTest.keelson(1);
+  }
+}
