@@ -16,6 +16,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Boot's BOM is not imported, because Maven would download it for every build of the product. -->
     <spring-boot.version>4.2.0</spring-boot.version>
+    <shedlock.version>7.10.1</shedlock.version>
     <!-- Boot needs newer versions than the server uses. -->
     <micrometer.version>1.18.0</micrometer.version>
     <snakeyaml.version>2.7</snakeyaml.version>
@@ -78,6 +79,18 @@
       <artifactId>keelson-testkit</artifactId>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.integration</groupId>
+      <artifactId>spring-integration-core</artifactId>
+      <version>7.2.0</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Only to compile the health indicator for Boot 3.5. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -106,6 +119,18 @@
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-observation-test</artifactId>
       <version>${micrometer.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-spring</artifactId>
+      <version>${shedlock.version}</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>

@@ -83,7 +83,14 @@ class ArchitectureTest {
   @TestFactory
   Stream<DynamicTest> theHouseKeepsItsShape() {
     return Stream.of(
-            purity(), determinism(), files(), directions(), serverLayers(), libraries(), state())
+            purity(),
+            determinism(),
+            files(),
+            directions(),
+            serverLayers(),
+            libraries(),
+            optionalLibraries(),
+            state())
         .flatMap(List::stream)
         .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
   }
@@ -106,13 +113,16 @@ class ArchitectureTest {
             "client",
             "client.cache",
             "client.controller",
+            "client.grpc",
             "client.recipe",
+            "client.shedlock",
             "bench",
             "cli",
             "conformance",
             "embedded",
             "testkit",
             "spring.boot",
+            "spring.integration",
             "examples",
             "server.state.apply",
             "server.state.auth",
@@ -287,7 +297,8 @@ class ArchitectureTest {
             "etcd"),
         knowsOnly("embedded", "embedded", "server", "api", "raft", "machine", "storage", "tls"),
         knowsOnly("testkit", "testkit", "embedded", "client"),
-        knowsOnly("spring.boot", "spring.boot", "client", "api", "embedded", "testcontainers"),
+        knowsOnly("spring.boot", "spring", "client", "api", "embedded", "testcontainers"),
+        knowsOnly("spring.integration", "spring.integration", "client"),
         knowsOnly("examples", "examples", "embedded", "client", "machine", "tls"),
         noClasses()
             .that(resideInAPackage(BASE + "client"))
@@ -387,6 +398,7 @@ class ArchitectureTest {
                         BASE + "server.observability.tracing..",
                         BASE + "server.bootstrap.discovery..",
                         BASE + "client",
+                        BASE + "client.grpc..",
                         BASE + "client.socket..",
                         BASE + "bench..",
                         BASE + "conformance..",
@@ -397,7 +409,17 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(resideInAPackage("io.grpc.."))
             .as("gRPC stays at the edges")
-            .because("the transport under the handlers can then be exchanged"),
+            .because("the transport under the handlers can then be exchanged"));
+  }
+
+  private static List<ArchRule> optionalLibraries() {
+    return List.of(
+        noClasses()
+            .that(not(resideInAnyPackage(BASE + "client.shedlock..", BASE + "spring.boot")))
+            .should()
+            .dependOnClassesThat(resideInAPackage("net.javacrumbs.."))
+            .as("ShedLock stays in its adapter")
+            .because("its classes are optional"),
         noClasses()
             .that(not(resideInAPackage(BASE + "server.backup.s3..")))
             .should()

@@ -36,6 +36,8 @@ public class KeelsonProperties {
   private final Ssl ssl = new Ssl();
   private final Config config = new Config();
   private final Health health = new Health();
+  private final Shedlock shedlock = new Shedlock();
+  private final LockRegistry lockRegistry = new LockRegistry();
 
   public boolean isEnabled() {
     return enabled;
@@ -103,6 +105,14 @@ public class KeelsonProperties {
 
   public Health getHealth() {
     return health;
+  }
+
+  public Shedlock getShedlock() {
+    return shedlock;
+  }
+
+  public LockRegistry getLockRegistry() {
+    return lockRegistry;
   }
 
   /** TLS settings. */
@@ -182,6 +192,91 @@ public class KeelsonProperties {
 
     public void setTimeout(Duration timeout) {
       this.timeout = timeout;
+    }
+  }
+
+  /** Settings of the lock provider for ShedLock. */
+  public static class Shedlock {
+    /** Whether to create a LockProvider if ShedLock is on the class path. */
+    private boolean enabled = true;
+
+    /** Middle part of the keys, which are shedlock:ENVIRONMENT:NAME. */
+    private String environment = "default";
+
+    /** Timeout of each call of the provider. A shutdown waits for a job that is in such a call. */
+    @DurationUnit(ChronoUnit.SECONDS)
+    private Duration timeout = Duration.ofSeconds(3);
+
+    public boolean isEnabled() {
+      return enabled;
+    }
+
+    public void setEnabled(boolean enabled) {
+      this.enabled = enabled;
+    }
+
+    public String getEnvironment() {
+      return environment;
+    }
+
+    public void setEnvironment(String environment) {
+      this.environment = environment;
+    }
+
+    public Duration getTimeout() {
+      return timeout;
+    }
+
+    public void setTimeout(Duration timeout) {
+      this.timeout = timeout;
+    }
+  }
+
+  /** Settings of the lock registry for Spring Integration. */
+  public static class LockRegistry {
+    /** Whether to create a LockRegistry if Spring Integration is on the class path. */
+    private boolean enabled = true;
+
+    /** Prefix of the keys of the locks. */
+    private String prefix = "locks/";
+
+    /** How long a crashed or disconnected holder keeps a lock. */
+    @DurationUnit(ChronoUnit.SECONDS)
+    private Duration ttl = Duration.ofSeconds(15);
+
+    /** Role for which to elect a leader and publish OnGrantedEvent and OnRevokedEvent. */
+    private @Nullable String leaderRole;
+
+    public boolean isEnabled() {
+      return enabled;
+    }
+
+    public void setEnabled(boolean enabled) {
+      this.enabled = enabled;
+    }
+
+    public String getPrefix() {
+      return prefix;
+    }
+
+    public void setPrefix(String prefix) {
+      this.prefix = prefix;
+    }
+
+    public Duration getTtl() {
+      return ttl;
+    }
+
+    public void setTtl(Duration ttl) {
+      this.ttl = ttl;
+    }
+
+    public @Nullable String getLeaderRole() {
+      return leaderRole;
+    }
+
+    public void setLeaderRole(@Nullable String leaderRole) {
+      this.leaderRole = leaderRole;
     }
   }
 }

@@ -28,7 +28,14 @@ final class PropertyChecks {
           "keelson.config.preload",
           "keelson.config.timeout",
           "keelson.config.watch",
-          "keelson.health.timeout");
+          "keelson.health.timeout",
+          "keelson.shedlock.enabled",
+          "keelson.shedlock.environment",
+          "keelson.shedlock.timeout",
+          "keelson.lock-registry.enabled",
+          "keelson.lock-registry.prefix",
+          "keelson.lock-registry.ttl",
+          "keelson.lock-registry.leader-role");
 
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("keelson");
   private static final ConfigurationPropertyName ENDPOINTS = ROOT.append("endpoints");
@@ -45,6 +52,13 @@ final class PropertyChecks {
     checkPositive("keelson.read-attempt-timeout", properties.getReadAttemptTimeout());
     checkPositive("keelson.config.timeout", properties.getConfig().getTimeout());
     checkPositive("keelson.health.timeout", properties.getHealth().getTimeout());
+    checkPositive("keelson.shedlock.timeout", properties.getShedlock().getTimeout());
+    checkPositive("keelson.lock-registry.ttl", properties.getLockRegistry().getTtl());
+    String role = properties.getLockRegistry().getLeaderRole();
+    if (role != null && role.isBlank()) {
+      throw new KeelsonConfigurationException(
+          "keelson.lock-registry.leader-role is empty", "Name the role, or remove the property");
+    }
   }
 
   static void checkConnection(KeelsonProperties properties) {

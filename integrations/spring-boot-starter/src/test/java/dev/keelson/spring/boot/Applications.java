@@ -29,7 +29,8 @@ final class Applications {
       AutoConfigurations.of(
           SslAutoConfiguration.class,
           KeelsonAutoConfiguration.class,
-          KeelsonHealthAutoConfiguration.class);
+          KeelsonHealthAutoConfiguration.class,
+          KeelsonLocksAutoConfiguration.class);
 
   /** Bound but not listening, so that no member of a parallel test can take the port. */
   private static final Socket RESERVED = reservePort();

@@ -6,8 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonParser;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.shedlock.KeelsonLockProvider;
+import dev.keelson.spring.integration.KeelsonLockRegistry;
+import dev.keelson.spring.integration.NamedLocks;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,6 +21,8 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
+import org.springframework.integration.support.leader.LockRegistryLeaderInitiator;
+import org.springframework.integration.support.locks.DefaultLockRegistry;
 
 /** The auto-configuration without a store. */
 class AutoConfigurationTest {
@@ -51,6 +58,8 @@ class AutoConfigurationTest {
         "keelson.username=shop|Only one of keelson.username and keelson.password",
         "keelson.call-timeout=0|keelson.call-timeout is 0 ms",
         "keelson.health.timeout=-1s|keelson.health.timeout is -1000 ms",
+        "keelson.lock-registry.ttl=0|keelson.lock-registry.ttl is 0 ms",
+        "keelson.lock-registry.leader-role=|leader-role is empty",
         "keelson.call-timeout=soon|keelson.call-timeout",
         "keelson.ssl.bundle=typo|unknown bundle 'typo'"
       })
@@ -108,6 +117,38 @@ class AutoConfigurationTest {
             context ->
                 assertThat(context)
                     .hasSingleBean(org.springframework.boot.actuate.health.HealthIndicator.class));
+  }
+
+  @Test
+  void locksAndALeaderCandidateStartWhileTheStoreIsDown() {
+    runner
+        .withPropertyValues("keelson.lock-registry.leader-role=poller")
+        .run(
+            context -> {
+              assertThat(context).hasSingleBean(KeelsonLockProvider.class);
+              assertThat(context).hasSingleBean(KeelsonLockRegistry.class);
+              assertThat(context.getBean(LockRegistryLeaderInitiator.class).isRunning()).isTrue();
+            });
+  }
+
+  @Test
+  void locksAreLeftOutWithoutTheirLibraryIfDisabledOrIfTheApplicationHasItsOwn() {
+    List.of(
+            runner.withClassLoader(
+                new FilteredClassLoader("net.javacrumbs", "org.springframework.integration")),
+            runner.withPropertyValues(
+                "keelson.shedlock.enabled=false", "keelson.lock-registry.enabled=false"),
+            runner
+                .withBean(LockProvider.class, () -> configuration -> Optional.empty())
+                .withBean(DefaultLockRegistry.class))
+        .forEach(
+            variant ->
+                variant.run(
+                    context ->
+                        assertThat(context)
+                            .doesNotHaveBean(KeelsonLockProvider.class)
+                            .doesNotHaveBean(NamedLocks.class)
+                            .doesNotHaveBean(LockRegistryLeaderInitiator.class)));
   }
 
   @Test

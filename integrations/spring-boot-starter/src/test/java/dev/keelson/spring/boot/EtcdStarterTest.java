@@ -11,7 +11,7 @@ import org.junit.jupiter.api.TestInstance;
 
 @Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class EtcdStarterTest extends StarterContract {
+class EtcdStarterTest extends LocksContract {
   private ProcessCluster cluster;
 
   @BeforeAll

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.TestInstance;
 
 @Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class KeelsonStarterTest extends StarterContract {
+class KeelsonStarterTest extends LocksContract {
   private EmbeddedCluster cluster;
 
   @BeforeAll

@@ -50,7 +50,7 @@ import org.springframework.context.annotation.Import;
 
 /** What the starter does with any store that has the etcd API. */
 abstract class StarterContract {
-  private KeelsonClient store;
+  KeelsonClient store;
 
   abstract String endpoint();
 
