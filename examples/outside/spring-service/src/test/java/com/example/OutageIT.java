@@ -48,12 +48,15 @@ class OutageIT {
         cluster.kill(cluster.awaitLeader());
         assertWorking(client, both, "C");
 
+        await().until(() -> client.kv().get("mailer").isPresent());
+        long grants = client.kv().get("mailer").orElseThrow().version();
         killAll(cluster);
         await().during(LONGER_THAN_EVERY_LEASE).until(() -> !isHealthy(first));
         assertAliveButUnhealthy(second);
         assertThat(second.issue().join().statusCode()).isEqualTo(503);
         cluster.restore();
         assertWorking(client, both, "D");
+        await().until(() -> client.kv().get("mailer").orElseThrow().version() > grants);
 
         assertThat(issued).doesNotHaveDuplicates();
         assertThat(client.kv().run(Get.prefix("issued/")).keyValues())
@@ -68,12 +71,14 @@ class OutageIT {
     }
   }
 
-  /** The configuration, the lock, the election and the health check all work. */
+  /** The configuration, the lock, the election, the scheduled job and the health check all work. */
   private void assertWorking(KeelsonClient client, List<Instance> instances, String series) {
     await().ignoreExceptions().until(() -> client.kv().put("config/series", series) > 0);
     for (Instance instance : instances) {
       await().until(() -> isHealthy(instance));
     }
+    long now = client.kv().put("marker", series);
+    await().until(() -> client.kv().get("audited").filter(kv -> kv.modRevision() > now).isPresent());
     await().until(() -> issueConcurrently(instances).stream().allMatch(n -> n.startsWith(series)));
     await()
         .until(
