@@ -277,6 +277,10 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
         queue.remove().run();
       }
       work();
+      if (renewals.isIdle() && (lessor.size() == 0 || !lessor.isPrimary())) {
+        expectedNanos = Long.MAX_VALUE; // no deadline runs, so a pause does not matter
+        return WHEN_WOKEN;
+      }
       long nanos = waitNanos();
       expectedNanos = context.now() + nanos;
       return nanos;

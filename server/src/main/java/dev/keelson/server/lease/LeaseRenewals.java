@@ -118,6 +118,11 @@ final class LeaseRenewals {
     answers.clear();
   }
 
+  /** Whether no request needs a {@link #tick}. */
+  boolean isIdle() {
+    return unsent.isEmpty() && sent.isEmpty() && refused.isEmpty() && ending.isEmpty();
+  }
+
   /** Fails requests that have waited too long, and repeats those whose message may be lost. */
   void tick() {
     long now = context.now();

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 public final class QuotaCountProposer implements Round {
   private static final String WORKER = "keelson-quota";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final QuotaRegister quotas;
   private final Command step;
@@ -59,7 +60,7 @@ public final class QuotaCountProposer implements Round {
       proposed = true;
       replica.proposeAsLeader(step, this::completed);
     }
-    return PAUSE_NANOS;
+    return quotas.isCounting() ? PAUSE_NANOS : IDLE_NANOS;
   }
 
   /** A failed step is repeated after the pause. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.testing.SimulatedDisk;
+import dev.keelson.machine.work.Round;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.RecordingReplica;
 import dev.keelson.server.replication.transport.RecordingTransport;
@@ -39,6 +40,17 @@ class LeaseLoopTest {
 
   LeaseLoopTest() {
     leaseLoop.start();
+  }
+
+  @Test
+  void timerRunsOnlyWhileARequestWaits() {
+    assertThat(worker.run()).isEqualTo(Round.WHEN_WOKEN);
+
+    leaseLoop.timeToLive(7, outcomes::add);
+    worker.run();
+    leaseLoop.timeToLive(8, outcomes::add); // waits for the next quorum round
+
+    assertThat(worker.run()).isLessThanOrEqualTo(100_000_000);
   }
 
   @Test

@@ -15,7 +15,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class FlushLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(FlushLoop.class);
-  private static final long LOOK_NANOS = 100_000_000;
+  private static final long SHORTEST_WAIT_NANOS = 100_000_000;
+
+  /** Between two checks whether the store has failed in the background. */
+  private static final long LONGEST_WAIT_NANOS = 1_000_000_000;
 
   /**
    * What an entry counts at least towards the next flush by their number. Each flush makes a small
@@ -87,8 +90,11 @@ public final class FlushLoop implements AutoCloseable {
 
   /** Counts what was applied. Thread-safe. */
   public void applied(long entries, long bytes) {
-    unflushedEntries.addAndGet(entries);
-    if (unflushedBytes.addAndGet(bytes) >= limits.flushBytes()) {
+    long before = unflushedEntries.getAndAdd(entries);
+    boolean dueEarlier =
+        before == 0
+            || (before < limits.flushEntries() && before + entries >= limits.flushEntries());
+    if (unflushedBytes.addAndGet(bytes) >= limits.flushBytes() || dueEarlier) {
       worker.wake();
     }
   }
@@ -103,10 +109,10 @@ public final class FlushLoop implements AutoCloseable {
     @Override
     public long run() {
       requireSound();
-      if (isDue()) {
+      if (nanosUntilDue() <= 0) {
         flush();
       }
-      return LOOK_NANOS;
+      return Math.clamp(nanosUntilDue(), SHORTEST_WAIT_NANOS, LONGEST_WAIT_NANOS);
     }
 
     @Override
@@ -135,14 +141,20 @@ public final class FlushLoop implements AutoCloseable {
     }
   }
 
-  private boolean isDue() {
+  /** The time until the next flush, unless more entries are applied. */
+  private long nanosUntilDue() {
     long entries = unflushedEntries.get();
-    long ageNanos = clock.nanoTime() - flushedAtNanos;
-    return entries > 0
-        && (unflushedBytes.get() >= limits.flushBytes()
-            || ageNanos >= limits.flushAgeNanos()
-            || (entries >= limits.flushEntries()
-                && ageNanos / ENTRY_NANOS >= limits.flushEntries()));
+    if (entries == 0) {
+      return Long.MAX_VALUE;
+    }
+    if (unflushedBytes.get() >= limits.flushBytes()) {
+      return 0;
+    }
+    long dueAgeNanos = limits.flushAgeNanos();
+    if (entries >= limits.flushEntries()) {
+      dueAgeNanos = Math.min(dueAgeNanos, limits.flushEntries() * ENTRY_NANOS);
+    }
+    return dueAgeNanos - (clock.nanoTime() - flushedAtNanos);
   }
 
   private void flush() {

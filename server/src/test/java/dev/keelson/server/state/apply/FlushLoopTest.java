@@ -81,6 +81,23 @@ class FlushLoopTest {
     }
   }
 
+  @Test
+  void workerSleepsASecondUnlessAFlushIsDueEarlier() {
+    var limits = new FlushLoop.Limits(64 << 20, 300, 30_000_000_000L);
+    try (var live = live(store(engine(), 10));
+        var flushLoop =
+            new FlushLoop(live, limits, flushed::add, FlushLoopTest::rethrow, () -> 0, worker)) {
+      flushLoop.start();
+      assertThat(worker.run()).isEqualTo(1_000_000_000L);
+      flushLoop.applied(299, 1);
+      assertThat(worker.run()).isEqualTo(1_000_000_000L);
+
+      flushLoop.applied(1, 1);
+
+      assertThat(worker.run()).isEqualTo(300_000_000L);
+    }
+  }
+
   /** Even without further writes. */
   @Test
   void aStoreThatFailedByItselfEndsTheWorker() {
