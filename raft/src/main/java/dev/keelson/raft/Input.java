@@ -59,6 +59,9 @@ public sealed interface Input {
    */
   record PrepareToStop() implements Input {}
 
+  /** A connection to a peer was opened: what was sent to it before may have been dropped. */
+  record PeerConnected(long peer) implements Input {}
+
   /** The connection to a peer broke: what was in flight to it may be lost. */
   record PeerUnreachable(long peer) implements Input {}
 

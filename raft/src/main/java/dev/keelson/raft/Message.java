@@ -41,8 +41,19 @@ public sealed interface Message {
     }
   }
 
-  /** All entries up to the match index are durable at the sender and equal to the leader's. */
-  record AppendAccepted(long from, long to, long term, long matchIndex) implements Message {}
+  /**
+   * All entries up to the match index are durable at the sender and equal to the leader's.
+   *
+   * @param commitMayWait no client of the sender waits for these entries, so the notice of their
+   *     commit may be delayed. The core neither sets nor reads it
+   */
+  record AppendAccepted(long from, long to, long term, long matchIndex, boolean commitMayWait)
+      implements Message {
+    /** From a member that wants to learn of the commit at once. */
+    public AppendAccepted(long from, long to, long term, long matchIndex) {
+      this(from, to, term, matchIndex, false);
+    }
+  }
 
   /**
    * The entry before the request's first is not there.

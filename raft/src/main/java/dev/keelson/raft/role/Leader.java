@@ -122,11 +122,15 @@ final class Leader implements RoleBehaviour {
   private void sendHeartbeats() {
     ticksSinceHeartbeat = 0;
     for (var peer : table.peers()) {
-      // Never above its match index: entries after that may differ from the leader's.
-      long commit = Math.min(peer.matchIndex(), member.log.commit());
-      member.effects.send(
-          new Message.Heartbeat(member.id(), peer.id(), member.term(), commit, rounds.latest()));
+      sendHeartbeat(peer);
     }
+  }
+
+  private void sendHeartbeat(Progress peer) {
+    // Never above its match index: entries after that may differ from the leader's.
+    long commit = Math.min(peer.matchIndex(), member.log.commit());
+    member.effects.send(
+        new Message.Heartbeat(member.id(), peer.id(), member.term(), commit, rounds.latest()));
   }
 
   @Override
@@ -437,6 +441,12 @@ final class Leader implements RoleBehaviour {
     if (transfer.isTo(peer.id()) && peer.matchIndex() == member.log.lastIndex()) {
       member.effects.send(new Message.TimeoutNow(member.id(), peer.id(), member.term()));
     }
+  }
+
+  /** The response to the heartbeat resumes replication. */
+  @Override
+  public void peerConnected(long peer) {
+    table.find(peer).ifPresent(this::sendHeartbeat);
   }
 
   @Override

@@ -37,6 +37,16 @@ final class PreCandidate implements NonLeader {
     }
   }
 
+  /** The voter may have missed the request, and need not wait for its own election timeout. */
+  @Override
+  public void peerConnected(long peer) {
+    if (member.membership.current().isVoter(peer)) {
+      member.effects.send(
+          new Message.VoteRequest(
+              member.id(), peer, member.term() + 1, true, member.log.last(), false));
+    }
+  }
+
   @Override
   public RequestForwarding forwarding() {
     return transitions.forwarding();

@@ -10,6 +10,7 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.raft.RestoredState;
 import java.util.List;
+import java.util.Objects;
 
 /** One member of the group: passes each input to its handler, then collects the effects. */
 public final class RaftCore {
@@ -56,6 +57,7 @@ public final class RaftCore {
       case Input.TransferLeadership(var target) -> transitions.role().transferLeadership(target);
       case Input.StepDown() -> transitions.role().stepDown();
       case Input.PrepareToStop() -> transitions.prepareToStop();
+      case Input.PeerConnected(var peer) -> transitions.role().peerConnected(peer);
       case Input.PeerUnreachable(var peer) -> transitions.role().peerUnreachable(peer);
       case Input.PeerGone(var peer) -> transitions.role().peerGone(peer);
       case Input.SnapshotShipped(var peer, var index, var delivered) ->
@@ -86,7 +88,7 @@ public final class RaftCore {
       }
     }
     var next = describe();
-    if (!next.equals(status)) {
+    if (differs(next, status)) {
       status = next;
     }
     return new Output(state.effects.take(), status);
@@ -108,6 +110,18 @@ public final class RaftCore {
     state.effects.addFirst(
         new Effect.Append(
             sequence, state.log.takeNew(), state.termAndVote.hardState(commit), mustSync));
+  }
+
+  /** A record's own {@code equals} is slow until the JVM has optimized it. */
+  private static boolean differs(RaftStatus next, RaftStatus last) {
+    return next.lastIndex() != last.lastIndex()
+        || next.commitIndex() != last.commitIndex()
+        || next.appliedIndex() != last.appliedIndex()
+        || next.role() != last.role()
+        || next.term() != last.term()
+        || next.leaderId() != last.leaderId()
+        || next.readyToStop() != last.readyToStop()
+        || !Objects.equals(next.configuration(), last.configuration());
   }
 
   private RaftStatus describe() {

@@ -296,6 +296,7 @@ final class SimulatedCluster {
     if (random.chance(0.5)) {
       members.forEach(other -> other.offer(new Input.PeerUnreachable(victim.id())));
       members.forEach(other -> other.offer(new Input.PeerGone(victim.id()))); // a false alarm
+      members.forEach(other -> other.offer(new Input.PeerConnected(victim.id())));
     }
   }
 

@@ -46,7 +46,8 @@ public class PlantedBugTest {
     A_SUCCESS_REPORTS_THE_OWN_LOGS_END(1, "I10", "I6", "I5") {
       @Override
       public Message said(MemberLife by, Message message) {
-        return message instanceof Message.AppendAccepted(var from, var to, var term, var match)
+        return message
+                instanceof Message.AppendAccepted(var from, var to, var term, var match, var _)
             ? new Message.AppendAccepted(
                 from, to, term, Math.max(match, by.core().replica().status().lastIndex()))
             : message;

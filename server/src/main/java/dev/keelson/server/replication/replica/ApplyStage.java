@@ -90,6 +90,11 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   }
 
   @Override
+  public boolean isWatched() {
+    return store.isWatched();
+  }
+
+  @Override
   public void decline() {
     installation.decline();
   }

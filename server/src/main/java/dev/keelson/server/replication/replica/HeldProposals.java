@@ -113,6 +113,9 @@ final class HeldProposals {
    * cannot be sent to a leader that is there: perhaps another member can.
    */
   void tick(long nowNanos, boolean hasLeader) {
+    if (isEmpty() && forwarded.isEmpty() && givenBackOnce.isEmpty() && unreachableUntil.isEmpty()) {
+      return;
+    }
     if (hasLeader && !unreachableUntil.isEmpty()) {
       for (var proposal : unsent) {
         if (unreachableUntil.getOrDefault(proposal.id(), nowNanos + 1) - nowNanos <= 0) {

@@ -44,7 +44,9 @@ final class LogRelease {
   }
 
   private void followRecoveries(long lastIndex, List<PeerProgress> followers, long entryBytes) {
-    recovering.removeIf(id -> followers.stream().noneMatch(follower -> follower.id() == id));
+    if (!recovering.isEmpty()) {
+      recovering.removeIf(id -> followers.stream().noneMatch(follower -> follower.id() == id));
+    }
     for (var follower : followers) {
       switch (follower.state()) {
         case SNAPSHOT -> recovering.add(follower.id());

@@ -1,26 +1,33 @@
 package dev.keelson.server.replication.replica;
 
 import dev.keelson.machine.work.Worker;
+import java.util.ArrayDeque;
 import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
 
 /**
  * A bounded hand-over to one owner, a worker. Any thread offers, only the owner drains; once it has
- * ended, anybody may.
+ * ended, anybody may. An empty mailbox is checked without a lock, and holds no memory for its
+ * capacity.
  */
 final class Mailbox<T> {
-  private final ArrayBlockingQueue<T> queue;
+  private final ArrayDeque<T> queue = new ArrayDeque<>();
+  private final int capacity;
   private final Worker owner;
+  private volatile int size;
 
   Mailbox(int capacity, Worker owner) {
-    this.queue = new ArrayBlockingQueue<>(capacity);
+    this.capacity = capacity;
     this.owner = owner;
   }
 
   /** False when full: the caller sheds the item, it does not wait. */
   boolean offer(T item) {
-    if (!queue.offer(item)) {
-      return false;
+    synchronized (queue) {
+      if (queue.size() == capacity) {
+        return false;
+      }
+      queue.add(item);
+      size = queue.size();
     }
     owner.wake();
     return true;
@@ -28,16 +35,22 @@ final class Mailbox<T> {
 
   /** Takes all that has gathered, up to a limit: batching comes from load, not from a timer. */
   void drainTo(List<? super T> target, int limit) {
-    if (!queue.isEmpty()) {
-      queue.drainTo(target, limit);
+    if (size == 0) {
+      return;
+    }
+    synchronized (queue) {
+      for (int left = Math.min(limit, queue.size()); left > 0; left--) {
+        target.add(queue.remove());
+      }
+      size = queue.size();
     }
   }
 
   int size() {
-    return queue.size();
+    return size;
   }
 
   boolean isEmpty() {
-    return queue.isEmpty();
+    return size == 0;
   }
 }

@@ -1,12 +1,12 @@
 package dev.keelson.server.replication.replica;
 
+import dev.keelson.machine.work.Round;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.Message;
 import dev.keelson.server.replication.transport.PeerTransport;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one round of the replica thread sends. Append requests to one member that continue each
@@ -17,45 +17,73 @@ import java.util.Map;
 final class OutgoingMessages {
   private final PeerTransport transport;
   private final long maxAppendBytes;
-  private final Map<Long, Message.AppendRequest> appends = new HashMap<>();
+  private final CommitNotices notices;
+
+  /** At most one for each member. */
+  private final List<Message.AppendRequest> appends = new ArrayList<>();
+
+  /** Whether the last flush has kept a notice, and when that must leave. */
+  private boolean delaying;
+
+  private long dueNanos;
 
   /**
    * For one loop.
    *
    * @param maxAppendBytes payload of a joined append
    */
-  OutgoingMessages(PeerTransport transport, long maxAppendBytes) {
+  OutgoingMessages(PeerTransport transport, long maxAppendBytes, CommitNotices notices) {
     this.transport = transport;
     this.maxAppendBytes = maxAppendBytes;
+    this.notices = notices;
   }
 
-  /** Leaves with the next {@link #flush} at the latest. */
+  /** Leaves with the next {@link #flush}, unless it is a commit notice that may wait. */
   void send(Message message) {
-    if (message instanceof Message.AppendRequest append) {
-      var held = appends.put(append.to(), append);
-      if (held != null) {
-        if (continues(held, append)) {
-          appends.put(append.to(), join(held, append));
-        } else {
-          transport.send(held);
-        }
-      }
+    var held = takeAppendTo(message.to());
+    if (held != null && message instanceof Message.AppendRequest next && continues(held, next)) {
+      appends.add(join(held, next));
       return;
     }
-    var held = appends.remove(message.to());
     if (held != null) {
       transport.send(held);
     }
-    transport.send(message);
+    if (message instanceof Message.AppendRequest append) {
+      appends.add(append);
+    } else {
+      transport.send(message);
+    }
   }
 
-  /** The round is over: everything leaves now. */
-  void flush() {
-    if (!appends.isEmpty()) {
-      appends.values().forEach(transport::send);
-      appends.clear();
+  private Message.@Nullable AppendRequest takeAppendTo(long member) {
+    for (int i = 0; i < appends.size(); i++) {
+      if (appends.get(i).to() == member) {
+        return appends.remove(i);
+      }
     }
+    return null;
+  }
+
+  /** The round is over: everything leaves now, except commit notices that may still wait. */
+  void flush(long nowNanos) {
+    if (!delaying) {
+      dueNanos = nowNanos + CommitNotices.MAX_DELAY_NANOS;
+    }
+    boolean overdue = nowNanos - dueNanos >= 0;
+    for (int i = 0; i < appends.size(); ) {
+      if (overdue || !notices.mayWait(appends.get(i))) {
+        transport.send(appends.remove(i));
+      } else {
+        i++;
+      }
+    }
+    delaying = !appends.isEmpty();
     transport.flush();
+  }
+
+  /** The time until a delayed notice needs another {@link #flush}. */
+  long nanosUntilDue(long nowNanos) {
+    return delaying ? dueNanos - nowNanos : Round.WHEN_WOKEN;
   }
 
   private boolean continues(Message.AppendRequest first, Message.AppendRequest next) {

@@ -138,7 +138,9 @@ public final class PendingProposals {
   /** Answers proposals whose time is over. Deadlines rise with the order of adding. */
   void expire(long nowNanos) {
     // Lost on its way to the leader, such a one would stay until another leads.
-    endless.removeIf(id -> !waiters.containsKey(id) || dropIfCancelled(id));
+    if (!endless.isEmpty()) {
+      endless.removeIf(id -> !waiters.containsKey(id) || dropIfCancelled(id));
+    }
     for (var next = byDeadline.peek(); next != null; next = byDeadline.peek()) {
       var waiter = waiters.get(next.requestId);
       if (waiter != null && next.nanos - nowNanos > 0) {

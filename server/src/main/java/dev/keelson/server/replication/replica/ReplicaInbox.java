@@ -21,8 +21,6 @@ import dev.keelson.server.state.apply.ApplyResult;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -42,8 +40,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   final Mailbox<MembershipChange> changes;
   final Mailbox<Input> controls;
   final Mailbox<Input> transfers;
-  final Set<Long> unreachable = ConcurrentHashMap.newKeySet();
-  final Set<Long> gone = ConcurrentHashMap.newKeySet();
+  final ConnectionEvents connections;
   final AtomicLong persisted = new AtomicLong();
   final AtomicLong applied;
   final AtomicLong flushed = new AtomicLong();
@@ -54,7 +51,8 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   final Clock clock;
   private final AtomicLong nextRequestId;
   private volatile RaftStatus status;
-  private volatile Awaited awaited = Awaited.ALL;
+  private volatile boolean persistedWakes = true;
+  private volatile boolean appliedWakes = true;
   private volatile boolean open = true;
 
   /**
@@ -86,6 +84,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     this.changes = new Mailbox<>(MAX_ORDERS, worker);
     this.controls = new Mailbox<>(MAX_CONTROLS, worker);
     this.transfers = new Mailbox<>(MAX_ORDERS, worker);
+    this.connections = new ConnectionEvents(worker);
   }
 
   // ---- What clients ask -------------------------------------------------------------------------
@@ -193,26 +192,24 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
 
   @Override
   public void onConnected(long peer) {
-    worker.wake();
+    connections.add(new Input.PeerConnected(peer));
   }
 
   @Override
   public void onDisconnected(long peer) {
-    unreachable.add(peer);
-    worker.wake();
+    connections.add(new Input.PeerUnreachable(peer));
   }
 
   @Override
   public void onGone(long peer) {
-    gone.add(peer);
-    worker.wake();
+    connections.add(new Input.PeerGone(peer));
   }
 
   /** All appends up to this sequence are durable; called by the log's thread, in order. */
   public void persisted(long sequence) {
     gate.release(sequence);
     persisted.set(sequence);
-    if (awaited.persisted()) {
+    if (persistedWakes) {
       worker.wake();
     }
   }
@@ -220,7 +217,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   /** The state machine has applied everything up to this index; called by its thread. */
   public void applied(long index) {
     applied.set(index);
-    if (awaited.applied()) {
+    if (appliedWakes) {
       worker.wake();
     }
   }
@@ -249,25 +246,33 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
         outcome);
   }
 
-  /**
-   * What the sleeping loop would act upon. The rest it notices when something else wakes it, at the
-   * latest with the next tick: a wake-up costs more than most of what it would do.
-   */
-  record Awaited(boolean persisted, boolean applied) {
-    static final Awaited ALL = new Awaited(true, true);
-  }
-
   // ---- For the loop -----------------------------------------------------------------------------
 
   void publish(RaftStatus newStatus) {
     status = newStatus;
   }
 
-  /** Called by the loop before it looks at its inputs for the last time and sleeps. */
-  void await(Awaited next) {
-    if (!next.equals(awaited)) {
-      awaited = next;
-    }
+  /**
+   * Sets which reports wake the loop. It notices the others when something else wakes it, at the
+   * latest with the next tick. Called before it checks its inputs for the last time and sleeps.
+   */
+  void wakeFor(boolean persistedReports, boolean appliedReports) {
+    persistedWakes = persistedReports;
+    appliedWakes = appliedReports;
+  }
+
+  /** Whether anything waits that wakes the loop, which has seen the reports up to these. */
+  boolean hasWork(long persistedSeen, long appliedSeen) {
+    return !open
+        || !messages.isEmpty()
+        || !proposals.isEmpty()
+        || !readers.isEmpty()
+        || !changes.isEmpty()
+        || !controls.isEmpty()
+        || !transfers.isEmpty()
+        || !connections.isEmpty()
+        || (persistedWakes && persisted.get() != persistedSeen)
+        || (appliedWakes && applied.get() != appliedSeen);
   }
 
   boolean isOpen() {

@@ -11,7 +11,6 @@ import dev.keelson.raft.Message;
 import dev.keelson.raft.Output;
 import dev.keelson.raft.Proposal;
 import dev.keelson.raft.RaftStatus;
-import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.MembershipChange;
 import dev.keelson.server.replication.transport.PeerTransport;
 import java.util.ArrayDeque;
@@ -42,6 +41,7 @@ public final class ReplicaLoop implements AutoCloseable {
   private final ReplicaLog log;
   private final StateMachine stateMachine;
   private final SnapshotShipper snapshots;
+  private final CommitNotices notices = new CommitNotices();
   private final OutgoingMessages outgoing;
   private final PendingProposals pending;
   private final DurabilityGate gate;
@@ -65,6 +65,9 @@ public final class ReplicaLoop implements AutoCloseable {
   private long appliedSeen;
   private long handedToApply;
 
+  /** The highest index that any follower has accepted. */
+  private long highestAccepted;
+
   /** A loop around this node, not started yet. */
   public ReplicaLoop(
       Consensus node,
@@ -81,7 +84,7 @@ public final class ReplicaLoop implements AutoCloseable {
     this.log = log;
     this.stateMachine = stateMachine;
     this.snapshots = snapshots;
-    this.outgoing = new OutgoingMessages(transport, MAX_APPEND_BYTES);
+    this.outgoing = new OutgoingMessages(transport, MAX_APPEND_BYTES, notices);
     this.pending = inbox.pending;
     this.gate = inbox.gate;
     this.clock = inbox.clock;
@@ -123,11 +126,16 @@ public final class ReplicaLoop implements AutoCloseable {
       if (inbox.isOpen()) {
         work.gather();
         measures.gathered(work.size());
-        stepAll(work);
-        outgoing.flush();
-        inbox.await(awaited());
+        long nowNanos = clock.nanoTime();
+        stepAll(work, nowNanos);
+        notices.committed(status.commitIndex(), nowNanos);
+        outgoing.flush(nowNanos);
+        // Committed entries that are not handed on wait for the WAL or for the state machine.
+        boolean entriesWait = status.commitIndex() > handedToApply;
+        inbox.wakeFor(entriesWait || needsDurability(), entriesWait || reads.waitForStore());
       }
-      return ticks.nanosUntilNext(clock.nanoTime());
+      long endNanos = clock.nanoTime();
+      return Math.min(ticks.nanosUntilNext(endNanos), outgoing.nanosUntilDue(endNanos));
     }
 
     @Override
@@ -137,7 +145,7 @@ public final class ReplicaLoop implements AutoCloseable {
 
     @Override
     public boolean hasWork() {
-      return ReplicaLoop.this.hasWork();
+      return inbox.hasWork(persistedSeen, appliedSeen);
     }
 
     @Override
@@ -148,40 +156,32 @@ public final class ReplicaLoop implements AutoCloseable {
   }
 
   /**
-   * A leader counts itself once durable, and a candidate its own vote; a follower's promises leave
-   * through the gate. Entries that are committed and not handed on wait for one or the other.
+   * Whether the node would act when more of its log is durable. A candidate counts its own vote. A
+   * leader counts its own log, which completes no quorum before a follower has accepted more than
+   * is committed. A follower's promises leave through the gate.
    */
-  private ReplicaInbox.Awaited awaited() {
-    boolean entriesWait = status.commitIndex() > handedToApply;
-    boolean follows = status.role() == Role.FOLLOWER || status.role() == Role.LEARNER;
-    return new ReplicaInbox.Awaited(!follows || entriesWait, entriesWait || reads.waitForStore());
-  }
-
-  private boolean hasWork() {
-    var awaited = awaited();
-    return !inbox.isOpen()
-        || !inbox.messages.isEmpty()
-        || !inbox.proposals.isEmpty()
-        || !inbox.readers.isEmpty()
-        || !inbox.changes.isEmpty()
-        || !inbox.controls.isEmpty()
-        || !inbox.transfers.isEmpty()
-        || !inbox.unreachable.isEmpty()
-        || !inbox.gone.isEmpty()
-        || (awaited.persisted() && inbox.persisted.get() != persistedSeen)
-        || (awaited.applied() && inbox.applied.get() != appliedSeen);
+  private boolean needsDurability() {
+    return switch (status.role()) {
+      case FOLLOWER, LEARNER -> false;
+      case PRE_CANDIDATE, CANDIDATE -> true;
+      case LEADER ->
+          highestAccepted > status.commitIndex() || status.configuration().voters().size() == 1;
+    };
   }
 
   /**
    * Messages of peers and reports of durable entries come first: client work never delays them
    * (OV-shed).
    */
-  private void stepAll(Work work) {
-    long nowNanos = clock.nanoTime();
+  private void stepAll(Work work, long nowNanos) {
     if (ticks.wasAway(nowNanos)) {
       comeBack(nowNanos);
     }
     for (var message : work.messages) {
+      if (message instanceof Message.AppendAccepted accepted) {
+        highestAccepted = Math.max(highestAccepted, accepted.matchIndex());
+      }
+      notices.received(message);
       step(new Input.Receive(message));
     }
     for (var control : work.controls) {
@@ -194,27 +194,27 @@ public final class ReplicaLoop implements AutoCloseable {
         stateMachine.decline();
       }
     }
-    for (var peer : List.copyOf(inbox.unreachable)) {
-      inbox.unreachable.remove(peer);
-      step(new Input.PeerUnreachable(peer));
-    }
-    for (var peer : List.copyOf(inbox.gone)) {
-      inbox.gone.remove(peer);
-      step(new Input.PeerGone(peer));
-    }
     reportPersisted();
     reportApplied();
     for (int due = ticks.due(nowNanos); due > 0; due--) {
       tick(nowNanos);
     }
-    propose(work.proposals);
-    work.readers.removeIf(PendingReads::dropIfCancelled);
+    if (!work.proposals.isEmpty()) {
+      propose(work.proposals);
+    }
     for (var change : work.changes) {
       pending.handedOver(change.id(), status.term());
       step(new Input.ChangeMembership(change));
     }
     if (!work.readers.isEmpty()) {
-      long id = reads.add(work.readers, nowNanos + limits.requestTimeoutNanos());
+      read(work.readers, nowNanos);
+    }
+  }
+
+  private void read(List<Completion<Long>> readers, long nowNanos) {
+    readers.removeIf(PendingReads::dropIfCancelled);
+    if (!readers.isEmpty()) {
+      long id = reads.add(readers, nowNanos + limits.requestTimeoutNanos());
       step(new Input.ReadRequest(id));
     }
   }
@@ -335,8 +335,9 @@ public final class ReplicaLoop implements AutoCloseable {
       switch (effect) {
         case Effect.Append append ->
             log.append(append.sequence(), append.entries(), append.hardState(), append.mustSync());
-        case Effect.Send(var message) -> outgoing.send(message);
-        case Effect.SendAfterDurable(var message, var sequence) -> gate.send(message, sequence);
+        case Effect.Send(var message) -> outgoing.send(hinted(message));
+        case Effect.SendAfterDurable(var message, var sequence) ->
+            gate.send(hinted(message), sequence);
         case Effect.Apply(var entries) -> {
           handedToApply = entries.getLast().index();
           unapplied.add(entries);
@@ -353,6 +354,17 @@ public final class ReplicaLoop implements AutoCloseable {
         case Effect.InstallSnapshot(var snapshot) -> stateMachine.install(snapshot);
       }
     }
+  }
+
+  /** Lets the leader delay the notice of a commit that no client of this member waits for. */
+  private Message hinted(Message message) {
+    if (message instanceof Message.AppendAccepted accepted
+        && pending.size() == 0
+        && !stateMachine.isWatched()) {
+      return new Message.AppendAccepted(
+          accepted.from(), accepted.to(), accepted.term(), accepted.matchIndex(), true);
+    }
+    return message;
   }
 
   /**
@@ -427,6 +439,7 @@ public final class ReplicaLoop implements AutoCloseable {
       inbox.messages.drainTo(messages, MAX_DRAIN);
       inbox.controls.drainTo(controls, MAX_DRAIN);
       inbox.transfers.drainTo(controls, MAX_DRAIN);
+      inbox.connections.drainTo(controls);
       inbox.proposals.drainTo(proposals, MAX_DRAIN);
       inbox.changes.drainTo(changes, MAX_DRAIN);
       inbox.readers.drainTo(readers, Integer.MAX_VALUE);

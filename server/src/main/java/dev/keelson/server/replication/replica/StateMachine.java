@@ -16,6 +16,11 @@ public interface StateMachine {
     return 0;
   }
 
+  /** Whether a watcher on this member waits for changes. */
+  default boolean isWatched() {
+    return true;
+  }
+
   /** Answered with {@link ReplicaInbox#snapshotInstalled}. */
   void install(SnapshotDescriptor snapshot);
 

@@ -65,8 +65,13 @@ final class MessageCodec {
     int start = Frames.begin(out, kindOf(message));
     switch (message) {
       case Message.AppendRequest append -> writeAppend(append, out);
-      case Message.AppendAccepted(var unusedFrom, var unusedTo, var term, var matchIndex) ->
-          WireWriter.numbers(out, term, matchIndex);
+      case Message.AppendAccepted(
+              var unusedFrom,
+              var unusedTo,
+              var term,
+              var matchIndex,
+              var commitMayWait) ->
+          WireWriter.numbers(out, term, matchIndex, bit(commitMayWait));
       case Message.AppendRejected(
               var unusedFrom,
               var unusedTo,
@@ -122,8 +127,8 @@ final class MessageCodec {
     return switch (kind) {
       case APPEND_REQUEST -> readAppend(in, from, to);
       case APPEND_ACCEPTED -> {
-        var f = in.numbers(2);
-        yield new Message.AppendAccepted(from, to, natural(f[1]), natural(f[2]));
+        var f = in.numbers(3);
+        yield new Message.AppendAccepted(from, to, natural(f[1]), natural(f[2]), f[3] != 0);
       }
       case APPEND_REJECTED -> {
         var f = in.numbers(4);

@@ -13,4 +13,9 @@ public interface ChangeListener {
    * snapshot has replaced the store, or a batch had too many changes for memory.
    */
   void replaced(long revision);
+
+  /** Whether anybody waits for the changes. Unlike the other methods, called by any thread. */
+  default boolean hasWatchers() {
+    return true;
+  }
 }

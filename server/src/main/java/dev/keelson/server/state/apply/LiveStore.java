@@ -98,6 +98,11 @@ public final class LiveStore implements AutoCloseable {
     listener = changeListener;
   }
 
+  /** Whether the listener has watchers. */
+  public boolean isWatched() {
+    return listener.hasWatchers();
+  }
+
   /** Sets who else must agree before the versions below a compacted revision are removed. */
   public void removeIf(LongPredicate agrees) {
     removable = agrees;

@@ -174,6 +174,11 @@ public final class WatchHub implements ChangeListener {
     wakeUp.run();
   }
 
+  @Override
+  public boolean hasWatchers() {
+    return active;
+  }
+
   private static long bytes(List<AppliedChange> changes) {
     long bytes = 0;
     for (var applied : changes) {

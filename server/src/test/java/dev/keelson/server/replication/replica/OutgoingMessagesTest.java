@@ -16,7 +16,8 @@ class OutgoingMessagesTest {
   private static final long TERM = 3;
 
   private final RecordingTransport transport = new RecordingTransport();
-  private final OutgoingMessages outgoing = new OutgoingMessages(transport, 1_000);
+  private final OutgoingMessages outgoing =
+      new OutgoingMessages(transport, 1_000, new CommitNotices());
 
   @Test
   void theNoticeOfACommitTravelsWithTheNextEntries() {
@@ -24,7 +25,7 @@ class OutgoingMessagesTest {
     outgoing.send(append(2, 10, entries(11, 12), 10));
     assertThat(transport.sent).isEmpty();
 
-    outgoing.flush();
+    outgoing.flush(0);
 
     assertThat(transport.sent).containsExactly(append(2, 10, entries(11, 12), 10));
   }
@@ -34,7 +35,7 @@ class OutgoingMessagesTest {
     outgoing.send(append(2, 10, entries(11, 12), 9));
     outgoing.send(append(2, 12, entries(13), 10));
     outgoing.send(append(2, 13, List.of(), 11));
-    outgoing.flush();
+    outgoing.flush(0);
 
     assertThat(transport.sent).containsExactly(append(2, 10, entries(11, 12, 13), 11));
   }
@@ -48,7 +49,7 @@ class OutgoingMessagesTest {
     for (var append : List.of(first, again, gap, later)) {
       outgoing.send(append);
     }
-    outgoing.flush();
+    outgoing.flush(0);
 
     assertThat(transport.sent).containsExactly(first, again, gap, later);
   }
@@ -59,7 +60,7 @@ class OutgoingMessagesTest {
     var next = append(2, 11, List.of(entry(12, 600)), 9);
     outgoing.send(large);
     outgoing.send(next);
-    outgoing.flush();
+    outgoing.flush(0);
 
     assertThat(transport.sent).containsExactly(large, next);
   }
@@ -74,7 +75,7 @@ class OutgoingMessagesTest {
     outgoing.send(toAnother);
     outgoing.send(heartbeat);
     outgoing.send(commit);
-    outgoing.flush();
+    outgoing.flush(0);
 
     assertThat(transport.sent).containsExactlyInAnyOrder(append, heartbeat, commit, toAnother);
     assertThat(transport.sent).containsSubsequence(append, heartbeat, commit);

@@ -31,6 +31,9 @@ final class ScriptedReplica {
   final List<Message> sent = transport.sent;
   final List<SnapshotDescriptor> installing = new ArrayList<>();
   int declined;
+  boolean watched = true;
+  boolean syncsAtOnce = true;
+  private long lastAppend;
   final PendingProposals pending = new PendingProposals(100);
   final ReplicaInbox inbox;
   private final ReplicaLoop loop;
@@ -79,10 +82,14 @@ final class ScriptedReplica {
     inbox.onMessage(message);
   }
 
-  /** One round, after so much time. */
-  void round(long afterNanos) {
+  /** One round, after so much time. Returns the time after which the loop wants the next. */
+  long round(long afterNanos) {
     clock.advance(afterNanos);
-    worker.run();
+    return worker.run();
+  }
+
+  void finishSync() {
+    inbox.persisted(lastAppend);
   }
 
   /** Rounds as they come when nothing disturbs them. */
@@ -151,7 +158,10 @@ final class ScriptedReplica {
     @Override
     public void append(long sequence, List<Entry> entries, HardState hardState, boolean mustSync) {
       log.append(entries);
-      durable.accept(sequence);
+      lastAppend = sequence;
+      if (syncsAtOnce) {
+        durable.accept(sequence);
+      }
     }
 
     @Override
@@ -189,6 +199,11 @@ final class ScriptedReplica {
     @Override
     public long steps() {
       return steps ? clock.nanoTime() : 0;
+    }
+
+    @Override
+    public boolean isWatched() {
+      return watched;
     }
 
     @Override

@@ -196,8 +196,12 @@ class MessageCodecTest {
       case Message.VoteResponse(_, _, var term, var preVote, var granted) ->
           VoteResponse.newBuilder().setTerm(term).setPreVote(preVote).setGranted(granted).build();
       case Message.AppendRequest append -> generatedAppend(append);
-      case Message.AppendAccepted(_, _, var term, var matchIndex) ->
-          AppendAccepted.newBuilder().setTerm(term).setMatchIndex(matchIndex).build();
+      case Message.AppendAccepted(_, _, var term, var matchIndex, var commitMayWait) ->
+          AppendAccepted.newBuilder()
+              .setTerm(term)
+              .setMatchIndex(matchIndex)
+              .setCommitMayWait(commitMayWait)
+              .build();
       case Message.AppendRejected(_, _, var term, var rejectedIndex, LogPosition hint) ->
           AppendRejected.newBuilder()
               .setTerm(term)

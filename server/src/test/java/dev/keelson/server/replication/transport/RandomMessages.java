@@ -40,7 +40,8 @@ final class RandomMessages {
       case 2 ->
           new Message.AppendRequest(
               from, to, term, position(), list(this::entry), random.nextNatural());
-      case 3 -> new Message.AppendAccepted(from, to, term, random.nextNatural());
+      case 3 ->
+          new Message.AppendAccepted(from, to, term, random.nextNatural(), random.nextBoolean());
       case 4 -> new Message.AppendRejected(from, to, term, random.nextNatural(), position());
       case 5 -> new Message.Heartbeat(from, to, term, random.nextNatural(), random.nextNatural());
       case 6 ->
