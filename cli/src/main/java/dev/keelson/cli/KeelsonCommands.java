@@ -9,6 +9,7 @@ import dev.keelson.cli.history.HistoryCommand;
 import dev.keelson.cli.history.LogCommand;
 import dev.keelson.cli.history.TreeCommand;
 import dev.keelson.cli.migrate.MigrateCommand;
+import dev.keelson.cli.pod.ReconcileCommand;
 import dev.keelson.cli.recover.RecoverCommand;
 import dev.keelson.cli.ui.UiCommand;
 import dev.keelson.cli.undo.UndoCommand;
@@ -21,8 +22,19 @@ public final class KeelsonCommands implements ExtraCommands {
   @Override
   public List<String> names() {
     return List.of(
-        "tree", "log", "history", "diff", "undo", "status", "doctor", "du", "top", "migrate",
-        "recover", "ui");
+        "tree",
+        "log",
+        "history",
+        "diff",
+        "undo",
+        "status",
+        "doctor",
+        "du",
+        "top",
+        "migrate",
+        "recover",
+        "ui",
+        "reconcile");
   }
 
   @Override
@@ -40,6 +52,7 @@ public final class KeelsonCommands implements ExtraCommands {
       case "recover" -> new RecoverCommand();
       case "undo" -> new UndoCommand();
       case "ui" -> new UiCommand();
+      case "reconcile" -> new ReconcileCommand();
       default -> throw new IllegalArgumentException("unknown command " + name);
     };
   }

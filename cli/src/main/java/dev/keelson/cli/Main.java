@@ -6,6 +6,7 @@ import dev.keelson.cli.ctl.Program;
 import dev.keelson.cli.ctl.RawArguments;
 import dev.keelson.cli.ctl.Terminal;
 import dev.keelson.cli.distribution.AotCache;
+import dev.keelson.cli.pod.PodCommand;
 import dev.keelson.cli.up.UpCommand;
 import dev.keelson.conformance.ConformanceCommand;
 import dev.keelson.server.config.FlagSuggestion;
@@ -27,6 +28,12 @@ public final class Main {
     switch (command) {
       case "server" -> leave(MemberCommand.run(List.of(rest)));
       case "etcd" -> leave(MemberCommand.runAsEtcd(List.of(rest)));
+      case "pod" ->
+          leave(
+              PodCommand.run(
+                  List.of(rest),
+                  MemberCommand::runAsEtcd,
+                  line -> client(Program.KEELSON, line, System.getenv())));
       case "up" -> leave(UpCommand.run(List.of(rest), AotCache::makeInBackground));
       case "certificates" -> leave(CertificatesCommand.run(List.of(rest), System.out, System.err));
       case "bench" -> dev.keelson.bench.Main.main(rest);

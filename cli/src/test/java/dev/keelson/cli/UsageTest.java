@@ -14,6 +14,7 @@ class UsageTest {
           "up",
           "server",
           "etcd",
+          "pod",
           "bench",
           "certificates",
           "conformance",

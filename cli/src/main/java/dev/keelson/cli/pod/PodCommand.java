@@ -1,0 +1,180 @@
+package dev.keelson.cli.pod;
+
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.tls.TlsContexts;
+import dev.keelson.tls.TlsException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.Security;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code keelson pod}: waits until {@link PodPlan} lets the pod start, then runs its member. */
+public final class PodCommand {
+  private static final Logger log = LoggerFactory.getLogger(PodCommand.class);
+  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration ASK = Duration.ofSeconds(2);
+  private static final int POLLS_AFTER_FAILURE = 60;
+  private static final String HELP =
+      """
+      Runs one member of a Kubernetes StatefulSet. The Helm chart uses this command.
+
+      Usage: keelson pod --settings=FILE --peer-url=URL --name=POD --listen-metrics-urls=URL [flags]
+
+        --settings=FILE  the chart's size and restore settings; the file may change at any time
+        --peer-url=URL   the peer URL of every pod, with {} in place of the ordinal
+
+      Other flags and variables are those of keelson etcd. If ROOT_PASSWORD is set, a new cluster
+      starts with the user root and with authentication enabled.
+      """;
+
+  private final PodFlags flags;
+  private final ServerConfig config;
+  private final PodVolume volume;
+  private final ToIntFunction<List<String>> command;
+
+  private record Ready(int generation, List<String> flags) {}
+
+  private PodCommand(PodFlags flags, ToIntFunction<List<String>> command) throws IOException {
+    this.flags = flags;
+    this.command = command;
+    config = flags.config(0);
+    volume = new PodVolume(new PosixDisk(), config.identity().dataDir(), flags.pods());
+  }
+
+  /**
+   * Returns the exit code.
+   *
+   * @param member runs a member with etcd's flags until it stops
+   * @param command runs a client command
+   */
+  public static int run(
+      List<String> args, ToIntFunction<List<String>> member, ToIntFunction<List<String>> command) {
+    if (args.contains("--help") || args.contains("-h")) {
+      System.out.print(HELP);
+      return 0;
+    }
+    // A pod gets a new address at each start, and has no DNS record in between.
+    Security.setProperty("networkaddress.cache.ttl", "2");
+    Security.setProperty("networkaddress.cache.negative.ttl", "1");
+    try {
+      var pod = new PodCommand(PodFlags.parse(args), command);
+      var ready = pod.awaitStart();
+      Thread.ofPlatform()
+          .daemon()
+          .name("keelson-pod-settings")
+          .start(() -> pod.exitForRestore(ready.generation()));
+      return member.applyAsInt(ready.flags());
+    } catch (IOException | TlsException | InterruptedException e) {
+      System.err.println("keelson pod: " + e.getMessage());
+      return 1;
+    }
+  }
+
+  private Ready awaitStart() throws IOException, TlsException, InterruptedException {
+    var peers = config.security().peers();
+    Optional<TlsContexts> tls =
+        peers.isOn() ? Optional.of(TlsContexts.open(peers, List.of())) : Optional.empty();
+    var metrics = config.listeners().listenMetricsUrls().getFirst();
+    var address = new InetSocketAddress(metrics.host(), metrics.port());
+    try (var status = new StatusPort(address, flags.pods().peerUrl(flags.ordinal()))) {
+      String logged = "";
+      while (true) {
+        var settings = PodSettings.read(flags.settings());
+        var own = volume.read();
+        if (settings.generation() > Math.max(0, Math.max(own.generation(), own.promised()))) {
+          volume.promise(settings.generation());
+        }
+        // Published before asking, so that of two pods at least one sees the other's new state.
+        status.publish(new PodState.Waiting(own.generation(), settings.generation()));
+        var states = askPods(tls, metrics.port());
+        switch (new PodPlan(flags.pods(), flags.ordinal(), settings, own, states).next()) {
+          case PodPlan.Step.Start(var members) -> {
+            volume.cleanUp();
+            return new Ready(
+                own.generation(), flags.member(own.generation(), settings.replicas(), members));
+          }
+          case PodPlan.Step.Join(int generation, var members) -> {
+            volume.moveDataAside();
+            volume.cleanUp();
+            return new Ready(
+                generation, flags.member(generation, settings.replicas(), Optional.of(members)));
+          }
+          case PodPlan.Step.Create() -> create(settings);
+          case PodPlan.Step.Wait(String reason) -> {
+            if (!reason.equals(logged)) {
+              log.info("waiting for {}", reason);
+              logged = reason;
+            }
+            tls.ifPresent(TlsContexts::refresh);
+            Thread.sleep(POLL);
+          }
+        }
+      }
+    }
+  }
+
+  /** After a failure, corrected settings apply at once. Other corrections need a new container. */
+  private void create(PodSettings settings) throws IOException, InterruptedException {
+    try {
+      new ClusterCreator(flags, volume, settings, command).run();
+    } catch (IOException e) {
+      log.error("{}", e.getMessage());
+      for (int poll = 0; settings.equals(PodSettings.read(flags.settings())); poll++) {
+        if (poll == POLLS_AFTER_FAILURE) {
+          throw e;
+        }
+        Thread.sleep(POLL);
+      }
+    }
+  }
+
+  /** Includes the ordinals beyond the current size, whose pods may still be running. */
+  private List<PodState> askPods(Optional<TlsContexts> tls, int statusPort) {
+    try (var threads =
+        Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("keelson-pod-ask").factory())) {
+      var responses =
+          IntStream.range(0, Pods.MAX_PODS)
+              .mapToObj(i -> CompletableFuture.supplyAsync(() -> ask(i, tls, statusPort), threads))
+              .toList();
+      return responses.stream().map(CompletableFuture::join).toList();
+    }
+  }
+
+  private PodState ask(int ordinal, Optional<TlsContexts> tls, int statusPort) {
+    if (ordinal == flags.ordinal()) {
+      return new PodState.Unknown();
+    }
+    var pods = flags.pods();
+    return MemberQuery.ask(pods.peerUrl(ordinal), ASK, tls)
+        .<PodState>map(table -> new PodState.Running(pods.generationOf(table.clusterId()), table))
+        .orElseGet(() -> StatusPort.ask(pods, ordinal, statusPort));
+  }
+
+  /** A restore needs all members to stop, which a rolling update would never achieve. */
+  private void exitForRestore(int running) {
+    while (true) {
+      try {
+        Thread.sleep(POLL);
+        int requested = PodSettings.read(flags.settings()).generation();
+        if (requested > running) {
+          log.info("stopping the member for restore {}", requested);
+          System.exit(0);
+        }
+      } catch (IOException e) {
+        log.debug("failed to read {}: {}", flags.settings(), e.toString());
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+}

@@ -1,0 +1,214 @@
+package dev.keelson.cli.pod;
+
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.client.ClusterMember;
+import dev.keelson.client.KeelsonException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+
+/** {@code keelson reconcile}: the hooks and the test of the Helm chart. */
+public final class ReconcileCommand implements CtlCommand {
+  private static final Flag PEER_URL =
+      Flag.text("peer-url", "", "the peer URL of every pod, with {} in place of the ordinal");
+  private static final Flag SETTINGS =
+      Flag.text("settings", "", "the requested settings, as lines of name=value");
+  private static final Flag APPLIED =
+      Flag.text("applied", "", "the file with the pods' current settings, if it exists");
+  private static final Flag WAIT = Flag.duration("wait", "1m", "how long to retry");
+  private static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** An upgrade that keeps the size may be the repair of a cluster that is down. */
+  private static final Duration WAIT_AT_SAME_SIZE = Duration.ofSeconds(15);
+
+  @FunctionalInterface
+  private interface Attempt {
+    void run(ClusterAdmin admin) throws CtlException;
+  }
+
+  @Override
+  public String name() {
+    return "reconcile";
+  }
+
+  @Override
+  public String synopsis() {
+    return "before|after|check";
+  }
+
+  @Override
+  public String summary() {
+    return "adjust or check the members of a StatefulSet, for the Helm chart";
+  }
+
+  @Override
+  public List<Flag> flags() {
+    return List.of(PEER_URL, SETTINGS, APPLIED, WAIT);
+  }
+
+  @Override
+  public List<Format> formats() {
+    return List.of(Format.SIMPLE);
+  }
+
+  @Override
+  public int run(Arguments arguments, Session session) throws CtlException {
+    String phase = String.join(" ", arguments.words());
+    var pods = new Pods(arguments.text(PEER_URL.name()));
+    if (!List.of("before", "after", "check").contains(phase) || !pods.template().contains("{}")) {
+      throw new CtlException(
+          CtlException.BAD_ARGS,
+          "reconcile requires one of before, after and check, and a --peer-url that contains {}");
+    }
+    try {
+      var wanted = PodSettings.parse(arguments.text(SETTINGS.name()).lines().toList());
+      var run = new Run(session, pods, wanted, arguments.duration(WAIT.name()));
+      var applied = Path.of(arguments.text(APPLIED.name()));
+      if (!phase.equals("before")) {
+        run.verify(phase.equals("after"));
+      } else if (Files.isRegularFile(applied)) {
+        run.resize(PodSettings.read(applied));
+      } else {
+        session.terminal().say("the release is not installed yet");
+      }
+      return 0;
+    } catch (IOException e) {
+      throw failure("invalid settings: " + e.getMessage());
+    }
+  }
+
+  private static CtlException failure(String line) {
+    return new CtlException(CtlException.FAILED, line);
+  }
+
+  private record Run(Session session, Pods pods, PodSettings wanted, Duration limit) {
+    /** Runs before the StatefulSet changes. Only a change that could do harm fails. */
+    void resize(PodSettings applied) throws CtlException {
+      boolean brief =
+          wanted.replicas() == applied.replicas() && limit.compareTo(WAIT_AT_SAME_SIZE) > 0;
+      Duration wait = brief ? WAIT_AT_SAME_SIZE : limit;
+      if (wanted.generation() >= Math.max(1, applied.generation())
+          && !wanted.requestsSameRestore(applied)) {
+        requireNewGeneration();
+      }
+      var problem = retry(wait, this::changeMembers);
+      if (problem.isPresent() && wanted.replicas() < applied.replicas()) {
+        throw failure(
+            ("refusing to scale from %d to %d pods, because the cluster could lose its quorum:"
+                    + " failed to remove the other members first: %s")
+                .formatted(applied.replicas(), wanted.replicas(), problem.get()));
+      }
+      problem.ifPresent(line -> say("Warning: failed to update the members: " + line));
+    }
+
+    /** The pods would ignore a restore whose number is used up, and nobody would notice. */
+    private void requireNewGeneration() throws CtlException {
+      int current;
+      try {
+        current = new ClusterAdmin(session.client(), pods, this::say).generation();
+      } catch (CtlException | KeelsonException e) {
+        return; // a restore must be possible while the cluster is down
+      }
+      if (current >= wanted.generation()) {
+        throw failure(
+            ("restore %d is complete and never runs again. To restore again, set"
+                    + " restore.generation=%d. Otherwise, remove all restore values")
+                .formatted(current, current + 1));
+      }
+    }
+
+    private void changeMembers(ClusterAdmin admin) throws CtlException {
+      if (admin.generation() == Pods.NONE) {
+        throw failure("the cluster was not created at " + pods.peerUrl(0));
+      }
+      for (ClusterMember member : admin.surplus(wanted.replicas())) {
+        if (!member.learner()) {
+          requireServing();
+        }
+        admin.remove(member);
+      }
+      admin.addMissing(wanted.replicas());
+    }
+
+    /** Never changes members, so a job that outlives its upgrade cannot undo the next one. */
+    void verify(boolean mayEnableAuth) throws CtlException {
+      var problem = retry(limit, admin -> verifyOnce(admin, mayEnableAuth));
+      if (problem.isPresent()) {
+        throw failure("the cluster does not match the chart's values: " + problem.get());
+      }
+      say("the cluster has %d voting members, and all of them serve".formatted(wanted.replicas()));
+    }
+
+    private void verifyOnce(ClusterAdmin admin, boolean mayEnableAuth) throws CtlException {
+      if (admin.generation() < wanted.generation()) {
+        throw failure(
+            "restore %d has not run; see the log of pod 0".formatted(wanted.generation()));
+      }
+      var password = ClusterAdmin.rootPassword();
+      if (mayEnableAuth) {
+        password.ifPresent(admin::enableAuth);
+      }
+      if (password.isPresent() && !admin.isAuthEnabled()) {
+        throw failure("authentication is disabled");
+      }
+      var members = admin.client().cluster().members();
+      long voters = members.stream().filter(member -> !member.learner()).count();
+      if (members.size() != wanted.replicas() || voters != wanted.replicas()) {
+        throw failure(
+            "it has %d voters and %d learners, but replicaCount is %d"
+                .formatted(voters, members.size() - voters, wanted.replicas()));
+      }
+      requireServing();
+    }
+
+    /** The endpoints are the pods that remain. Only a voter with a quorum serves this read. */
+    private void requireServing() throws CtlException {
+      for (String endpoint : session.settings().endpoints()) {
+        try (var one = session.at(List.of(endpoint))) {
+          one.client().cluster().members();
+        } catch (KeelsonException e) {
+          throw failure(endpoint + " does not serve: " + session.line(e));
+        }
+      }
+    }
+
+    /** Returns the last problem if no attempt succeeded in time. */
+    private Optional<String> retry(Duration wait, Attempt attempt) {
+      long begun = System.nanoTime();
+      String previous = "";
+      while (true) {
+        String problem;
+        // A new client each time: a restore replaces the cluster, and its tokens.
+        try (var fresh = session.with(session.settings())) {
+          attempt.run(new ClusterAdmin(fresh.client(), pods, this::say));
+          return Optional.empty();
+        } catch (CtlException e) {
+          problem = e.line();
+        } catch (KeelsonException e) {
+          problem = session.line(e);
+        }
+        if (System.nanoTime() - begun >= wait.toNanos()) {
+          return Optional.of(problem);
+        }
+        if (!problem.equals(previous)) {
+          say("retrying: " + problem);
+          previous = problem;
+        }
+        LockSupport.parkNanos(PAUSE.toNanos());
+      }
+    }
+
+    private void say(String line) {
+      session.terminal().say(line);
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package dev.keelson.cli.pod;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.cli.KeelsonProcess;
+import dev.keelson.machine.net.ReservedPort;
+import dev.keelson.member.testing.TestProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** Runs the chart's commands as processes, each pod on its own loopback address. */
+final class FakeStatefulSet implements AutoCloseable {
+  private static final String PASSWORD = "pa$(ss):word";
+  private static final Map<String, String> VARIABLES =
+      Map.of("ROOT_PASSWORD", PASSWORD, "ETCDCTL_USER", "root:" + PASSWORD);
+  private static final String HOST = "127.0.3.1";
+
+  private final Path directory;
+  private final ReservedPort clientPort = ReservedPort.any();
+  private final ReservedPort peerPort = ReservedPort.any();
+  private final ReservedPort metricsPort = ReservedPort.any();
+  private final Map<Integer, TestProcess> pods = new HashMap<>();
+
+  FakeStatefulSet(Path directory) {
+    this.directory = directory;
+  }
+
+  static String settings(int replicas, int generation, String... more) {
+    return "replicas=%d\ngeneration=%d\nbootstrap=true\n%s"
+        .formatted(replicas, generation, String.join("\n", more));
+  }
+
+  void apply(String settings) throws IOException {
+    Path next = Files.writeString(directory.resolve("settings.new"), settings);
+    Files.move(next, directory.resolve("settings"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  void start(int... ordinals) throws IOException {
+    for (int i : ordinals) {
+      var command =
+          KeelsonProcess.command(
+              "pod",
+              "--settings=settings",
+              peerUrl(),
+              "--name=store-" + i,
+              "--data-dir=" + directory.resolve("volume-" + i),
+              "--backup-dir=" + directory.resolve("backups"),
+              "--listen-client-urls=" + url(i, clientPort),
+              "--advertise-client-urls=" + url(i, clientPort),
+              "--listen-peer-urls=" + url(i, peerPort),
+              "--listen-metrics-urls=" + url(i, metricsPort),
+              "--bcrypt-cost=4");
+      pods.put(i, KeelsonProcess.start(directory, VARIABLES, command));
+    }
+  }
+
+  TestProcess pod(int ordinal) {
+    return Objects.requireNonNull(pods.get(ordinal));
+  }
+
+  void stop(int... ordinals) {
+    IntStream.of(ordinals).forEach(i -> pod(i).stop());
+  }
+
+  /** As the kubelet, restarts containers that exit. */
+  void restartAfterExit(int... ordinals) throws IOException {
+    for (int i : ordinals) {
+      pod(i).awaitExit();
+      start(i);
+    }
+  }
+
+  void deleteVolume(int ordinal) throws IOException {
+    Path trash = Files.createTempDirectory(directory, "deleted");
+    Files.move(directory.resolve("volume-" + ordinal), trash.resolve("volume"));
+  }
+
+  /** Returns the hook's output. */
+  String hook(String phase, String settings, String wait, int exitCode) throws IOException {
+    return run(
+        exitCode,
+        "reconcile",
+        phase,
+        endpoints(PodSettings.parse(settings.lines().toList()).replicas()),
+        peerUrl(),
+        "--settings=" + settings,
+        "--applied=settings",
+        "--wait=" + wait);
+  }
+
+  void awaitHealthy(String settings) throws IOException {
+    hook("check", settings, "150s", 0);
+  }
+
+  void put(String key) throws IOException {
+    run(0, "put", key, "", endpoints(1), "--command-timeout=1m");
+  }
+
+  List<String> keys() throws IOException {
+    String keys =
+        run(0, "get", "", "--prefix", "--keys-only", endpoints(1), "--command-timeout=1m");
+    return keys.lines().filter(line -> !line.isEmpty()).toList();
+  }
+
+  void saveSnapshot(Path file) throws IOException {
+    run(0, "snapshot", "save", file.toString(), endpoints(1));
+  }
+
+  private String run(int exitCode, String... args) throws IOException {
+    try (var process = KeelsonProcess.start(directory, VARIABLES, KeelsonProcess.command(args))) {
+      assertThat(process.awaitExit()).as(process::logText).isEqualTo(exitCode);
+      return process.logText();
+    }
+  }
+
+  private String peerUrl() {
+    return "--peer-url=http://" + HOST + "{}:" + peerPort.number();
+  }
+
+  private String endpoints(int count) {
+    return IntStream.range(0, count)
+        .mapToObj(i -> url(i, clientPort))
+        .collect(Collectors.joining(",", "--endpoints=", ""));
+  }
+
+  private static String url(int ordinal, ReservedPort port) {
+    return "http://" + HOST + ordinal + ":" + port.number();
+  }
+
+  @Override
+  public void close() {
+    pods.values().forEach(TestProcess::close);
+    List.of(clientPort, peerPort, metricsPort).forEach(ReservedPort::close);
+  }
+}

@@ -1,0 +1,108 @@
+package dev.keelson.cli.pod;
+
+import static dev.keelson.cli.pod.FakeStatefulSet.settings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The orders of events that real pods cannot be made to follow. Authentication is enabled. */
+@Tag("extended")
+@Timeout(900)
+@EnabledOnOs(OS.LINUX)
+class PodProcessTest {
+  private static final String ONE = settings(1, 0);
+  private static final String THREE = settings(3, 0);
+
+  @TempDir private Path directory;
+  private FakeStatefulSet set;
+
+  @BeforeEach
+  void install() throws IOException {
+    set = new FakeStatefulSet(directory);
+    set.hook("before", THREE, "0s", 0);
+    set.apply(THREE);
+    set.start(0, 1, 2);
+    set.awaitHealthy(THREE);
+    set.put("first");
+  }
+
+  @AfterEach
+  void uninstall() {
+    set.close();
+  }
+
+  @Test
+  void interruptedScaleDownIsRolledBackOverTheOldVolumes() throws IOException {
+    set.hook("before", ONE, "2m", 0);
+    set.restartAfterExit(1, 2);
+    set.pod(2).awaitLine("waiting for helm upgrade to add this pod");
+    set.put("second");
+
+    set.hook("before", THREE, "2m", 0);
+    set.awaitHealthy(THREE);
+    assertThat(set.keys()).containsExactly("first", "second");
+    assertThat(directory.resolve("volume-2/member.lost")).isDirectory();
+  }
+
+  @Test
+  void emptyPodWaitsForTheOthersAndScaleDownIsRefused() throws IOException {
+    set.stop(0, 1, 2);
+    set.deleteVolume(0);
+    set.start(0);
+    set.pod(0).awaitLine("waiting for pod 1 to agree");
+    assertThat(set.hook("before", ONE, "0s", 1)).contains("refusing to scale from 3 to 1");
+    assertThat(set.hook("before", THREE, "0s", 0)).contains("Warning");
+
+    set.start(1, 2);
+    set.awaitHealthy(THREE);
+    assertThat(set.keys()).containsExactly("first");
+  }
+
+  @Test
+  void failedRestoreIsRolledBackAndCompletedRestoreNeverRepeats() throws IOException {
+    Path snapshot = directory.resolve("snapshot.db");
+    set.saveSnapshot(snapshot);
+    set.put("mistake");
+
+    set.apply(settings(3, 1, "source=" + directory.resolve("missing.db")));
+    set.restartAfterExit(0, 1, 2);
+    set.pod(0).awaitLine("failed to restore from");
+    set.apply(THREE);
+    set.awaitHealthy(THREE);
+    assertThat(set.keys()).containsExactly("first", "mistake");
+
+    String restored = settings(3, 1, "source=" + snapshot);
+    set.hook("before", restored, "1m", 0);
+    set.apply(restored);
+    set.restartAfterExit(0, 1, 2);
+    set.awaitHealthy(restored);
+    set.put("newer");
+
+    set.stop(0, 1, 2);
+    set.deleteVolume(0);
+    set.start(0, 1, 2);
+    set.awaitHealthy(restored);
+    assertThat(set.keys()).containsExactly("first", "newer");
+    assertThat(set.hook("before", settings(3, 1, "source=/other.db"), "1m", 1))
+        .contains("set restore.generation=2");
+
+    set.stop(0, 1, 2);
+    for (int ordinal = 0; ordinal < 3; ordinal++) {
+      set.deleteVolume(ordinal);
+    }
+    set.start(0, 1, 2);
+    set.pod(0).awaitLine("restore-1 holds backups");
+    set.apply(settings(3, 2));
+    set.awaitHealthy(settings(3, 2));
+    assertThat(set.keys()).containsExactly("first", "newer");
+  }
+}
