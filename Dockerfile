@@ -35,7 +35,8 @@ COPY --from=build /opt/keelson /opt/keelson
 RUN for name in etcd etcdctl etcdutl; do ln -s /opt/keelson/bin/keelson "/usr/local/bin/$name"; done
 ENV PATH=/opt/keelson/bin:$PATH \
     LANG=C.UTF-8
-USER keelson
+# Numeric, so that Kubernetes can verify runAsNonRoot.
+USER 10001:10001
 # JVM crash logs are written to the working directory, so keep it on the volume.
 WORKDIR /var/lib/keelson
 VOLUME /var/lib/keelson
