@@ -11,6 +11,8 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
 
   external  install one node with three external members, then kill the leader
   stacked   install three nodes with one member each: init, join, kill the leader, upgrade, reset
+  helm      run the Helm chart on one node: install, scale, delete pods and volumes, upgrade, restore
+            (HELM_VERSION=3.19.0 selects Helm 3)
 
 Takes about 15 minutes. Requires Docker (deploy/compose.sh install daemon) and micromamba.
 Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
@@ -70,7 +72,7 @@ images() {
   quietly deploy/compose.sh images
   quietly docker build --network host -t "$name-node:local" tools/system-tests/kubernetes/node
   printf '%s\n' 'FROM keelson-base:local' 'CMD ["sleep", "infinity"]' | quietly docker build -t "$pause" -
-  for release in "$older" "$newest"; do
+  for release in "${releases[@]}"; do
     tools/system-tests/scripts/kubernetes-test.sh programs "$release"
     [ -d ".keelson/kubernetes-$release" ] || skip 'needs Kubernetes from conda-forge, not from the PATH'
     for program in kube-apiserver kube-controller-manager kube-scheduler; do
@@ -286,6 +288,11 @@ stacked() {
   say 'kubeadm reset a node and removed its member'
 }
 
+# --- The Helm chart
+
+# shellcheck source=tools/system-tests/scripts/kubeadm-helm.sh
+. tools/system-tests/scripts/kubeadm-helm.sh
+
 # --- The whole
 
 # quietly COMMAND...: its output is shown if it fails.
@@ -310,9 +317,11 @@ remove_all() {
 }
 
 [ $# -gt 0 ] || set -- external stacked
+releases=("$newest")
 for step in "$@"; do
   case $step in
-    external | stacked) ;;
+    external | helm) ;;
+    stacked) releases=("$older" "$newest") ;;
     -h | --help | help) usage && exit ;;
     *) usage >&2 && fail "unknown step $step" ;;
   esac
@@ -330,6 +339,6 @@ images
 docker network create --internal --subnet "$subnet.0/24" "$name" >/dev/null
 for step in "$@"; do
   remove_machines
-  "$step"
+  "${step/#helm/helm_chart}"
 done
 say 'passed'

@@ -10,6 +10,7 @@ Usage: tools/system-tests/scripts/kubernetes-test.sh [COMMAND]
 
   test [VERSION]  write objects of every kind while leaders are killed, stopped and paused
                   (the default command; VERSION defaults to the newest tested Kubernetes)
+  chart           only install the Helm chart's variants, which test also does at its end
   up              keep the members and the API server running for kubectl until Ctrl-C
   programs        only install the Kubernetes binaries
   storage         run Kubernetes' own storage tests from a newer API server
@@ -458,6 +459,13 @@ use() {
   undo_shop "$before"
 }
 
+# Without Helm, the rest of the test still counts.
+install_chart() {
+  local result=0
+  "$root/tools/system-tests/scripts/helm-test.sh" install "$state/super-admin.conf" || result=$?
+  [ "$result" = 0 ] || [ "$result" = 77 ] || fail 'the Helm chart failed its test'
+}
+
 # ships NAME COUNT: creates custom resources.
 ships() {
   local number
@@ -550,11 +558,15 @@ case ${1:-test} in
     say 'press Ctrl-C to stop'
     wait
     ;;
-  test)
+  test | chart)
     programs
-    [ -n "${OWN_NETWORK:-}" ] || own_network "$@"
+    if [ -z "${OWN_NETWORK:-}" ]; then
+      "$root/tools/system-tests/scripts/helm-test.sh" programs || true
+      own_network "$@"
+    fi
     start
-    use
+    [ "${1:-}" = chart ] || use
+    install_chart
     say 'passed'
     ;;
   storage | k3s)

@@ -1,0 +1,194 @@
+# Alert rules for Keelson. Each alert has an entry in docs/operate/runbooks.md.
+groups:
+  - name: keelson
+    rules:
+      - alert: KeelsonMemberDown
+        expr: up{job="keelson"} == 0
+        for: 1m
+        annotations:
+          summary: "Member {{ $labels.instance }} is down"
+          description: >-
+            Prometheus has been unable to scrape {{ $labels.instance }} for 1 minute.
+          runbook: docs/operate/runbooks.md#keelsonmemberdown
+      - alert: KeelsonNoLeader
+        expr: etcd_server_has_leader == 0
+        for: 1m
+        annotations:
+          summary: "Member {{ $labels.instance }} has no leader"
+          description: >-
+            Writes and linearizable reads on {{ $labels.instance }} have been unavailable for 1
+            minute.
+          runbook: docs/operate/runbooks.md#keelsonnoleader
+      - alert: KeelsonManyLeaderChanges
+        expr: increase(etcd_server_leader_changes_seen_total[15m]) > 3
+        annotations:
+          summary: "The leader changes frequently"
+          description: >-
+            {{ $labels.instance }} has seen more than 3 leader changes in 15 minutes. Disks, CPU or
+            the network may be too slow for the election timeout.
+          runbook: docs/operate/runbooks.md#keelsonmanyleaderchanges
+      - alert: KeelsonProposalsFail
+        expr: rate(etcd_server_proposals_failed_total[15m]) * 60 > 5
+        for: 5m
+        annotations:
+          summary: "Proposals are failing on {{ $labels.instance }}"
+          description: >-
+            More than 5 proposals per minute fail on {{ $labels.instance }}. Clients receive errors
+            such as timeouts.
+          runbook: docs/operate/runbooks.md#keelsonproposalsfail
+      - alert: KeelsonSlowLogDisk
+        expr: >-
+          histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
+        for: 5m
+        annotations:
+          summary: "WAL writes are slow on {{ $labels.instance }}"
+          description: >-
+            The 99th percentile of WAL fsync latency on {{ $labels.instance }} is above 500 ms.
+          runbook: docs/operate/runbooks.md#keelsonslowlogdisk
+      - alert: KeelsonSlowStore
+        expr: >-
+          histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket[5m])) > 0.25
+        for: 5m
+        annotations:
+          summary: "Store commits are slow on {{ $labels.instance }}"
+          description: >-
+            The 99th percentile of store commit latency on {{ $labels.instance }} is above 250 ms.
+          runbook: docs/operate/runbooks.md#keelsonslowstore
+      - alert: KeelsonSlowPeers
+        expr: >-
+          histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
+        for: 5m
+        annotations:
+          summary: "Peer latency is high on {{ $labels.instance }}"
+          description: >-
+            The 99th percentile of round-trip time from {{ $labels.instance }} to member {{
+            $labels.To }} is above 150 ms.
+          runbook: docs/operate/runbooks.md#keelsonslowpeers
+      - alert: KeelsonNearlyFull
+        expr: >-
+          etcd_mvcc_db_total_size_in_use_in_bytes > 0.95 * (etcd_server_quota_backend_bytes > 0)
+        annotations:
+          summary: "The store on {{ $labels.instance }} is nearly full"
+          description: >-
+            {{ $labels.instance }} uses more than 95% of its storage quota. Puts are rejected when
+            the quota is exceeded.
+          runbook: docs/operate/runbooks.md#keelsonnearlyfull
+      - alert: KeelsonPrefixNearQuota
+        expr: max without (instance) (keelson_quota_usage_ratio) >= 0.9
+        annotations:
+          summary: "A prefix of the quota {{ $labels.pattern }} is near its limit"
+          description: >-
+            A prefix that matches {{ $labels.pattern }} uses at least 90% of its limit of
+            {{ $labels.resource }}. New keys in that prefix are rejected at the limit, unless the
+            quota is warn-only.
+          runbook: docs/operate/runbooks.md#keelsonprefixnearquota
+      - alert: KeelsonAlarm
+        expr: etcd_debugging_server_alarms > 0
+        annotations:
+          summary: "Alarm {{ $labels.alarm_type }} is active"
+          description: >-
+            The alarm {{ $labels.alarm_type }} is raised for member {{ $labels.server_id }}. The
+            cluster rejects some or all writes.
+          runbook: docs/operate/runbooks.md#keelsonalarm
+      - alert: KeelsonApplyBacklog
+        expr: delta(keelson_apply_backlog[10m]) > 0 and keelson_apply_backlog > 10000
+        for: 10m
+        annotations:
+          summary: "Member {{ $labels.instance }} cannot keep up with committed entries"
+          description: >-
+            More than 10,000 committed entries are waiting to be applied on {{ $labels.instance }},
+            and the backlog is growing.
+          runbook: docs/operate/runbooks.md#keelsonapplybacklog
+      - alert: KeelsonCertificateEnds
+        expr: keelson_certificate_days_left < 14
+        annotations:
+          summary: "A certificate on {{ $labels.instance }} expires soon"
+          description: >-
+            The certificate in {{ $labels.file }} on {{ $labels.instance }} expires in {{ $value |
+            printf "%.1f" }} days.
+          runbook: docs/operate/runbooks.md#keelsoncertificateends
+      - alert: KeelsonCertificateProblem
+        expr: keelson_certificate_problem > 0
+        for: 1m
+        annotations:
+          summary: "Member {{ $labels.instance }} has a certificate problem"
+          description: >-
+            A certificate for {{ $labels.for }} on {{ $labels.instance }} has expired, or one of its
+            files is unusable. The server log names the file.
+          runbook: docs/operate/runbooks.md#keelsoncertificateproblem
+      - alert: KeelsonBackupFails
+        expr: >-
+          increase(keelson_backup_failures_total[1h]) > 0
+          or keelson_backup_failing_since_timestamp_seconds > 0
+        annotations:
+          summary: "Backups are failing on {{ $labels.instance }}"
+          description: >-
+            {{ $labels.instance }} cannot write backups, or a backup failed in the last hour. The
+            server log has the cause.
+          runbook: docs/operate/runbooks.md#keelsonbackupfails
+      - alert: KeelsonBackupLags
+        expr: keelson_backup_last_saved_change_age_seconds > 120
+        annotations:
+          summary: "Continuous backup is lagging on {{ $labels.instance }}"
+          description: >-
+            Changes on {{ $labels.instance }} have not reached the backup location for more than 2
+            minutes.
+          runbook: docs/operate/runbooks.md#keelsonbackuplags
+      - alert: KeelsonBackupUnreadable
+        expr: increase(keelson_backup_trial_failures_total[2h]) > 0
+        annotations:
+          summary: "A trial restore failed on {{ $labels.instance }}"
+          description: >-
+            {{ $labels.instance }} could not restore the newest backup. The server log has the
+            cause.
+          runbook: docs/operate/runbooks.md#keelsonbackupunreadable
+      - alert: KeelsonBackupOld
+        expr: >-
+          time() - max(keelson_backup_last_timestamp_seconds) > 3 * 3600
+        annotations:
+          summary: "The newest backup is older than 3 hours"
+          description: >-
+            No member reports a full backup from the last 3 hours.
+          runbook: docs/operate/runbooks.md#keelsonbackupold
+      - alert: KeelsonStalled
+        expr: keelson_stalled_workers > 0
+        for: 1m
+        annotations:
+          summary: "A thread on {{ $labels.instance }} is stalled"
+          description: >-
+            A {{ $labels.kind }} thread on {{ $labels.instance }} makes no progress. The server log
+            names the thread.
+          runbook: docs/operate/runbooks.md#keelsonstalled
+      - alert: KeelsonStatesDiffer
+        expr: increase(keelson_state_differences_total[1h]) > 0
+        annotations:
+          summary: "Members have different state hashes"
+          description: >-
+            {{ $labels.instance }} received a state hash that differs from its own in the last hour.
+            A member may have corrupt data.
+          runbook: docs/operate/runbooks.md#keelsonstatesdiffer
+      - alert: KeelsonMemberReplaced
+        expr: increase(keelson_member_replacements_total[1h]) > 0
+        annotations:
+          summary: "A member lost its data and was replaced automatically"
+          description: >-
+            The server log of {{ $labels.instance }} names the member. Check that member's disk and
+            mounts.
+          runbook: docs/operate/runbooks.md#keelsonmemberreplaced
+      - alert: KeelsonMemberLags
+        expr: >-
+          scalar(max(etcd_server_proposals_applied_total)) - etcd_server_proposals_applied_total > 10000
+        for: 5m
+        annotations:
+          summary: "Member {{ $labels.instance }} is lagging"
+          description: >-
+            {{ $labels.instance }} has been more than 10,000 entries behind the most advanced member
+            for 5 minutes.
+          runbook: docs/operate/runbooks.md#keelsonmemberlags
+      - alert: KeelsonFewFilesLeft
+        expr: process_open_fds{job="keelson"} / process_max_fds{job="keelson"} > 0.8
+        annotations:
+          summary: "Member {{ $labels.instance }} is running out of file descriptors"
+          description: >-
+            {{ $labels.instance }} uses more than 80% of its file descriptor limit.
+          runbook: docs/operate/runbooks.md#keelsonfewfilesleft
