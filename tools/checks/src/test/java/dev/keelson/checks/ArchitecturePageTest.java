@@ -32,7 +32,8 @@ class ArchitecturePageTest {
       List.of("keelson-lane", "keelson-member", "keelson-certificate-user");
 
   /** The classes of the command line that start threads in a member's process. */
-  private static final List<String> MEMBER_PROCESS = List.of("MemberCommand.java", "HeapTrim.java");
+  private static final List<String> MEMBER_PROCESS =
+      List.of("PodCommand.java", "StatusPort.java", "MemberCommand.java", "HeapTrim.java");
 
   /** With {@code -Dkeelson.rewrite=true} it writes the table instead. */
   @Test
