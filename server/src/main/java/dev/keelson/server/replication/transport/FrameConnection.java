@@ -7,6 +7,7 @@ import dev.keelson.tls.HandshakeFailure;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One TCP connection that speaks frames. Belongs to the event loop.
@@ -41,6 +43,7 @@ final class FrameConnection extends ByteToMessageDecoder {
   private boolean heard;
   private int silentTicks;
   private long backlogAtTick;
+  private @Nullable DirectWriter direct;
 
   FrameConnection(Channel channel, FrameHandler handler) {
     this.channel = channel;
@@ -50,6 +53,21 @@ final class FrameConnection extends ByteToMessageDecoder {
   /** The handshake is done: larger frames may come. */
   void allowFrames(int maxBytes) {
     maxFrameBytes = maxBytes;
+  }
+
+  /** Lets other threads write to the socket. Returns null if this connection cannot. */
+  @Nullable DirectWriter writeDirectly() {
+    direct = open ? DirectWriter.of(channel) : null;
+    return direct;
+  }
+
+  /** Runs writes that no direct write may come between. */
+  void exclusively(Runnable writes) {
+    if (direct == null) {
+      writes.run();
+    } else {
+      direct.exclusively(writes);
+    }
   }
 
   boolean isOpen() {
@@ -70,12 +88,12 @@ final class FrameConnection extends ByteToMessageDecoder {
     if (open) {
       var frame = allocate(Frames.HEADER_BYTES + Frames.KIND_BYTES + body.getSerializedSize());
       Frames.write(frame, kind, body);
-      write(frame);
+      exclusively(() -> write(frame));
       flush();
     }
   }
 
-  /** Takes the buffer over; it leaves with the next flush. */
+  /** Takes the buffer over; it leaves with the next flush. See {@link #exclusively}. */
   void write(ByteBuf frames) {
     if (open) {
       while (frames.readableBytes() > SLICE_BYTES) {
@@ -141,6 +159,9 @@ final class FrameConnection extends ByteToMessageDecoder {
   void close(Cause cause, String detail) {
     if (open) {
       open = false;
+      if (direct != null) {
+        direct.close();
+      }
       channel.flush();
       handler.onClosed(
           this, new DisconnectReason(cause, detail)); // said before the other side can see it
@@ -213,6 +234,14 @@ final class FrameConnection extends ByteToMessageDecoder {
   public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (isWritable()) {
       handler.onWritable(this);
+    }
+  }
+
+  @Override
+  public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+    super.userEventTriggered(context, event);
+    if (event instanceof ChannelInputShutdownEvent) {
+      close(Cause.CLOSED_BY_PEER, "connection closed");
     }
   }
 

@@ -332,13 +332,21 @@ public final class NettyPeerTransport implements MemberTransport {
 
   @Override
   public void flush() {
-    // One task for all that was sent since the last one; none if nothing was.
-    if (wake.get() == MESSAGES_WAIT && wake.compareAndSet(MESSAGES_WAIT, DRAIN_IS_DUE)) {
-      if (sockets.isOnLoop()) {
-        drain();
-      } else {
-        context.onLoop(this::drain);
-      }
+    // Idle before the queues are looked at: what comes later is flushed by its sender.
+    if (wake.get() != MESSAGES_WAIT || !wake.compareAndSet(MESSAGES_WAIT, IDLE)) {
+      return;
+    }
+    boolean sent = true;
+    for (PeerLink link : links) {
+      sent &= link.drainDirectly();
+    }
+    if (sent) {
+      return;
+    }
+    if (sockets.isOnLoop()) {
+      drain();
+    } else if (wake.getAndSet(DRAIN_IS_DUE) != DRAIN_IS_DUE) {
+      context.onLoop(this::drain); // one task for all that is sent until it runs
     }
   }
 

@@ -19,12 +19,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Our way to one peer: a connection we dial, over which we send and never receive messages. Belongs
- * to the event loop, but for {@link #offer} and {@link #stats}.
+ * to the event loop, but for {@link #offer}, {@link #drainDirectly} and {@link #stats}.
  */
 final class PeerLink implements FrameHandler {
   private static final Logger LOG = LoggerFactory.getLogger(NettyPeerTransport.class);
@@ -69,6 +71,11 @@ final class PeerLink implements FrameHandler {
 
   /** The version by which the peer claims to be at {@link #urls}; 0 if they are on record. */
   private volatile long claimedVersion;
+
+  /** Of the connection that stands, if it has one. */
+  private volatile @Nullable DirectWriter direct;
+
+  private final Consumer<ByteBuf> encodeSmall = this::encodeSmall;
 
   private sealed interface State {
     record Resting(ScheduledFuture<?> retry, boolean refused) implements State {}
@@ -119,6 +126,33 @@ final class PeerLink implements FrameHandler {
       overflowed.set(true);
       giveBack(message, ProposalRejection.OVERLOADED);
     }
+  }
+
+  /** Writes small messages on this thread. Returns false if {@link #drain} has work left. */
+  boolean drainDirectly() {
+    if (overflowed.get()) {
+      return false;
+    }
+    if (sendQueue.bytes() == 0) {
+      return true;
+    }
+    var writer = direct;
+    return writer != null && writer.tryWrite(encodeSmall) && sendQueue.bytes() == 0;
+  }
+
+  private void encodeSmall(ByteBuf out) {
+    int messages = 0;
+    for (var message = sendQueue.peek(); message != null; message = sendQueue.peek()) {
+      long bound = MessageCodec.boundOf(message);
+      if (sendQueue.bytes() > out.writableBytes()
+          || PeerLimits.objection(message, bound, capabilities, context.config()).isPresent()) {
+        break;
+      }
+      sendQueue.remove(message);
+      MessageCodec.write(message, out);
+      messages++;
+    }
+    counters.sent(messages, out.readableBytes());
   }
 
   /** A member that has just been elected may still be connected to an address that was claimed. */
@@ -230,6 +264,11 @@ final class PeerLink implements FrameHandler {
     if (overflowed.getAndSet(false)) {
       context.listener().onOverflow(peer);
     }
+    connection.exclusively(() -> writeQueued(connection));
+    connection.flush();
+  }
+
+  private void writeQueued(FrameConnection connection) {
     var pack = new FramePack(connection);
     for (var message = sendQueue.poll(connection.isWritable());
         message != null;
@@ -243,10 +282,7 @@ final class PeerLink implements FrameHandler {
       }
     }
     pack.push();
-    if (pack.messages() > 0) {
-      counters.sent(pack.messages(), pack.bytes());
-      connection.flush();
-    }
+    counters.sent(pack.messages(), pack.bytes());
   }
 
   /** Sends a frame at once, or drops it: its sender repeats it. */
@@ -356,6 +392,7 @@ final class PeerLink implements FrameHandler {
     spoken = Handshake.spokenBy(welcome.getSpeaks());
     capabilities = welcome.getCapabilities();
     acceptsQueries = welcome.getAcceptsQueries();
+    direct = connection.writeDirectly();
     ready = true;
     lost = false;
     log.connected(connection.remote(), welcome.getServerVersion());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What waits for one peer, in two lanes, each in order: what carries entries, and the rest. The
  * rest goes first, so that votes and heartbeats never wait behind megabytes of log (OV-shed); the
- * core takes messages in any order. Any thread offers, the event loop takes.
+ * core takes messages in any order. Any thread offers, one at a time takes.
  */
 final class SendQueue {
   /** Messages without payload are small and few; this many bytes of them mean a stuck peer. */
@@ -33,6 +33,17 @@ final class SendQueue {
   @Nullable Message poll(boolean room) {
     var message = urgent.poll();
     return message == null && room ? bulk.poll() : message;
+  }
+
+  /** The message that {@link #remove} can take next; null if there is none. */
+  @Nullable Message peek() {
+    var message = urgent.messages.peek();
+    return message == null ? bulk.messages.peek() : message;
+  }
+
+  /** Removes a message that {@link #peek} has returned. */
+  void remove(Message first) {
+    var unused = laneOf(first).poll();
   }
 
   /** Empties both lanes; returns what was in them. */

@@ -7,7 +7,6 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.PooledByteBufAllocator;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -51,10 +50,6 @@ final class Sockets implements AutoCloseable {
   private static final WriteBufferWaterMark WRITE_MARKS =
       new WriteBufferWaterMark(512 << 10, 1 << 20);
 
-  /** Reads that grow to the size of a batch, so that a frame is seldom put together from parts. */
-  private static final AdaptiveRecvByteBufAllocator READ_SIZES =
-      new AdaptiveRecvByteBufAllocator(1 << 10, 16 << 10, 512 << 10);
-
   private static final int PAGE_BYTES = 8 << 10;
 
   /** Chunks of 128 pages, 1 MiB, hold two reads of the maximum size. */
@@ -79,6 +74,7 @@ final class Sockets implements AutoCloseable {
 
   private final EventLoopGroup loop;
   private final boolean epoll = Epoll.isAvailable();
+  private final ReadBuffers readBuffers = new ReadBuffers();
   private final LinkSecurity security;
 
   private final ChannelGroup listeners;
@@ -138,7 +134,7 @@ final class Sockets implements AutoCloseable {
         .group(loop)
         .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
         .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
-        .option(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+        .option(ChannelOption.RECVBUF_ALLOCATOR, readBuffers)
         .option(ChannelOption.ALLOCATOR, BUFFERS)
         .handler(initializer(channel -> security.dialled(channel, url, failed), unused -> handler));
   }
@@ -155,7 +151,7 @@ final class Sockets implements AutoCloseable {
         new ServerBootstrap()
             .group(loop)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_MARKS)
-            .childOption(ChannelOption.RECVBUF_ALLOCATOR, READ_SIZES)
+            .childOption(ChannelOption.RECVBUF_ALLOCATOR, readBuffers)
             .childOption(ChannelOption.ALLOCATOR, BUFFERS)
             .childHandler(initializer(secure, handlers));
     if (url.isSocketFile()) {
