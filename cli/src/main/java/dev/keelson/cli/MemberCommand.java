@@ -88,7 +88,12 @@ final class MemberCommand {
       return refuse(ExitCode.FAILED, "--log-outputs: " + unwritable.get() + " cannot be written");
     }
     Logger log = LoggerFactory.getLogger("Member");
-    log.info("starting {}", Version.line());
+    var runtime = Runtime.getRuntime();
+    log.info(
+        "starting {} heap_mib={} processors={}",
+        Version.line(),
+        runtime.maxMemory() >> 20,
+        runtime.availableProcessors());
     run.warnings().forEach(log::warn);
     HeapShare.ofThisProcess().warning().ifPresent(log::warn);
     // OV-oom: an unexpected error on any thread stops the member.

@@ -21,12 +21,18 @@ final class Version {
 
   static String text() {
     var build = BuildVersion.current();
+    String builder = System.getProperty("keelson.native.builder");
     return """
     keelson %s
     commit %s of %s
     etcd API 3.7
-    java %s\
+    java %s%s\
     """
-        .formatted(build.version(), build.commit(), build.committed(), Runtime.version());
+        .formatted(
+            build.version(),
+            build.commit(),
+            build.committed(),
+            Runtime.version(),
+            builder == null ? "" : "\nnative program built by " + builder);
   }
 }

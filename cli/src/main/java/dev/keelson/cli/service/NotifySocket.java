@@ -4,7 +4,6 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
-import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
@@ -12,6 +11,8 @@ import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -41,32 +42,31 @@ final class NotifySocket {
     if (path.length >= PATH_BYTES || !(isAbstract || address.startsWith("/"))) {
       return false;
     }
-    try (var arena = Arena.ofConfined()) {
-      MemorySegment to = arena.allocate(PATH_OFFSET + PATH_BYTES, Short.BYTES);
-      to.set(JAVA_SHORT, 0, AF_UNIX);
-      MemorySegment.copy(path, 0, to, JAVA_BYTE, PATH_OFFSET, path.length);
-      if (isAbstract) {
-        to.set(JAVA_BYTE, PATH_OFFSET, (byte) 0);
-      }
-      // A path ends with a zero byte; the length of an abstract name is that of the address.
-      int toBytes = PATH_OFFSET + path.length + (isAbstract ? 0 : 1);
-      MemorySegment text = arena.allocateFrom(message);
-      return send(to, toBytes, text, text.byteSize() - 1);
+    // A path ends with a zero byte; the length of an abstract name is that of the address.
+    var to = ByteBuffer.allocate(PATH_OFFSET + path.length + (isAbstract ? 0 : 1));
+    to.order(ByteOrder.nativeOrder()).putShort(AF_UNIX).put(path);
+    if (isAbstract) {
+      to.put(PATH_OFFSET, (byte) 0);
     }
+    return sendDatagram(to.array(), message.getBytes(StandardCharsets.UTF_8));
   }
 
   @SuppressWarnings("IllegalCatch") // a method handle declares it
-  private static boolean send(MemorySegment to, int toBytes, MemorySegment text, long textBytes) {
+  private static boolean sendDatagram(byte[] address, byte[] message) {
     MethodHandle socket = function("socket", JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT);
     MethodHandle sendTo =
         function("sendto", JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG, JAVA_INT, ADDRESS, JAVA_INT);
     MethodHandle close = function("close", JAVA_INT, JAVA_INT);
-    try {
+    try (var arena = Arena.ofConfined()) {
+      MemorySegment to = arena.allocateFrom(JAVA_BYTE, address);
+      MemorySegment text = arena.allocateFrom(JAVA_BYTE, message);
+      long textBytes = message.length;
       int descriptor = (int) socket.invokeExact((int) AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
       if (descriptor < 0) {
         return false;
       }
-      long sent = (long) sendTo.invokeExact(descriptor, text, textBytes, MSG_NOSIGNAL, to, toBytes);
+      long sent =
+          (long) sendTo.invokeExact(descriptor, text, textBytes, MSG_NOSIGNAL, to, address.length);
       int closed = (int) close.invokeExact(descriptor);
       return sent == textBytes && closed == 0;
     } catch (Throwable e) {

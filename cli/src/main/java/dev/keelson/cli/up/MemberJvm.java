@@ -9,7 +9,7 @@ import java.util.StringTokenizer;
 
 /**
  * The java command for a member: this process's Java and class path, with the distribution's JVM
- * options for members.
+ * options for members. The native program starts itself instead.
  */
 final class MemberJvm {
   /** The property that names the distribution. */
@@ -22,6 +22,10 @@ final class MemberJvm {
   private MemberJvm() {}
 
   static List<String> command(Map<String, String> environment) {
+    String nativeProgram = System.getProperty("keelson.native.program");
+    if (nativeProgram != null) {
+      return List.of(nativeProgram);
+    }
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     String home = System.getProperty(HOME_PROPERTY, "");

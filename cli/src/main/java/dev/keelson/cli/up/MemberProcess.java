@@ -38,7 +38,10 @@ final class MemberProcess {
     rotate(log);
     var builder = new ProcessBuilder(line);
     // Variables for a member in this shell would otherwise configure all members.
-    builder.environment().keySet().removeIf(name -> name.startsWith("KEELSON_"));
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.startsWith("KEELSON_") && !name.equals(MemberJvm.OPTIONS_VARIABLE));
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     return new MemberProcess(builder.start(), log);
