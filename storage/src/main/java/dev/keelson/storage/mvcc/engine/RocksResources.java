@@ -114,6 +114,8 @@ final class RocksResources implements AutoCloseable {
         .setParanoidChecks(true)
         .setWriteBufferManager(memtables)
         .setMaxOpenFiles(config.maxOpenFiles())
+        // Few files are opened at the start, and the default starts 15 threads for each family.
+        .setMaxFileOpeningThreads(1)
         .setMaxBackgroundJobs(config.backgroundJobs())
         // A failed background write stops the member and is never retried (DK-stop).
         .setMaxBgErrorResumeCount(0)
