@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Builds a tarball and a Debian package, both with their own Java runtime.
+# Builds a tarball and a Debian package with their own Java runtime, or a tarball and an image of the
+# native program.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 cd "$root"
@@ -7,10 +8,14 @@ umask 022
 
 usage() {
   cat <<'TXT'
-deploy/package.sh [built]
+deploy/package.sh [--native [--quick]] [built]
 
 Creates target/package/keelson-VERSION-linux-ARCH.tar.gz and, if dpkg-deb is installed, a .deb.
-Builds Keelson first. With "built", uses the existing build in cli/target/dist.
+
+  --native  create target/package/keelson-VERSION-native-linux-x64.tar.gz instead and, if Docker is
+            running, the image keelson:native; see docs/operate/native.md
+  --quick   build the native program in about half the time; it runs slower
+  built     use the existing build instead of building Keelson first
 TXT
 }
 
@@ -39,14 +44,25 @@ identify() {
   committed=$(date -d "$committed" +%s)
 }
 
-lay_out() {
-  rm -rf "$home"
-  mkdir -p "$home/natives"
-  cp -r "$dist/bin" "$dist/lib" "$dist"/*.jvm "$home"
-  cp "$dist"/natives/*"$rocksdb"*.so "$dist"/natives/libnetty_*"$netty"*.so "$home/natives"
+link_programs() {
+  local program
   for program in etcd etcdctl etcdutl; do
     ln -s keelson "$home/bin/$program"
   done
+}
+
+add_documents() {
+  mkdir "$home/share"
+  deploy/package/write-documents "$home/bin/keelson" "$(date -u -d "@$committed" +%F)" "$home/share"
+  cp deploy/package/keelson.{service,yml,default} "$home/share"
+  find "$home" -newermt "@$committed" -exec touch -h -d "@$committed" {} +
+}
+
+lay_out() {
+  mkdir -p "$home/natives"
+  cp -r "$dist/bin" "$dist/lib" "$dist"/*.jvm "$home"
+  cp "$dist"/natives/*"$rocksdb"*.so "$dist"/natives/libnetty_*"$netty"*.so "$home/natives"
+  link_programs
   "$jdk/bin/jlink" --no-header-files --no-man-pages --add-modules "$modules" \
     --output "$home/runtime" ||
     fail "cannot create a Java runtime from $jdk. Set KEELSON_JAVA_HOME to a JDK 25 that supports jlink, such as Temurin"
@@ -56,10 +72,32 @@ lay_out() {
   "$home/runtime/bin/java" -cp "$home/lib/*" \
     dev.keelson.cli.distribution.FinishDistribution "$home" false
   rm "$home/complete" "$home"/*.aot.lock
-  mkdir "$home/share"
-  deploy/package/write-documents "$home/bin/keelson" "$(date -u -d "@$committed" +%F)" "$home/share"
-  cp deploy/package/keelson.{service,yml,default} "$home/share"
-  find "$home" -newermt "@$committed" -exec touch -h -d "@$committed" {} +
+  add_documents
+}
+
+lay_out_native() {
+  # Maven writes to target/quick unless it also runs the static checks.
+  local jar=tools/native/target/quick/keelson-native-$version.jar
+  [ ! "${jar/\/quick/}" -nt "$jar" ] || jar=${jar/\/quick/}
+  [ -e "$jar" ] || fail 'the module tools/native is not built: run ./dev package --native'
+  tools/native/build ${quick:+--quick} "$root/$jar" "$home"
+  link_programs
+  chmod -R u=rwX,go=rX "$home"
+  add_documents
+}
+
+image() {
+  local base=${KEELSON_RUN_IMAGE:-debian:stable-slim}
+  # deploy/compose.sh creates this base image on a machine without access to a registry.
+  if [ -z "${KEELSON_RUN_IMAGE:-}" ] && docker image inspect keelson-base:local >/dev/null 2>&1; then
+    base=keelson-base:local
+  fi
+  tar -c --transform "s,^$name,keelson,S" -C "$out" "$name" -C "$root/deploy/image" health native.Dockerfile |
+    docker build -q -f native.Dockerfile --build-arg "RUN_IMAGE=$base" -t keelson:native - >/dev/null ||
+    fail "cannot build the image from $base; KEELSON_RUN_IMAGE selects another base image. The tarball is complete"
+  docker run --rm --network none keelson:native version >/dev/null ||
+    fail "the program does not run in $base; set KEELSON_RUN_IMAGE to an image with this machine's glibc or a newer one"
+  say 'built the image keelson:native'
 }
 
 tarball() {
@@ -107,13 +145,24 @@ TXT
   rm -r "$tree"
 }
 
-[ "${1:-}" = built ] || [ $# -eq 0 ] || { usage; exit 2; }
+native='' quick='' built=''
+for word; do
+  case $word in
+    --native) native=yes ;;
+    --quick) quick=yes ;;
+    built) built=yes ;;
+    -h | --help) usage && exit ;;
+    *) usage >&2 && exit 2 ;;
+  esac
+done
+[ -z "$quick" ] || [ -n "$native" ] || fail '--quick needs --native'
 dist=$root/cli/target/dist
+[ -z "$native" ] || tools/native/build --check
 require jdk
 jdk=$(find_jdk25)
-if [ $# -eq 0 ]; then
+if [ -z "$built" ]; then
   say 'building'
-  ./dev build
+  ./dev build ${native:+-pl tools/native}
 fi
 [[ -e $dist/complete && -e $dist/bin/keelson ]] || fail 'the distribution is not built: run ./dev build'
 
@@ -123,17 +172,28 @@ case $(uname -m) in
   *) fail "cannot package for $(uname -m): only x86_64 and aarch64 are supported" ;;
 esac
 identify
-name=keelson-$version-linux-$arch
+name=keelson-$version${native:+-native}-linux-$arch
 out=$root/target/package
 home=$out/$name
-rm -rf "$out"
 mkdir -p "$out"
 say "assembling $name, commit $commit"
-lay_out
-tarball
-if command -v dpkg-deb >/dev/null; then
-  deb
+if [ -n "$native" ]; then
+  rm -rf "$out"/*-native-*
+  lay_out_native
+  tarball
+  if docker info >/dev/null 2>&1; then
+    image
+  else
+    say 'skipping the image: Docker is not running'
+  fi
 else
-  say 'skipping the Debian package: dpkg-deb is not installed'
+  find "$out" -mindepth 1 -maxdepth 1 ! -name '*-native-*' -exec rm -rf {} +
+  lay_out
+  tarball
+  if command -v dpkg-deb >/dev/null; then
+    deb
+  else
+    say 'skipping the Debian package: dpkg-deb is not installed'
+  fi
 fi
-ls -lh "$out"/*.tar.gz "$out"/*.deb >&2
+find "$out" -maxdepth 1 -type f -exec ls -lh {} + >&2

@@ -22,6 +22,7 @@ package_of() {
     jdk) echo openjdk-25-jdk-headless ;;
     mvn) echo maven ;;
     cc) echo 'gcc libc6-dev' ;;
+    zlib) echo zlib1g-dev ;;
     etcd) echo etcd-server ;;
     etcdctl) echo etcd-client ;;
     *) echo "$1" ;;
@@ -31,6 +32,7 @@ package_of() {
 is_there() {
   case $1 in
     jdk) is_jdk25 "$(find_jdk25)" ;;
+    zlib) [ -e /usr/include/zlib.h ] ;;
     python3-etcd3) [ -d /usr/lib/python3/dist-packages/etcd3 ] ;;
     *) command -v "$1" >/dev/null ;;
   esac

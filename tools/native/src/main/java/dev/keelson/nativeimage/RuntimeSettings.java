@@ -1,0 +1,90 @@
+package dev.keelson.nativeimage;
+
+import dev.keelson.machine.limits.ProcessLimits;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.StringTokenizer;
+
+/**
+ * Fits the runtime to a command and to the limits of its cgroup, as the {@code *.jvm} files do for
+ * a JVM.
+ *
+ * @param options values by the names that follow {@code -XX:}
+ * @param properties system properties
+ * @param ignored words of {@code KEELSON_JAVA_OPTS} that only a JVM understands
+ */
+record RuntimeSettings(
+    Map<String, String> options, Map<String, String> properties, List<String> ignored) {
+  private static final long MEMBER_HEAP_BYTES = 512L << 20;
+  private static final long COMMAND_HEAP_BYTES = 1L << 30;
+  private static final long DIRECT_BYTES = 1L << 30;
+
+  /** The young generation starts small, and the collector grows it up to this size under load. */
+  private static final long YOUNG_BYTES = 48L << 20;
+
+  private static final Map<String, String> SHORT_NAMES =
+      Map.of("-Xmx", "MaxHeapSize", "-Xms", "MinHeapSize", "-Xmn", "MaxNewSize");
+
+  /**
+   * Returns the settings for a command.
+   *
+   * @param processors how many the process may run on, regardless of a CPU quota
+   * @param userOptions the value of {@code KEELSON_JAVA_OPTS}
+   */
+  static RuntimeSettings of(
+      CommandLine line, ProcessLimits limits, int processors, String userOptions) {
+    var settings =
+        new RuntimeSettings(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
+    long memory = limits.memoryBytes().orElse(Long.MAX_VALUE);
+    long heap = line.needsMemberHeap() ? MEMBER_HEAP_BYTES : COMMAND_HEAP_BYTES;
+    settings.set("MaxHeapSize", Math.min(heap, memory / 2));
+    settings.set("MaxDirectMemorySize", Math.min(DIRECT_BYTES, memory));
+    settings.set(
+        "ActiveProcessorCount",
+        Math.clamp((long) Math.ceil(limits.processors().orElse(processors)), 1, processors));
+    if (line.needsMemberHeap()) {
+      settings.set("MaxNewSize", Math.min(YOUNG_BYTES, memory / 12));
+    }
+    if (line.isLoadGenerator()) {
+      settings.set("MinHeapSize", Math.min(256L << 20, memory / 4));
+    }
+    boolean takesAllOptions = line.needsMemberHeap() || line.isLoadGenerator();
+    settings.set("ExitOnOutOfMemoryError", takesAllOptions);
+    for (var words = new StringTokenizer(userOptions); words.hasMoreTokens(); ) {
+      String word = words.nextToken();
+      // Commands often run in a member's environment, and "up" passes the options to its members.
+      if (takesAllOptions || (word.startsWith("-Xmx") && !line.startsWith("up"))) {
+        settings.add(word);
+      }
+    }
+    return settings;
+  }
+
+  private void set(String name, Object value) {
+    options.put(name, value.toString());
+  }
+
+  private void add(String word) {
+    String prefix = word.substring(0, Math.min(4, word.length()));
+    String rest = word.substring(prefix.length());
+    String shortName = SHORT_NAMES.get(prefix);
+    if (shortName != null) {
+      set(shortName, rest);
+    } else if (word.startsWith("-XX:+") || word.startsWith("-XX:-")) {
+      set(rest.substring(1), rest.startsWith("+"));
+    } else if (word.startsWith("-XX:")) {
+      assign(options, rest);
+    } else if (word.matches("-D[^=].*") && !word.startsWith("-Dlogback.configurationFile")) {
+      assign(properties, word.substring(2));
+    } else {
+      ignored.add(word);
+    }
+  }
+
+  private static void assign(Map<String, String> values, String assignment) {
+    String[] parts = assignment.split("=", 2);
+    values.put(parts[0], parts.length > 1 ? parts[1] : "");
+  }
+}

@@ -1,0 +1,30 @@
+package dev.keelson.nativeimage;
+
+import com.oracle.svm.core.annotate.Substitute;
+import com.oracle.svm.core.annotate.TargetClass;
+import org.graalvm.word.UnsignedWord;
+import org.graalvm.word.WordFactory;
+
+/** Changes to the runtime of GraalVM 25 for which it has no option. */
+@SuppressWarnings("unused") // the builder reads these classes
+final class RuntimeSubstitutions {
+  private RuntimeSubstitutions() {}
+
+  /** The runtime accepts a processor count only from the command line, which is Keelson's. */
+  @TargetClass(className = "com.oracle.svm.core.IsolateArgumentParser")
+  static final class ArgumentParser {
+    @Substitute
+    void verifyOptionValues() {
+      // NativeMain has set the options.
+    }
+  }
+
+  /** With the default of 128 MiB, even an idle member would fill the largest young generation. */
+  @TargetClass(className = "com.oracle.svm.core.genscavenge.AbstractCollectionPolicy")
+  static final class CollectionPolicy {
+    @Substitute
+    UnsignedWord getInitialHeapSize() {
+      return WordFactory.unsigned(32L << 20);
+    }
+  }
+}
