@@ -9,6 +9,7 @@ usage() {
 tools/system-tests/scripts/install-test.sh [suite ...]     default: bookworm trixie
 tools/system-tests/scripts/install-test.sh able            only check whether this machine can run the test
 
+If NATIVE_PROGRAM is set, the native tarball is installed instead of the JVM packages.
 Exits with 0 on success, 1 on failure, and 77 if this machine cannot run the test.
 The Debian systems are kept in .keelson/trees for the next run.
 TXT
@@ -44,8 +45,9 @@ require_rights() {
 }
 
 require_packages() {
-  [ -n "$(find "$packages" -name 'keelson_*.deb' 2>/dev/null)" ] ||
-    fail 'no packages found: run ./dev package'
+  local pattern=${NATIVE_PROGRAM:+'keelson-*-native-*.tar.gz'}
+  [ -n "$(find "$packages" -name "${pattern:-keelson_*.deb}" 2>/dev/null)" ] ||
+    fail "no packages found: run ./dev package${NATIVE_PROGRAM:+ --native}"
 }
 
 # Starts systemd in the tree, with a network, processes and mounts of its own: all end with it.
@@ -130,7 +132,7 @@ try() {
   install -m 755 "$root/tools/system-tests/scripts/try-installed" "$tree/usr/local/bin/"
   boot "$tree"
   say "Debian $suite:"
-  inside /usr/local/bin/try-installed /packages || fail "failed on Debian $suite"
+  inside /usr/local/bin/try-installed /packages ${NATIVE_PROGRAM:+native} || fail "failed on Debian $suite"
   shut_down
   rm -rf --one-file-system "${tree:?}"
 }

@@ -6,6 +6,7 @@ import dev.keelson.cli.KeelsonProcess;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeyRange;
+import dev.keelson.member.testing.Program.Keelson;
 import dev.keelson.member.testing.TestProcess;
 import java.io.File;
 import java.io.IOException;
@@ -35,6 +36,11 @@ class EtcdctlProcessTest {
   static void install() throws IOException {
     member = TestMember.start(home.resolve("data"));
     Files.createDirectories(home.resolve("bin"));
+    var nativeProgram = Keelson.nativeProgram();
+    if (nativeProgram.isPresent()) {
+      Files.createSymbolicLink(home.resolve("bin/etcdctl"), nativeProgram.get());
+      return;
+    }
     Files.createDirectories(home.resolve("lib"));
     Files.copy(DIST.resolve("bin/keelson"), home.resolve("bin/etcdctl"));
     Files.copy(DIST.resolve("command.jvm"), home.resolve("command.jvm"));

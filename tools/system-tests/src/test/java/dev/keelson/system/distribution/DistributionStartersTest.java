@@ -7,6 +7,7 @@ import dev.keelson.cli.KeelsonProcess;
 import dev.keelson.cli.SystemdSocket;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.member.testing.External;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,7 +58,7 @@ class DistributionStartersTest {
     External.needsProgram("curl");
     External.needsProgram("openssl");
     Path bin = Files.createDirectory(scratch.resolve("bin"));
-    Files.createSymbolicLink(bin.resolve("etcd"), ROOT.resolve("keelson"));
+    Files.createSymbolicLink(bin.resolve("etcd"), Members.launcher());
     Files.createSymbolicLink(bin.resolve("etcdctl"), External.ETCDCTL);
     data = Files.createDirectory(scratch.resolve("data"));
     environment.put("PATH", bin + ":" + System.getenv("PATH"));

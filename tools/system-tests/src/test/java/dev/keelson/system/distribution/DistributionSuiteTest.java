@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.KeelsonProcess;
 import dev.keelson.member.testing.External;
+import dev.keelson.member.testing.Members;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("extended")
 class DistributionSuiteTest {
-  private static final String LAUNCHER =
-      Path.of(System.getProperty("keelson.root"), "keelson").toString();
+  private static final String LAUNCHER = Members.launcher().toString();
 
   @Test
   void keelsonIsComparedWithEtcd(@TempDir Path directory) throws Exception {

@@ -1,6 +1,7 @@
 package dev.keelson.system.manual;
 
 import dev.keelson.machine.net.ReservedPort;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class Site implements AutoCloseable {
   Site(Path root) throws IOException {
     this.root = root;
     Files.createDirectories(bin());
-    Files.createSymbolicLink(bin().resolve("keelson"), Page.ROOT.resolve("keelson"));
+    Files.createSymbolicLink(bin().resolve("keelson"), Members.launcher());
     // "scp FILE HOST:" copies to the home directory of that machine.
     Path scp = bin().resolve("scp");
     Files.writeString(scp, "#!/bin/sh\nexec cp \"$1\" '" + root + "'/\"${2%:}/home/\"\n");

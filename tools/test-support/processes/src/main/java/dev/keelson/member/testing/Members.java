@@ -17,8 +17,16 @@ public final class Members {
 
   private Members() {}
 
+  /** What a user runs: the native program if one is selected, or else the source tree's script. */
+  public static Path launcher() {
+    return Program.Keelson.nativeProgram().orElse(ROOT.resolve("keelson"));
+  }
+
   /** The distribution, which starts faster, unless classes were compiled after it. */
   public static Program ofThisBuild() {
+    if (Program.Keelson.nativeProgram().isPresent()) {
+      return Program.Keelson.ofThisClassPath();
+    }
     Path home = ROOT.resolve("cli/target/dist");
     Path complete = home.resolve("complete");
     try {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A server program that takes etcd's flags. */
 public sealed interface Program {
@@ -35,10 +36,19 @@ public sealed interface Program {
       java = List.copyOf(java);
     }
 
-    /** The distribution in {@code keelson.home}, or else the class path of this JVM. */
+    /** The native program, if the variable {@code NATIVE_PROGRAM} selects one for the tests. */
+    public static Optional<Path> nativeProgram() {
+      return Optional.ofNullable(System.getenv("NATIVE_PROGRAM"))
+          .filter(path -> !path.isEmpty())
+          .map(Path::of);
+    }
+
+    /** The native program, the distribution in {@code keelson.home}, or this JVM's class path. */
     public static Keelson plain() throws IOException {
       String home = System.getProperty("keelson.home");
-      return home == null ? ofThisClassPath() : installed(Path.of(home));
+      return home == null || nativeProgram().isPresent()
+          ? ofThisClassPath()
+          : installed(Path.of(home));
     }
 
     /**
@@ -63,11 +73,25 @@ public sealed interface Program {
     }
 
     /**
-     * Members with the class path of this JVM.
+     * Members with the class path of this JVM, or of the native program if one is selected.
      *
-     * @param jvm further arguments of the members' JVMs; the last one of its kind counts
+     * @param jvm further arguments of the members' JVMs; the last one of its kind counts. The
+     *     native program gets only the memory sizes and properties
      */
     public static Keelson ofThisClassPath(String... jvm) {
+      if (nativeProgram().isEmpty()) {
+        return onJvm(jvm);
+      }
+      String options =
+          Stream.concat(Stream.of("-Xmx384m"), Stream.of(jvm))
+              .filter(option -> option.matches("(-Xm[xn]|-D|-XX:MaxDirectMemorySize=).*"))
+              .collect(Collectors.joining(" "));
+      return new Keelson(
+          List.of("env", "KEELSON_JAVA_OPTS=" + options, nativeProgram().get().toString()));
+    }
+
+    /** Members with the class path of this JVM, even if a native program is selected. */
+    public static Keelson onJvm(String... jvm) {
       var java = smallJvm();
       // The distribution has native libraries beside the jars: members need the same paths.
       for (String property : List.of("keelson.home", "java.library.path")) {

@@ -1,0 +1,90 @@
+#!/usr/bin/env bash
+# Runs the black-box suites against the native program. Missing metadata fails only at run time, so a
+# native package must pass them before it is shipped.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../../.."
+scripts=tools/system-tests/scripts
+parts=(features commands members installers backups chaos console kubernetes service image)
+
+usage() {
+  cat <<TXT
+Usage: $scripts/native-test.sh [PART...]
+
+Tests the program that ./dev package --native has built, or the one in NATIVE_PROGRAM. By default all parts run.
+
+  features    conformance, a cluster of JVM and native members, tracing, JWT, encrypted backups, history, bench
+  commands    the client commands, up, and a member's signals and logs
+  members     crashes, corrupt data, full disks, small heaps, TLS and upgrades from the last release
+  installers  etcd's flags and files as kubeadm, RKE2 and other installers use them
+  backups     backups to S3, and restores
+  chaos       the chaos scenarios
+  console     the web console in a browser
+  kubernetes  a Kubernetes control plane
+  service     the tarball and the systemd service on a bare Debian 12; needs root
+  image       the image keelson:native in containers with memory and CPU limits
+
+Exits with 0 if all parts passed or were skipped, and with 1 otherwise.
+TXT
+}
+
+say() { printf 'native-test: %s\n' "$1" >&2; }
+
+fail() {
+  say "$1"
+  exit "${2:-1}"
+}
+
+java_tests() {
+  local IFS=,
+  ./dev test "$1" "${*:2}" -Dsurefire.reportNameSuffix=native
+}
+
+run_part() {
+  case $1 in
+    features) java_tests system-tests NativeProgramTest ;;
+    commands)
+      java_tests cli CommandLineProcessTest EtcdProcessTest ServiceManagerTest UnreadLogTest UpProcessTest \
+        RejoinProcessTest RecoverProcessTest EtcdctlProcessTest EtcdctlTranscriptTest SecureTranscriptTest \
+        TranscriptTest EtcdutlTest SecurityTest AgeProgramTest ReleasedBackupsTest DataDirectoryRestoreTest \
+        QuotaCommandTest UsageCommandsTest SnapshotUsageTest HistoryCommandsTest UndoTerminalTest MigrateTest
+      ;;
+    members)
+      java_tests system-tests KillAndRestartTest LaggingFollowerTest DamagedDataTest FullDiskTest \
+        LargeRequestTest LargeDeleteTest SecureClientsTest StrangersTest RollingUpgradeTest
+      ;;
+    installers) java_tests system-tests DistributionStartersTest ;;
+    backups) java_tests system-tests BucketBackupTest BucketAccessTest RestoreDrillTest ;;
+    chaos) java_tests chaos-tests ScenarioTest ;;
+    console) common/console/check.sh test ;;
+    kubernetes) "$scripts/kubernetes-test.sh" ;;
+    service) "$scripts/install-test.sh" bookworm ;;
+    image) "$scripts/native-image-test.sh" ;;
+  esac
+}
+
+for part; do
+  case $part in -h | --help | help) usage && exit ;; esac
+  [[ " ${parts[*]} " == *" $part "* ]] || fail "unknown part '$part'; choose from: ${parts[*]}" 2
+done
+[ $# -gt 0 ] || set -- "${parts[@]}"
+
+packaged=("$PWD"/target/package/keelson-*-native-linux-x64/bin/keelson)
+export NATIVE_PROGRAM=${NATIVE_PROGRAM:-${packaged[0]}}
+[[ $NATIVE_PROGRAM == /* && -x $NATIVE_PROGRAM ]] ||
+  fail 'cannot find the program: run ./dev package --native, or set NATIVE_PROGRAM to its absolute path'
+"$NATIVE_PROGRAM" version | grep '^native program' >&2 || fail "$NATIVE_PROGRAM is not a native program"
+
+status=0
+summary=()
+for part; do
+  say "$part"
+  SECONDS=0 result=0
+  run_part "$part" || result=$?
+  case $result in
+    0) summary+=("$part: passed in $SECONDS s") ;;
+    77) summary+=("$part: skipped") ;;
+    *) summary+=("$part: FAILED after $SECONDS s") && status=1 ;;
+  esac
+done
+printf 'native-test: %s\n' "${summary[@]}" >&2
+exit "$status"
