@@ -15,7 +15,8 @@ RUN touch /opt/keelson/image \
     && for name in etcd etcdctl etcdutl; do ln -s /opt/keelson/bin/keelson "/usr/local/bin/$name"; done
 ENV PATH=/opt/keelson/bin:$PATH \
     LANG=C.UTF-8
-USER keelson
+# Numeric, so that Kubernetes can verify runAsNonRoot.
+USER 10001:10001
 WORKDIR /var/lib/keelson
 VOLUME /var/lib/keelson
 EXPOSE 2379 2380

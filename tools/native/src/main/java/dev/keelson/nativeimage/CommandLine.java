@@ -42,7 +42,7 @@ record CommandLine(List<String> words) {
   }
 
   boolean isMember() {
-    return isEtcd() || startsWith("server");
+    return isEtcd() || startsWith("server") || startsWith("pod");
   }
 
   boolean isLoadGenerator() {

@@ -23,7 +23,7 @@ final class ImageDefaults {
                   .formatted(mebibytes, MINIMUM_MIB)
               + " Give the container 512 MiB or more");
     }
-    if (line.isEtcd()
+    if (!line.startsWith("server")
         || !variables.getOrDefault("KEELSON_DATA_DIR", "").isEmpty()
         || !variables.getOrDefault("KEELSON_CONFIG_FILE", "").isEmpty()
         || line.words().stream().anyMatch(ImageDefaults::mayNameDirectory)) {

@@ -37,6 +37,7 @@ class CommandLineTest {
   @ParameterizedTest
   @CsvSource({
     "server, true, false",
+    "pod --name=a, true, false",
     "--endpoints a:1 doctor, true, false",
     "--user doctor get k, false, false",
     "put doctor 1, false, false",
