@@ -31,6 +31,7 @@
     <module>integrations/testkit</module>
     <module>examples</module>
     <module>cli</module>
+    <module>tools/native</module>
     <module>chaos-tests</module>
     <module>tools/checks</module>
     <module>tools/system-tests</module>

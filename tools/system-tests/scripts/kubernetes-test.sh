@@ -38,6 +38,7 @@ fail() {
   exit 1
 }
 
+keelson=${NATIVE_PROGRAM:-$root/keelson}
 newest=1.34.3
 release=${2:-$newest}
 go_tests=$root/.keelson/kubernetes-${1:-test}
@@ -422,7 +423,7 @@ compact() {
 # undo_shop REVISION: after a compaction, so that only the backups have the objects.
 undo_shop() {
   within 30 compact
-  client "$root/keelson" undo '/registry/**/shop/' /registry/namespaces/shop --to="$1" --yes \
+  client "$keelson" undo '/registry/**/shop/' /registry/namespaces/shop --to="$1" --yes \
     --dial-timeout=1m >"$state/undo.log" 2>&1 || fail 'keelson undo failed'
   grep -q 'Reading the backups' "$state/undo.log" || fail 'keelson undo did not read the backups'
   within 60 shop_is_back
@@ -476,8 +477,8 @@ ships() {
 
 # The steps of "Stop a runaway resource" in docs/start/kubernetes.md.
 runaway_resource() {
-  client "$root/keelson" quota set '/registry/*/' --bytes=1GiB --keys=500000 >"$state/tried" 2>&1 || fail "$(cat "$state/tried")"
-  client "$root/keelson" quota set /registry/example.com/ships/ --keys=10 >"$state/tried" 2>&1 || fail "$(cat "$state/tried")"
+  client "$keelson" quota set '/registry/*/' --bytes=1GiB --keys=500000 >"$state/tried" 2>&1 || fail "$(cat "$state/tried")"
+  client "$keelson" quota set /registry/example.com/ships/ --keys=10 >"$state/tried" 2>&1 || fail "$(cat "$state/tried")"
   ! ships runaway 20 >"$state/tried" 2>&1 || fail 'a custom resource exceeded its quota'
   grep -m 1 'prefix "/registry/example.com/ships/" uses 10 of 10 keys' "$state/tried" >&2 ||
     fail "the error does not name the quota: $(tail -n 1 "$state/tried")"
@@ -537,8 +538,8 @@ start_store() {
   trap stop EXIT
   trap 'exit 130' INT TERM
   mkdir "$state/bin"
-  ln -s "$root/keelson" "$state/bin/etcd"
-  ln -s "$root/keelson" "$state/bin/etcdctl"
+  ln -s "$keelson" "$state/bin/etcd"
+  ln -s "$keelson" "$state/bin/etcdctl"
   PATH=$state/bin:$PATH
   certificates
   members

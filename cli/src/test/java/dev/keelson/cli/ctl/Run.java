@@ -31,6 +31,8 @@ public record Run(int exitCode, String said) {
 
   public static Run of(Invocation call, String input) {
     return Keelson.nativeProgram()
+        // Linux limits one argument to 128 KiB.
+        .filter(_ -> call.words().stream().allMatch(word -> word.length() < 100_000))
         .map(program -> ofProcess(program, call, input))
         .orElseGet(() -> inThisJvm(call, input));
   }
