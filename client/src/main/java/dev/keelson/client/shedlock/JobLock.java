@@ -2,13 +2,17 @@ package dev.keelson.client.shedlock;
 
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Condition;
+import dev.keelson.client.Connection;
 import dev.keelson.client.Delete;
+import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.client.OverloadedException;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
+import dev.keelson.client.UnavailableException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -19,6 +23,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The lock under which a ShedLock job runs. A job that exceeds {@code lockAtMostFor} loses its lock
@@ -28,6 +33,7 @@ import net.javacrumbs.shedlock.core.ClockProvider;
 public final class JobLock {
   private static final Logger LOG = System.getLogger(JobLock.class.getName());
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
   /** Concurrent, because another thread may unlock. */
   private static final ThreadLocal<Deque<JobLock>> OPEN =
@@ -142,7 +148,9 @@ public final class JobLock {
     boolean interrupted = Thread.interrupted(); // the calls would fail at once
     lock.lock();
     try {
-      if (isOver(notBefore)) {
+      if (client.connection().state() == Connection.State.DISCONNECTED) {
+        releaseLater(notBefore); // waiting for a call would delay a shutdown
+      } else if (isOver(notBefore)) {
         expiry.complete(false);
         release();
       } else {
@@ -150,17 +158,46 @@ public final class JobLock {
       }
     } catch (KeelsonException e) {
       // An exception would hide the result of the job.
-      LOG.log(
-          Level.WARNING,
-          "failed to release {0}, which may remain until lockAtMostFor is over: {1}",
-          key,
-          e.getMessage());
+      LOG.log(Level.WARNING, "failed to release {0}, retrying: {1}", key, e.getMessage());
+      releaseLater(notBefore);
     } finally {
       lock.unlock();
       if (interrupted) {
         Thread.currentThread().interrupt();
       }
     }
+  }
+
+  private void releaseLater(Instant notBefore) {
+    expiry.complete(false);
+    runLater(client, deletion(), notBefore, until);
+  }
+
+  /** Runs a repeatable transaction in the background, and retries it through an outage. */
+  static void runLater(KeelsonClient client, Txn transaction, Instant from, Instant giveUpAt) {
+    Runnable attempt =
+        () -> {
+          var unused =
+              client
+                  .kv()
+                  .async()
+                  .run(transaction)
+                  .whenComplete(
+                      (result, failure) -> {
+                        if (isTemporary(failure) && !isOver(giveUpAt)) {
+                          runLater(
+                              client, transaction, ClockProvider.now().plus(RETRY_PAUSE), giveUpAt);
+                        }
+                      });
+        };
+    CompletableFuture.delayedExecutor(left(from).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+        .execute(attempt);
+  }
+
+  private static boolean isTemporary(@Nullable Throwable failure) {
+    return failure instanceof IndefiniteException
+        || failure instanceof UnavailableException
+        || failure instanceof OverloadedException;
   }
 
   /** Deletes the key first: after an extension with a lost response, its lease is unknown. */

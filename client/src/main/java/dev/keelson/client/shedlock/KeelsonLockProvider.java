@@ -1,6 +1,7 @@
 package dev.keelson.client.shedlock;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonClient;
@@ -10,6 +11,7 @@ import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.javacrumbs.shedlock.core.ClockProvider;
@@ -27,7 +29,7 @@ import net.javacrumbs.shedlock.support.Utils;
  * jetcd, so the two providers exclude each other. The clocks of different hosts are never compared.
  */
 public final class KeelsonLockProvider implements ExtensibleLockProvider {
-  private static final int MAX_ATTEMPTS = 3;
+  private static final int MAX_ATTEMPTS = 2;
 
   private final KeelsonClient client;
   private final String prefix;
@@ -57,7 +59,7 @@ public final class KeelsonLockProvider implements ExtensibleLockProvider {
         return Optional.empty();
       }
       long lease = JobLock.grantUntil(client, configuration.getLockAtMostUntil());
-      Optional<Long> token = create(key, lease);
+      Optional<Long> token = create(key, lease, configuration.getLockAtMostUntil());
       if (token.isEmpty()) {
         JobLock.discard(client, lease);
         return Optional.empty();
@@ -70,7 +72,7 @@ public final class KeelsonLockProvider implements ExtensibleLockProvider {
   }
 
   /** Returns the create revision of the key, or empty if the key belongs to another lease. */
-  private Optional<Long> create(Bytes key, long lease) {
+  private Optional<Long> create(Bytes key, long lease, Instant until) {
     String holder = "ADDED:" + Utils.toIsoString(ClockProvider.now()) + "@" + Utils.getHostname();
     Get existing = Get.key(key);
     Txn create =
@@ -91,7 +93,8 @@ public final class KeelsonLockProvider implements ExtensibleLockProvider {
       } catch (KeelsonException e) {
         // The lease identifies a key that an attempt with a lost response has created.
         if (!(e instanceof IndefiniteException) || attempt == MAX_ATTEMPTS) {
-          JobLock.discard(client, lease);
+          Txn undo = Txn.when(key).leaseIs(lease).then(Delete.key(key));
+          JobLock.runLater(client, undo, ClockProvider.now(), until);
           throw e;
         }
       }

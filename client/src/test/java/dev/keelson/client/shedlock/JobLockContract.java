@@ -24,6 +24,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockExtender;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the provider adds to ShedLock's contract, without sleeping. */
@@ -117,6 +118,24 @@ abstract class JobLockContract extends Contract {
     assertThat(client.kv().get(KEY)).isEmpty();
     assertThat(client.leases().find(lease)).isEmpty();
     assertThatThrownBy(JobLock::current).isInstanceOf(IllegalStateException.class);
+  }
+
+  @Test
+  @Tag("extended")
+  void lockThatIsUnlockedDuringAnOutageIsReleasedAfterIt() {
+    try (var proxy = new CuttingProxy(store().endpoints().get(0));
+        var cutOff = KeelsonClient.connect(proxy.endpoint())) {
+      var provider = new KeelsonLockProvider(cutOff);
+      SimpleLock lock = provider.lock(job("outage", ofHours(1), ZERO)).orElseThrow();
+      proxy.refuse(true);
+      lock.unlock();
+      assertThat(root().kv().get("shedlock:default:outage")).isPresent();
+
+      proxy.refuse(false);
+      await()
+          .atMost(ofMinutes(1))
+          .until(() -> root().kv().get("shedlock:default:outage").isEmpty());
+    }
   }
 
   @Test
