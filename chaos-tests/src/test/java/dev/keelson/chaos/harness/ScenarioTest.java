@@ -73,8 +73,11 @@ class ScenarioTest {
         Boolean.getBoolean("keelson.long")
             || SECONDS != EACH_BUILD
             || System.getProperty("keelson.seed") != null;
+    String only = System.getProperty("keelson.chaos.scenario");
     return Scenario.all().stream()
-        .filter(one -> all || EVERY_COMMIT.contains(one.name()))
+        .filter(
+            one ->
+                only == null ? all || EVERY_COMMIT.contains(one.name()) : one.name().equals(only))
         .map(one -> Arguments.of(one.name(), seed));
   }
 
