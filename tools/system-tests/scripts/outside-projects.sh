@@ -86,7 +86,12 @@ with_gradle() {
 # try_released COMMIT: a program compiled against that release runs with the installed libraries.
 try_released() {
   local name="program compiled against $1, Java 25" status=0
-  local distribution=("$source"/cli/target/dist/lib/*.jar)
+  # For third-party jars only. The install command builds no distribution, so a clone has none.
+  local distribution=("$root"/cli/target/dist/lib/*.jar)
+  if [ ! -f "${distribution[0]}" ]; then
+    skip "$name" 'needs the distribution; run ./dev build'
+    return
+  fi
   JAVA_HOME=$jdk25 MAVEN_REPOSITORY=$repository "$root/tools/system-tests/scripts/compile-released.sh" \
     "$1" "$work/released" "$(cat "$work/class-path")$(printf ':%s' "${distribution[@]}")" \
     >"$work/log" 2>&1 || status=$?
