@@ -141,7 +141,9 @@ final class EndpointPool implements AutoCloseable {
     Address address = Address.parse(name);
     if (address.secure() && config.tls() == null) {
       throw new IllegalArgumentException(
-          address + " requires TLS, but the client has no TLS configuration");
+          name
+              + " requires TLS, but the client has no TLS configuration: call the builder's"
+              + " tls(...)");
     }
     return address;
   }
@@ -149,7 +151,18 @@ final class EndpointPool implements AutoCloseable {
   private ManagedChannel connect(Address address) {
     var timing = config.timing();
     var keepAlive = new KeepAlive(timing.keepAlive(), timing.keepAliveTimeout());
-    return transport.connect(address.authority(), keepAlive);
+    try {
+      return transport.connect(address.authority(), keepAlive);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          invalid(address.authority()) + " (" + e.getMessage() + ")", e);
+    }
+  }
+
+  private static String invalid(String endpoint) {
+    return "invalid endpoint '"
+        + endpoint
+        + "': use host:port or an http or https URL, and pass each endpoint as a separate argument";
   }
 
   @Override
@@ -192,7 +205,7 @@ final class EndpointPool implements AutoCloseable {
       int colon = authority.lastIndexOf(':');
       String port = authority.substring(colon + 1);
       if (colon < 1 || port.isEmpty() || !port.chars().allMatch(Character::isDigit)) {
-        throw new IllegalArgumentException("invalid endpoint, expected host:port: " + text);
+        throw new IllegalArgumentException(invalid(text));
       }
       return new Address(authority, secure);
     }

@@ -3,6 +3,7 @@ package dev.keelson.client;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
 
 /** Maps the status of a call to the subclasses of {@link KeelsonException}. */
 final class Failures {
@@ -74,6 +75,24 @@ final class Failures {
       cause = cause.getCause();
     }
     return status;
+  }
+
+  /**
+   * Replaces gRPC's description of a local timeout, which does not name the endpoint. The last
+   * attempt of a call may have almost no time, so the previous failure is often the real cause.
+   */
+  static Status explainTimeout(
+      Status status, String endpoint, boolean sent, @Nullable KeelsonException previous) {
+    if (status.getCode() != Status.Code.DEADLINE_EXCEEDED
+        || !text(status).contains("CallOptions")) {
+      return status;
+    }
+    String text =
+        (sent ? "timed out waiting for a response from " : "timed out connecting to ") + endpoint;
+    if (previous != null && previous.code() != StatusCode.DEADLINE_EXCEEDED) {
+      text += "; the previous attempt failed: " + previous.getMessage();
+    }
+    return status.withDescription(text);
   }
 
   private static KeelsonException exhausted(Status status, CallKind kind, boolean sent) {

@@ -219,7 +219,8 @@ final class UnaryCall<Q, R, T> {
       calls.leader().doubt();
     }
     boolean sent = answer.probe.sent;
-    KeelsonException failure = failureOf(status, sent);
+    KeelsonException failure =
+        failureOf(Failures.explainTimeout(status, answer.endpoint.name(), sent, last), sent);
     mayBeDone |= failure instanceof IndefiniteException;
     if (withToken && refusedToken(status, answer.token)) {
       start();

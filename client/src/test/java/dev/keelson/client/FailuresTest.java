@@ -3,6 +3,7 @@ package dev.keelson.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import io.grpc.Status;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -99,5 +100,16 @@ class FailuresTest {
         .isInstanceOf(IndefiniteException.class)
         .hasMessageContaining("does not fit into this client's heap");
     assertThat(Failures.explainOutOfMemory(Status.CANCELLED)).isSameAs(Status.CANCELLED);
+  }
+
+  @Test
+  void aTimeoutOfTheLastAttemptKeepsThePreviousCause() {
+    Status late =
+        Status.DEADLINE_EXCEEDED.withDescription("CallOptions deadline exceeded after 0s");
+    var refused = new UnavailableException(StatusCode.UNAVAILABLE, "Connection refused");
+
+    assertThat(Failures.explainTimeout(late, "m1:2379", false, refused).getDescription())
+        .isEqualTo(
+            "timed out connecting to m1:2379; the previous attempt failed: Connection refused");
   }
 }
