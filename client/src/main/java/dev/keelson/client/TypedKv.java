@@ -26,7 +26,7 @@ public final class TypedKv<K, V> {
   }
 
   public Optional<V> get(K key) {
-    return kv.get(keys.encode(key)).map(found -> values.decode(found.value()));
+    return kv.get(keys.encode(key)).map(this::valueOf);
   }
 
   /** Sets the value of a key and returns the revision of the write. */
@@ -63,9 +63,10 @@ public final class TypedKv<K, V> {
 
   /** Atomically applies a function, like {@link Kv#update}, and returns the new value. */
   public V update(K key, Function<Optional<V>, V> change) {
-    return values.decode(
-        kv.update(
-            keys.encode(key), before -> values.encode(change.apply(before.map(values::decode)))));
+    Bytes encoded = keys.encode(key);
+    Function<Bytes, V> decode = value -> decode(values, encoded, value);
+    return decode.apply(
+        kv.update(encoded, before -> values.encode(change.apply(before.map(decode)))));
   }
 
   /** Returns an operation for a transaction that sets the value of a key. */
@@ -75,7 +76,7 @@ public final class TypedKv<K, V> {
 
   /** Decodes a key-value pair from a transaction or a watch. */
   public Versioned<V> decode(KeyValue stored) {
-    return new Versioned<>(stored, values.decode(stored.value()));
+    return new Versioned<>(stored, valueOf(stored));
   }
 
   /**
@@ -88,13 +89,30 @@ public final class TypedKv<K, V> {
         changes
             .changes()
             .forEach(
-                change ->
-                    consumer.accept(keys.decode(change.key()), change.current().map(this::decode)));
+                change -> consumer.accept(keyOf(change.key()), change.current().map(this::decode)));
   }
 
   /** Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}. */
   public Stream<Map.Entry<K, V>> stream(KeyRange range) {
-    return kv.stream(Get.range(range))
-        .map(found -> Map.entry(keys.decode(found.key()), values.decode(found.value())));
+    return kv.stream(Get.range(range)).map(found -> Map.entry(keyOf(found.key()), valueOf(found)));
+  }
+
+  private K keyOf(Bytes key) {
+    return decode(keys, key, key);
+  }
+
+  private V valueOf(KeyValue stored) {
+    return decode(values, stored.key(), stored.value());
+  }
+
+  /** Callers catch their codec's exception, so the key is added to it instead of wrapping it. */
+  private static <T> T decode(Codec<T> codec, Bytes key, Bytes encoded) {
+    try {
+      return codec.decode(encoded);
+    } catch (RuntimeException e) {
+      e.addSuppressed(
+          new IllegalArgumentException("failed to decode the key " + key + " or its value"));
+      throw e;
+    }
   }
 }

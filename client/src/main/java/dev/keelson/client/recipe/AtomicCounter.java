@@ -3,6 +3,7 @@ package dev.keelson.client.recipe;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.TypedKv;
 
 /**
  * A distributed counter, stored as decimal text, with an initial value of 0. This class is
@@ -13,16 +14,16 @@ import dev.keelson.client.KeelsonClient;
  * twice, read the counter before you retry, or count distinct keys instead.
  */
 public final class AtomicCounter {
-  private final KeelsonClient client;
+  private final TypedKv<Bytes, Long> numbers;
   private final Bytes key;
 
   public AtomicCounter(KeelsonClient client, String name) {
-    this.client = client;
+    this.numbers = client.kv().typed(Codec.BYTES, Codec.LONG);
     this.key = Bytes.of(name);
   }
 
   public long get() {
-    return client.kv().get(key).map(kv -> Codec.LONG.decode(kv.value())).orElse(0L);
+    return numbers.get(key).orElse(0L);
   }
 
   /**
@@ -31,14 +32,6 @@ public final class AtomicCounter {
    * @throws ArithmeticException if the result overflows, in which case the counter is unchanged
    */
   public long add(long delta) {
-    Bytes sum =
-        client
-            .kv()
-            .update(
-                key,
-                before ->
-                    Codec.LONG.encode(
-                        Math.addExact(before.map(Codec.LONG::decode).orElse(0L), delta)));
-    return Codec.LONG.decode(sum);
+    return numbers.update(key, before -> Math.addExact(before.orElse(0L), delta));
   }
 }

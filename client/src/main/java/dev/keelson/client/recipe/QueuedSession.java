@@ -16,6 +16,7 @@ import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import dev.keelson.client.UnavailableException;
 import dev.keelson.client.WatchSpec;
+import java.lang.System.Logger.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -172,12 +173,24 @@ final class QueuedSession {
       if (blocking.isEmpty()) {
         return true;
       }
+      earlier.stream().filter(kv -> kv.lease() == 0).findFirst().ifPresent(this::warnAboutData);
       if (deadline.isOver()) {
         return false;
       }
       var deletion = WatchSpec.of(blocking.get()).fromRevision(seen.revision() + 1).withoutPuts();
       NextChange.await(client, deletion, session::endedOr, deadline);
     }
+  }
+
+  /** Such a key cannot be skipped, because etcd's clients also count it as a holder. */
+  private void warnAboutData(KeyValue blocker) {
+    System.getLogger(QueuedSession.class.getName())
+        .log(
+            Level.WARNING,
+            "waiting for {0}, which has no lease and never expires: delete it, or use a lock or"
+                + " election name whose prefix {1} holds no data",
+            blocker.key(),
+            prefix);
   }
 
   /** False for the keys of a longer name: those of "orders/42" are under the prefix of "orders". */
