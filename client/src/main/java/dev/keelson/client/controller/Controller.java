@@ -138,10 +138,6 @@ public final class Controller implements AutoCloseable {
      *     prefix
      */
     public Builder<V> leader(String name) {
-      if (Bytes.of(name + "/").startsWith(prefix)) {
-        throw new IllegalArgumentException(
-            "election " + name + " must be outside the controller's prefix " + prefix);
-      }
       return leader(LeaderSelector.of(client, name));
     }
 
@@ -150,6 +146,10 @@ public final class Controller implements AutoCloseable {
      * same client and namespace as the controller, because writes go through the election's client.
      */
     public Builder<V> leader(LeaderSelector.Builder candidate) {
+      if (Bytes.of(candidate.name() + "/").startsWith(prefix)) {
+        throw new IllegalArgumentException(
+            "election " + candidate.name() + " must be outside the controller's prefix " + prefix);
+      }
       election = candidate;
       return this;
     }

@@ -60,6 +60,11 @@ public final class LeaderSelector implements AutoCloseable {
       this.name = name;
     }
 
+    /** Returns the name of the election. */
+    public String name() {
+      return name;
+    }
+
     /** Sets the value that observers of the election see, such as this instance's address. */
     public Builder value(Bytes identity) {
       value = identity;

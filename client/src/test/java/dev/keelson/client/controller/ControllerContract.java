@@ -276,6 +276,8 @@ abstract class ControllerContract extends Contract {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> apps(client).backoff(ofMillis(2), ofMillis(1)));
     assertThatIllegalArgumentException().isThrownBy(() -> apps(client).leader("apps"));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> apps(client).leader(LeaderSelector.of(client, "apps")));
     assertThatIllegalArgumentException().isThrownBy(() -> apps(client).watchingForAll("apps/x"));
   }
 

@@ -38,7 +38,7 @@ class ControllerGuideTest {
       var controller =
           Controller.of(client, "apps/", Codec.LONG)
               .leader("leaders/apps")
-              .watching("tasks/", task -> task.key().utf8().split("/", -1)[1])
+              .watching("tasks/", this::appOf)
               .workers(4)
               .start(this::reconcile);
       client.kv().put("apps/web", "2");
@@ -49,6 +49,12 @@ class ControllerGuideTest {
         awaitTasks(client, "tasks/web/0", "tasks/web/1");
         client.kv().delete("apps/web");
         awaitTasks(client);
+        client.kv().run(Txn.of(Put.of("apps/team", "1"), Put.of("apps/team/7", "1")));
+        awaitTasks(client, "tasks/team/0", "tasks/team/7/0");
+        client.kv().delete("tasks/team/7/0");
+        awaitTasks(client, "tasks/team/0", "tasks/team/7/0");
+        client.kv().delete("apps/team");
+        awaitTasks(client, "tasks/team/7/0");
       }
     }
   }
@@ -63,11 +69,17 @@ class ControllerGuideTest {
       }
     }
     for (KeyValue task : context.list(prefix)) {
-      if (Long.parseLong(task.key().utf8().substring(prefix.length())) >= wanted) {
+      String index = task.key().utf8().substring(prefix.length());
+      if (appOf(task).equals(app) && Long.parseLong(index) >= wanted) {
         context.run(Delete.key(task.key()));
       }
     }
     return Result.done();
+  }
+
+  String appOf(KeyValue task) {
+    String key = task.key().utf8(); // a name may contain slashes, as in tasks/team/api/0
+    return key.substring("tasks/".length(), key.lastIndexOf('/'));
   }
 
   // end
