@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * @param benchmark a regular expression of the benchmarks to run
  * @param processes 1, or 0 to measure in this JVM, which is only good for a test
  */
-record Comparison(
+public record Comparison(
     List<String> endpoints,
     int warmupCalls,
     Duration warmup,
@@ -33,7 +33,7 @@ record Comparison(
       List.of(ClientBenchmarks.KEELSON, ClientBenchmarks.JETCD);
 
   /** The result of one client in one round. */
-  record Measured(
+  public record Measured(
       String benchmark, String client, double score, String unit, double cpuMicros, long threads) {}
 
   /** Runs the rounds; the clients take turns in going first. */
@@ -48,7 +48,8 @@ record Comparison(
     return measured;
   }
 
-  private List<Measured> measure(String client) {
+  /** Measures the client {@code keelson} or {@code jetcd} once. */
+  public List<Measured> measure(String client) {
     var options =
         new OptionsBuilder()
             .include(ClientBenchmarks.class.getName() + ".*" + benchmark)

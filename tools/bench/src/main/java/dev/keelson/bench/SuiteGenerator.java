@@ -10,7 +10,7 @@ import java.util.List;
 import picocli.CommandLine.ExitCode;
 
 /** Runs the loads of a suite in this process, whose code is compiled after the first of them. */
-final class SuiteGenerator implements Generator {
+public final class SuiteGenerator implements Generator {
   @Override
   public Measurement run(List<String> arguments) throws SuiteException {
     var reports = new ArrayList<LoadReport>();

@@ -46,6 +46,7 @@ public record Plot(
   private static final int TOP = 24;
   private static final int BOTTOM = 38;
   private static final int LINE_HEIGHT = 14;
+  private static final double MARK_LETTER = 5.2;
 
   public Plot {
     lines = List.copyOf(lines);
@@ -88,16 +89,27 @@ public record Plot(
           width, height, Markup.escaped(title));
       words(LEFT, 14, "title", "start", title);
       axes();
+      marks();
+      lines.forEach(line -> add("<path class=\"%s\" d=\"%s\"/>", line.style(), path(line)));
+      labels();
+      return text.append("</svg>\n").toString();
+    }
+
+    /** The names are horizontal if each of them fits before the next mark. */
+    private void marks() {
+      boolean fit = true;
+      double end = width - RIGHT;
+      for (var mark : marks.reversed()) {
+        fit &= across(mark.x()) + MARK_LETTER * mark.label().length() <= end;
+        end = across(mark.x());
+      }
       for (var mark : marks) {
         double at = across(mark.x());
         add("<path class=\"mark\" d=\"M%.1f %dV%d\"/>", at, TOP, height - BOTTOM);
         add(
-            "<text class=\"mark\" transform=\"translate(%.1f %d) rotate(90)\">%s</text>",
-            at + 3, TOP + 3, Markup.escaped(mark.label()));
+            "<text class=\"mark\" transform=\"translate(%.1f %d) rotate(%d)\">%s</text>",
+            at + 3, TOP + (fit ? 12 : 3), fit ? 0 : 90, Markup.escaped(mark.label()));
       }
-      lines.forEach(line -> add("<path class=\"%s\" d=\"%s\"/>", line.style(), path(line)));
-      labels();
-      return text.append("</svg>\n").toString();
     }
 
     private void axes() {

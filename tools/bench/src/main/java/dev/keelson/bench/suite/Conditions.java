@@ -1,6 +1,7 @@
 package dev.keelson.bench.suite;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -17,8 +18,8 @@ final class Conditions {
   @Option(
       names = "--warm",
       description =
-          "Before each throughput load, repeat it until the members' JIT compilers use less than"
-              + " 5%% of their CPU time, for at most a minute. This replaces the fixed warm-up.")
+          "Before each throughput load, repeat it until the members' JIT compilers are idle 80%% of"
+              + " the time, for at most a minute. This replaces the fixed warm-up.")
   boolean warm;
 
   @Option(
@@ -26,6 +27,12 @@ final class Conditions {
       paramLabel = "N",
       description = "Keys in the snapshot and delete scenarios (default: 1000000).")
   int keys = 1_000_000;
+
+  @Option(
+      names = "--kills",
+      paramLabel = "N",
+      description = "Leader crashes in each round of leader-killed (default: 20).")
+  Optional<Integer> kills = Optional.empty();
 
   @Option(
       names = "--busy",
@@ -54,6 +61,7 @@ final class Conditions {
   /** Throws an {@link IllegalArgumentException} that names an invalid option and its limits. */
   void validate() {
     within("--keys", keys, 1, 100_000_000);
+    kills.ifPresent(count -> within("--kills", count, 1, 1_000));
     within("--busy", busy, 0, 256);
     within("--memory", memoryMiB, 0, 1 << 24);
   }

@@ -24,6 +24,13 @@ public enum Fault {
 
   /** Causes the fault, repairs it, and returns the longest time without a write, in ms. */
   public double outageMillis(Members members, WriteProbe probe) throws SuiteException {
+    long began = cause(members);
+    members.awaitAll();
+    return probe.outageMillisSince(began);
+  }
+
+  /** Causes the fault and starts its repair. Returns the {@link System#nanoTime} of its begin. */
+  long cause(Members members) throws SuiteException {
     int leader = members.leader();
     int follower = (leader + 1) % 3;
     long began = System.nanoTime();
@@ -38,8 +45,7 @@ public enum Fault {
       }
       case TWO_KILLED -> kill(members, leader, follower);
     }
-    members.awaitAll();
-    return probe.outageMillisSince(began);
+    return began;
   }
 
   private static void kill(Members members, int... numbers) throws SuiteException {
@@ -51,7 +57,7 @@ public enum Fault {
     }
   }
 
-  private static void restart(Members members, int... numbers) throws SuiteException {
+  static void restart(Members members, int... numbers) throws SuiteException {
     for (int number : numbers) {
       members.signal(number, "TERM");
       members.restart(number);

@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,7 +32,7 @@ final class FloodConnections implements AutoCloseable {
   /** The same for every store. A shared connection holds this much in front of a small response. */
   private static final int WINDOW_BYTES = 1 << 20;
 
-  private static final int TIMEOUT_SECONDS = 60;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -76,12 +77,24 @@ final class FloodConnections implements AutoCloseable {
     send(
         channels.getFirst(),
         request,
+        TIMEOUT_MILLIS,
         status -> {
           timed.nanos = System.nanoTime() - dueNanos;
           timed.succeeded = status.isOk();
           timed.ended.countDown();
         });
     return timed;
+  }
+
+  /** Sends a request and waits. After a failure, the next one reconnects without a backoff. */
+  boolean succeeds(Message request, int timeoutMillis) {
+    var status = new CompletableFuture<Status>();
+    send(channels.getFirst(), request, timeoutMillis, status::complete);
+    if (status.join().isOk()) {
+      return true;
+    }
+    channels.getFirst().resetConnectBackoff();
+    return false;
   }
 
   /** Clients that each send the next request as soon as the previous one has ended. */
@@ -104,6 +117,7 @@ final class FloodConnections implements AutoCloseable {
       send(
           channel,
           requests.get(),
+          TIMEOUT_MILLIS,
           status -> {
             successes.add(status.isOk() ? 1 : 0);
             loop.execute(() -> next(channel)); // a call can fail before it returns
@@ -129,20 +143,26 @@ final class FloodConnections implements AutoCloseable {
     return running;
   }
 
-  private static void send(ManagedChannel channel, Message request, Consumer<Status> ended) {
+  private static void send(
+      ManagedChannel channel, Message request, int timeoutMillis, Consumer<Status> ended) {
     switch (request) {
-      case RangeRequest range -> send(channel, KVGrpc.getRangeMethod(), range, ended);
-      case PutRequest put -> send(channel, KVGrpc.getPutMethod(), put, ended);
-      default -> send(channel, KVGrpc.getTxnMethod(), (TxnRequest) request, ended);
+      case RangeRequest range ->
+          send(channel, KVGrpc.getRangeMethod(), range, timeoutMillis, ended);
+      case PutRequest put -> send(channel, KVGrpc.getPutMethod(), put, timeoutMillis, ended);
+      default -> send(channel, KVGrpc.getTxnMethod(), (TxnRequest) request, timeoutMillis, ended);
     }
   }
 
   private static <Q> void send(
-      ManagedChannel channel, MethodDescriptor<Q, ?> method, Q request, Consumer<Status> ended) {
+      ManagedChannel channel,
+      MethodDescriptor<Q, ?> method,
+      Q request,
+      int timeoutMillis,
+      Consumer<Status> ended) {
     var call =
         channel.newCall(
             method.toBuilder(method.getRequestMarshaller(), Discarded.RESPONSE).build(),
-            CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS));
     call.start(
         new ClientCall.Listener<>() {
           @Override

@@ -43,7 +43,7 @@ record Floods(ScenarioRun run, int seconds) {
     try (var light = new FloodConnections(url, 1);
         var heavy = new FloodConnections(url, FLOOD_CONNECTIONS)) {
       fill(light, "/light/", LIGHT_KEYS, 256);
-      fill(light, "/listed/", Math.min(LISTED_KEYS, run.keys()), LISTED_VALUE_BYTES);
+      fillListed(light, run.keys());
       fill(light, "/counted/", Math.min(MAX_COUNTED_KEYS, run.keys()), 0);
       for (var flood : floods()) { // until the code is compiled
         during(flood, heavy, light, 0);
@@ -73,7 +73,7 @@ record Floods(ScenarioRun run, int seconds) {
   private static List<Flood> floods() {
     var count = range("/counted/").toBuilder().setCountOnly(true).build();
     return List.of(
-        new Flood("large ranges", 16, () -> range("/listed/")),
+        new Flood("large ranges", 16, Floods::listAll),
         new Flood("counts", 16, () -> count),
         new Flood("puts", 4_000, () -> put("/puts/", anyKey(), 256)),
         new Flood("large txns", 64, () -> puts("/txns/", anyKey(), TXN_PUTS, 256)));
@@ -147,7 +147,15 @@ record Floods(ScenarioRun run, int seconds) {
             .mapToDouble(FloodConnections.Timed::millis));
   }
 
-  private static void fill(FloodConnections on, String prefix, int keys, int valueBytes)
+  static void fillListed(FloodConnections on, int maxKeys) throws SuiteException {
+    fill(on, "/listed/", Math.min(LISTED_KEYS, maxKeys), LISTED_VALUE_BYTES);
+  }
+
+  static RangeRequest listAll() {
+    return range("/listed/");
+  }
+
+  static void fill(FloodConnections on, String prefix, int keys, int valueBytes)
       throws SuiteException {
     var calls = new ArrayList<FloodConnections.Timed>();
     for (int first = 0; first < keys; first += TXN_PUTS) {
@@ -170,7 +178,7 @@ record Floods(ScenarioRun run, int seconds) {
         .build();
   }
 
-  private static PutRequest put(String prefix, int number, int valueBytes) {
+  static PutRequest put(String prefix, int number, int valueBytes) {
     var value = new byte[valueBytes];
     ThreadLocalRandom.current().nextBytes(value);
     return PutRequest.newBuilder()

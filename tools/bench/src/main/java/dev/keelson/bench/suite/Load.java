@@ -59,6 +59,7 @@ enum Load {
   UNDO("undo of a large delete"),
   DU("du of a large store"),
   FAULTS("kills, restarts and pauses"),
+  DISRUPTIONS("a steady writer through disruptions"),
   DISK_LOST("the leader loses its disk"),
   QUORUM_LOST("two members lose their disks"),
   DISK_FULL("the leader runs out of space"),

@@ -206,9 +206,10 @@ public final class Members {
     return processes().stream().map(ThreadTimes::total).reduce(Duration.ZERO, Duration::plus);
   }
 
-  /** The part of {@link #cpuTime} that JIT compilers have used. */
-  Duration compileTime() {
-    return processes().stream().map(ThreadTimes::compilers).reduce(Duration.ZERO, Duration::plus);
+  List<Path> compilerThreads() {
+    return processes().stream()
+        .flatMap(process -> ThreadTimes.compilers(process).stream())
+        .toList();
   }
 
   /** The sum of a field of {@code /proc/PID/status} over the servers, without their shells. */

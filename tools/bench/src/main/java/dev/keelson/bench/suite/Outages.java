@@ -68,31 +68,25 @@ final class Outages {
     }
   }
 
-  /** Keelson's member rejoins automatically; etcd's has to be removed and added. */
   void loseDisk() throws SuiteException {
     var members = run.start(3);
     int leader = members.leader();
-    int other = (leader + 1) % 3;
-    String id = members.gateway(leader).memberId();
-    measure(
-        "the leader loses its disk",
-        members,
-        () -> {
-          members.destroy(leader);
-          if (run.store().isKeelson()) {
-            members.restart(leader);
-          } else {
-            retry(members, other, "member", "remove", id);
-            retry(
-                members,
-                other,
-                "member",
-                "add",
-                "m" + leader,
-                "--peer-urls=" + members.layout().peerUrl(leader));
-            members.restart(leader, "--initial-cluster-state=existing");
-          }
-        });
+    measure("the leader loses its disk", members, () -> replaceDisk(members, leader));
+  }
+
+  /** Keelson's member rejoins automatically; etcd's has to be removed and added. */
+  void replaceDisk(Members members, int number) throws SuiteException {
+    int other = (number + 1) % 3;
+    String id = members.gateway(number).memberId();
+    members.destroy(number);
+    if (run.store().isKeelson()) {
+      members.restart(number);
+    } else {
+      retry(members, other, "member", "remove", id);
+      String peerUrls = "--peer-urls=" + members.layout().peerUrl(number);
+      retry(members, other, "member", "add", "m" + number, peerUrls);
+      members.restart(number, "--initial-cluster-state=existing");
+    }
   }
 
   void loseQuorum() throws SuiteException {

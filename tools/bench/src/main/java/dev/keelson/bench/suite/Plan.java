@@ -112,6 +112,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case LIGHT -> START_SECONDS + 26;
       case GET_COMMAND -> START_SECONDS;
       case FAULTS -> 40;
+      case DISRUPTIONS -> 65;
       case DISK_LOST, QUORUM_LOST, DISK_FULL, COMMANDS, UP -> 15;
       case SNAPSHOTS, SNAPSHOTS_PACED -> MILLION_SECONDS + 4 * seconds;
       default ->

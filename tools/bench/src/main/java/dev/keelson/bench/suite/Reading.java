@@ -56,11 +56,20 @@ record Reading(Section section, String description, String unit, String key) {
     return of(Section.RESOURCES, description, "ms");
   }
 
+  /** Values that belong in a plot, in their order. Their median means nothing. */
+  static Reading series(String title) {
+    return new Reading(Section.FAILOVER, title, "", title);
+  }
+
+  boolean isSeries() {
+    return unit.isEmpty();
+  }
+
   Reading keyed(String released) {
     return new Reading(section, description, unit, released);
   }
 
   String title() {
-    return description + ", " + unit;
+    return isSeries() ? description : description + ", " + unit;
   }
 }

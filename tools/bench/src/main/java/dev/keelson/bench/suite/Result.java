@@ -1,6 +1,7 @@
 package dev.keelson.bench.suite;
 
 import dev.keelson.bench.report.Course;
+import dev.keelson.bench.report.Spread;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -48,17 +49,6 @@ record Result(
 
     List<Double> values() {
       return spreads.stream().map(Spread::median).toList();
-    }
-  }
-
-  /** The median and the range of repeated measurements; not numbers if there are none. */
-  record Spread(double median, double min, double max) {
-    static Spread of(DoubleStream values) {
-      double[] sorted = values.filter(Double::isFinite).sorted().toArray();
-      return sorted.length == 0
-          ? new Spread(Double.NaN, Double.NaN, Double.NaN)
-          : new Spread(
-              Result.median(DoubleStream.of(sorted)), sorted[0], sorted[sorted.length - 1]);
     }
   }
 
@@ -143,12 +133,7 @@ record Result(
 
   /** Of those that are numbers. */
   static double median(DoubleStream values) {
-    double[] sorted = values.filter(Double::isFinite).sorted().toArray();
-    int middle = sorted.length / 2;
-    if (sorted.length == 0) {
-      return Double.NaN;
-    }
-    return sorted.length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
+    return Spread.of(values).median();
   }
 
   /** Those that were measured. */
@@ -157,7 +142,7 @@ record Result(
     all.add(
         single(Reading.IDLE_MEMORY, store -> of(Load.IDLE, store).mapToDouble(Figure.MEMORY::of)));
     var readings = Stream.concat(Reading.FIRST.stream(), samples.stream().map(Sample::reading));
-    for (var reading : readings.distinct().toList()) {
+    for (var reading : readings.filter(one -> !one.isSeries()).distinct().toList()) {
       all.add(single(reading, store -> values(reading, store)));
       if (reading.equals(Reading.FAILOVER)) {
         long kills = values(reading, stores.getLast().name()).count();

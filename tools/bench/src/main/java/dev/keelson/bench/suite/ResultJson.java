@@ -1,6 +1,7 @@
 package dev.keelson.bench.suite;
 
 import dev.keelson.bench.report.JsonLine;
+import dev.keelson.bench.report.Spread;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -63,7 +64,7 @@ final class ResultJson {
         .object("p99MillisRange", range(result.spread(load, store, Figure.P99)));
   }
 
-  private static Consumer<JsonLine> range(Result.Spread spread) {
+  private static Consumer<JsonLine> range(Spread spread) {
     return line -> line.field("min", spread.min()).field("max", spread.max());
   }
 

@@ -1,5 +1,6 @@
 package dev.keelson.bench.suite;
 
+import static dev.keelson.bench.report.Markup.plain;
 import static dev.keelson.bench.suite.ResultText.number;
 
 import com.google.gson.JsonElement;
@@ -218,10 +219,5 @@ final class ResultMarkdown {
 
   private static String string(JsonObject object, String name) {
     return plain(object.get(name).getAsString());
-  }
-
-  /** Versions and warnings contain the output of other programs, which must not become markup. */
-  private static String plain(String text) {
-    return text.replaceAll("\\s+", " ").replaceAll("[\\\\|<`*\\[]", "\\\\$0");
   }
 }

@@ -51,6 +51,10 @@ final class ScenarioRun {
     return conditions.keys;
   }
 
+  Optional<Integer> kills() {
+    return conditions.kills;
+  }
+
   /** Members that are not started yet. */
   Members members(int count, String... flags) throws SuiteException {
     members = Optional.of(new Members(store, workspace, count, false, List.of(flags)));

@@ -52,13 +52,14 @@ final class Scenarios {
       switch (scenario) {
         case LIGHT -> new LightLoad(run).measure();
         case GET_COMMAND -> new LightLoad(run).getCommand();
-        case LEADER_KILLED -> outages.killLeaders(plan.kills());
+        case LEADER_KILLED -> outages.killLeaders(run.kills().orElse(plan.kills()));
         case MILLION -> compactAndRestart();
         case LARGE -> grow();
         case DELETES -> new LargeDeletes(run).run();
         case UNDO -> new LargeUndo(run).run();
         case DU -> new DiskUsage(run).measure();
         case FAULTS -> outages.temporaryFaults();
+        case DISRUPTIONS -> Disruptions.measure(run);
         case DISK_LOST -> outages.loseDisk();
         case QUORUM_LOST -> outages.loseQuorum();
         case DISK_FULL -> outages.runOutOfSpace();

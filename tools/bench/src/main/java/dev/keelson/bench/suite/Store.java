@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * @param command of a shell, which starts a member once etcd's flags are added to it
  */
 public record Store(String name, String command) {
-  static final String KEELSON = "Keelson";
-  static final String NATIVE = "Keelson native";
+  public static final String KEELSON = "Keelson";
+  public static final String NATIVE = "Keelson native";
   private static final String OTHER_KEELSON = "other Keelson";
 
   /** The program in a command: the first word that sets no variable, without quotes and folders. */

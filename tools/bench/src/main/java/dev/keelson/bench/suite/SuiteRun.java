@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 final class SuiteRun {
   private static final int WARMUP_STEP_SECONDS = 2;
   private static final int MAX_WARMUP_STEPS = 30;
-  private static final double WARM_COMPILER_SHARE = 0.05;
+  private static final double WARM_BUSY_SHARE = 0.2;
 
   private final Plan plan;
   private final List<Store> stores;
@@ -68,14 +68,20 @@ final class SuiteRun {
   }
 
   /** Compiles the generator's code. Shows first of all whether the other store can be started. */
-  private void rehearse() throws SuiteException {
+  void rehearse() throws SuiteException {
     var store = stores.getFirst();
     progress.running("warming up the load generator on " + store.name(), secondsLeft);
     calibration.warmUp();
+    workspace.clear();
     var members = Members.start(store, workspace, 3);
     boolean light = plan.loads().contains(Load.LIGHT);
     String load = light ? "txn --no-prefill --value-size 1500" : "mixed --no-prefill";
     generator.run(members.arguments(load, 0, plan.rehearsalSeconds(), 0));
+    for (var each : plan.loads()) {
+      if (conditions.warm && each.isSteady() && !each.usesTls()) {
+        generate(each, members, 0, 1, 0);
+      }
+    }
     workspace.clear();
     secondsLeft -= plan.totalSeconds() - plan.rounds() * stores.size() * secondsOfATrial();
   }
@@ -84,7 +90,7 @@ final class SuiteRun {
     return plan.loads().stream().mapToDouble(plan::secondsOf).sum();
   }
 
-  private void trials(Store store, int round) throws SuiteException {
+  void trials(Store store, int round) throws SuiteException {
     Optional<Members> members = Optional.empty();
     for (var load : plan.loads()) {
       if (!Scenarios.applies(load, store)) {
@@ -152,16 +158,22 @@ final class SuiteRun {
 
   /** Repeats the load until the JIT compilers are nearly idle. Other programs need no time. */
   private void warmUp(Load load, Store store, Members members, int round) throws SuiteException {
-    if (members.compileTime().isZero()) {
-      return;
-    }
     for (int step = 0; step < MAX_WARMUP_STEPS; step++) {
-      var total = members.cpuTime();
-      var compilers = members.compileTime();
+      var compilers = members.compilerThreads();
+      if (compilers.isEmpty()) {
+        return;
+      }
+      // A member lowers their priority, so that they need minutes under full load. Needs root.
+      var ids = compilers.stream().map(thread -> String.valueOf(thread.getFileName()));
+      workspace.run("renice -n \"$(nice)\" -p \"$@\" || :", ids.toList());
+      long began = System.nanoTime();
+      long before = compilers.stream().mapToLong(ThreadTimes::busyNanos).sum();
       generate(load, members, 0, WARMUP_STEP_SECONDS, round);
       // The difference is negative if a compiler thread has exited.
-      if (members.compileTime().minus(compilers).abs().toNanos()
-          < WARM_COMPILER_SHARE * members.cpuTime().minus(total).toNanos()) {
+      long busy = compilers.stream().mapToLong(ThreadTimes::busyNanos).sum() - before;
+      if (busy >= 0
+          && busy
+              < WARM_BUSY_SHARE * members.layout().count() * (double) (System.nanoTime() - began)) {
         return;
       }
     }
@@ -195,6 +207,7 @@ final class SuiteRun {
     new Scenarios(plan, run).run(load);
     return samples.stream()
         .skip(before)
+        .filter(sample -> !sample.reading().isSeries())
         .map(sample -> ResultText.number(sample.value()) + " " + sample.reading().unit())
         .collect(Collectors.joining(", "));
   }

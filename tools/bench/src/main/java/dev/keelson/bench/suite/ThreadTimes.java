@@ -5,39 +5,54 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.Predicate;
+import java.util.List;
 
-/** The CPU time of a process's live threads. Linux reports it in nanoseconds, not in ticks. */
+/** The times of a process's live threads. Linux reports them in nanoseconds, not in ticks. */
 final class ThreadTimes {
+  // Fields of a thread's schedstat file.
+  private static final int RUNNING = 0;
+  private static final int WAITING_FOR_A_CORE = 1;
+
   private ThreadTimes() {}
 
   /** Ticks of 10 ms are too coarse for an idle member, but only they include exited threads. */
   static Duration total(ProcessHandle process) {
     var ticks = process.info().totalCpuDuration().orElse(Duration.ZERO);
-    var threads = sum(process, _ -> true);
-    return threads.compareTo(ticks) > 0 ? threads : ticks;
+    var live =
+        Duration.ofNanos(threads(process).stream().mapToLong(one -> nanos(one, RUNNING)).sum());
+    return live.compareTo(ticks) > 0 ? live : ticks;
   }
 
-  /** The share of HotSpot's JIT compilers; zero for any other program. */
-  static Duration compilers(ProcessHandle process) {
-    return sum(process, name -> name.matches("C[12] Compiler.*"));
+  /** The directories of HotSpot's JIT compiler threads; none for any other program. */
+  static List<Path> compilers(ProcessHandle process) {
+    return threads(process).stream()
+        .filter(thread -> read(thread, "comm").matches("C[12] Compiler.*"))
+        .toList();
   }
 
-  private static Duration sum(ProcessHandle process, Predicate<String> named) {
+  /** How long a thread has had work, whether or not it got a core. */
+  static long busyNanos(Path thread) {
+    return nanos(thread, RUNNING) + nanos(thread, WAITING_FOR_A_CORE);
+  }
+
+  private static List<Path> threads(ProcessHandle process) {
     try (var threads = Files.list(Path.of("/proc/" + process.pid(), "task"))) {
-      return Duration.ofNanos(threads.mapToLong(thread -> nanos(thread, named)).sum());
+      return threads.toList();
     } catch (IOException | UncheckedIOException e) {
-      return Duration.ZERO; // the process has exited
+      return List.of(); // the process has exited
     }
   }
 
-  private static long nanos(Path thread, Predicate<String> named) {
+  private static long nanos(Path thread, int field) {
+    String times = read(thread, "schedstat");
+    return times.isEmpty() ? 0 : Long.parseLong(times.split(" ", -1)[field]);
+  }
+
+  private static String read(Path thread, String file) {
     try {
-      return named.test(Files.readString(thread.resolve("comm")).strip())
-          ? Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ", 2)[0])
-          : 0;
+      return Files.readString(thread.resolve(file)).strip();
     } catch (IOException e) {
-      return 0; // the thread has exited
+      return ""; // the thread has exited
     }
   }
 }

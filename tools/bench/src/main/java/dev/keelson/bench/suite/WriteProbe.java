@@ -9,14 +9,14 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Starts a write every 20 ms, without waiting for earlier ones, and records the times of those that
- * succeed. Thread-safe.
+ * Starts a write at regular intervals, without waiting for earlier ones, and records the times of
+ * those that succeed. Thread-safe.
  */
 public final class WriteProbe implements AutoCloseable {
   private static final int PAUSE_MILLIS = 20;
   private static final int MAX_IN_FLIGHT = 500;
 
-  /** The writes of one second. A cluster has recovered when that many have succeeded. */
+  /** A cluster has recovered when this many writes have succeeded. */
   private static final int RECOVERY_WRITES = 50;
 
   /** Performs the writes. */
@@ -29,20 +29,26 @@ public final class WriteProbe implements AutoCloseable {
   /** A write that succeeded, by {@link System#nanoTime}. */
   record Write(long began, long ended) {}
 
+  private final int pauseMillis;
   private final Writer writer;
   private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
   private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
   private final CountDownLatch closing = new CountDownLatch(1);
 
-  /** Starts writing. */
+  /** Starts a write every 20 ms. */
   public WriteProbe(Writer writer) {
+    this(PAUSE_MILLIS, writer);
+  }
+
+  WriteProbe(int pauseMillis, Writer writer) {
+    this.pauseMillis = pauseMillis;
     this.writer = writer;
     Thread.ofVirtual().name("keelson-suite-probe").start(this::run);
   }
 
   private void run() {
     try {
-      for (long count = 0; !closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS); count++) {
+      for (long count = 0; !closing.await(pauseMillis, TimeUnit.MILLISECONDS); count++) {
         long number = count;
         if (inFlight.tryAcquire()) {
           Thread.ofVirtual().start(() -> write(number));
@@ -86,6 +92,13 @@ public final class WriteProbe implements AutoCloseable {
   /** The p99 latency of the writes that began at this {@link System#nanoTime} or later. */
   public double p99MillisSince(long nanos) {
     return p99Millis(writes(), nanos);
+  }
+
+  /** Stops writing, waits for the writes in progress, and returns those that succeeded. */
+  List<Write> finish() throws SuiteException {
+    close();
+    Members.await("the last writes", 10, () -> inFlight.availablePermits() == MAX_IN_FLIGHT);
+    return writes();
   }
 
   private List<Write> writes() {

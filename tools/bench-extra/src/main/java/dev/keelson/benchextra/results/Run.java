@@ -1,0 +1,63 @@
+package dev.keelson.benchextra.results;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One round of one step on one store: a line of the raw data.
+ *
+ * @param command that measures the same alone, with the sizes
+ * @param otherLoad the share of the machine's CPU time that other processes used, 0 to 1
+ * @param failure why there are no figures; empty if the run succeeded
+ */
+record Run(
+    Step step,
+    int round,
+    String store,
+    String command,
+    Origin origin,
+    String startedAt,
+    long seconds,
+    double otherLoad,
+    String failure,
+    Found found) {
+
+  /**
+   * What was measured, and where.
+   *
+   * @param etcd its version; empty if the run did not need etcd
+   * @param build the version lines of the Keelson programs, by store
+   * @param invocation the command {@code ./dev results}, without paths
+   */
+  record Origin(
+      String commit, String etcd, Map<String, String> build, String machine, String invocation) {}
+
+  /** Figures by their titles, which end in their units, and warnings about them. */
+  record Found(Map<String, List<Double>> figures, List<String> notes) {
+    Found() {
+      this(new LinkedHashMap<>(), new ArrayList<>());
+    }
+
+    void add(String title, double value) {
+      if (Double.isFinite(value)) {
+        figures
+            .computeIfAbsent(title, _ -> new ArrayList<>())
+            .add(Math.round(value * 1_000) / 1_000.0);
+      }
+    }
+  }
+
+  boolean succeeded() {
+    return failure.isEmpty();
+  }
+
+  List<Double> values(String title) {
+    return found.figures.getOrDefault(title, List.of());
+  }
+
+  boolean is(Step otherStep, int otherRound, String otherStore) {
+    return step == otherStep && round == otherRound && store.equals(otherStore);
+  }
+}

@@ -1,0 +1,134 @@
+package dev.keelson.benchextra.results;
+
+import static dev.keelson.bench.suite.Store.quoted;
+
+import dev.keelson.bench.suite.Store;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Option;
+
+/** The programs that are measured. */
+final class Subjects {
+  static final String ETCD = "etcd";
+
+  /** Go resolves the query {@code v3.7} to the newest release of that series. */
+  private static final String BUILD_ETCD =
+      """
+      set -e; mkdir -p .keelson/etcd; cd .keelson/etcd; rm -f go.mod go.sum; go mod init etcd
+      go get go.etcd.io/etcd/server/v3@v3.7 go.etcd.io/etcd/etcdctl/v3@v3.7
+      go get go.etcd.io/etcd/etcdutl/v3@v3.7
+      export CGO_ENABLED=0
+      go build -o bin/etcdctl go.etcd.io/etcd/etcdctl/v3
+      go build -o bin/etcdutl go.etcd.io/etcd/etcdutl/v3
+      go build -o bin/etcd go.etcd.io/etcd/server/v3
+      """;
+
+  @Option(
+      names = "--etcd",
+      paramLabel = "DIR",
+      description =
+          "Directory with etcd, etcdctl and etcdutl (default: build the newest 3.7 with Go, once,"
+              + " in .keelson/etcd).")
+  private Optional<Path> etcd = Optional.empty();
+
+  @Option(
+      names = "--native",
+      paramLabel = "PROGRAM",
+      description = "The native program (default: that of ./dev package --native, if it exists).")
+  private Optional<Path> nativeProgram = Optional.empty();
+
+  private final List<Store> stores = new ArrayList<>();
+  private final Map<String, String> builds = new LinkedHashMap<>();
+  private String etcdVersion = "";
+
+  /** Finds the JVM distribution, and returns its commit. */
+  String findKeelson(Shell shell) throws IOException, InterruptedException {
+    String launcher =
+        "KEELSON_JAVA_HOME=%s %s"
+            .formatted(
+                quoted(System.getProperty("java.home")),
+                quoted(shell.root().resolve("cli/target/dist/bin/keelson").toString()));
+    String commit = add(Store.keelson(launcher + " server"), shell.output(launcher + " version"));
+    new Versions(shell).requireCurrent(commit);
+    return commit;
+  }
+
+  /** Finds etcd and the native program, which must have the code of this commit. */
+  void findOthers(Shell shell, String commit, PrintWriter log)
+      throws IOException, InterruptedException {
+    var program = nativeProgram.isPresent() ? nativeProgram : packaged(shell.root());
+    if (program.isPresent()) {
+      String version = shell.output(quoted(program.get().toAbsolutePath().toString()) + " version");
+      String built = add(Store.nativeKeelson(program.get()), version);
+      new Versions(shell).requireSameCode("the native program", built, commit);
+    }
+    if (etcd.isEmpty()) {
+      etcd = Optional.of(shell.root().resolve(".keelson/etcd/bin"));
+      if (Files.notExists(etcd.get().resolve(ETCD))) {
+        log.println("Building the newest etcd 3.7 with Go. To use a release instead, pass --etcd.");
+        shell.output(BUILD_ETCD);
+      }
+    }
+    etcdVersion = lastWord(shell.output(etcd(ETCD) + " --version"));
+    for (String tool : List.of("etcdctl", "etcdutl")) {
+      String version = lastWord(shell.output(etcd(tool) + " version"));
+      if (!version.equals(etcdVersion)) {
+        throw new IOException(
+            "cannot mix etcd versions: etcd is %s, but %s is %s"
+                .formatted(etcdVersion, tool, version));
+      }
+    }
+    stores.addFirst(new Store(ETCD, etcd(ETCD)));
+  }
+
+  private static Optional<Path> packaged(Path root) throws IOException {
+    Path packages = root.resolve("target/package");
+    if (Files.notExists(packages)) {
+      return Optional.empty();
+    }
+    try (var files = Files.list(packages)) {
+      return files
+          .filter(home -> home.getFileName().toString().contains("-native-"))
+          .map(home -> home.resolve("bin/keelson"))
+          .filter(Files::isExecutable)
+          .findFirst();
+    }
+  }
+
+  private String add(Store store, String version) throws IOException {
+    stores.addFirst(store);
+    builds.put(
+        store.name(),
+        version
+            .lines()
+            .filter(line -> !line.startsWith("etcd API"))
+            .collect(Collectors.joining(", ")));
+    return Versions.commit(version);
+  }
+
+  private static String lastWord(String output) {
+    return output.lines().findFirst().orElse("").replaceFirst(".* ", "");
+  }
+
+  /** One of etcd's programs, as a shell command. */
+  String etcd(String program) {
+    return quoted(etcd.orElseThrow().toAbsolutePath().resolve(program).toString());
+  }
+
+  /** etcd is the first one, and Keelson on the JVM the last one. */
+  List<Store> stores() {
+    return List.copyOf(stores);
+  }
+
+  Run.Origin origin(String commit, String machine, String invocation) {
+    return new Run.Origin(commit, etcdVersion, builds, machine, invocation);
+  }
+}

@@ -1,0 +1,66 @@
+package dev.keelson.benchextra.results;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Makes sure that all figures of a page come from the same code of Keelson and of etcd. */
+record Versions(Shell shell) {
+  private static final Pattern COMMIT = Pattern.compile("commit ([0-9a-f]{12})");
+
+  /** Commits that differ only in documentation, tests and tools build the same program. */
+  private static final String PRODUCT =
+      " -- raft storage lease server client cli common ':!*/src/test/*' ':!*.md'";
+
+  /** The commit in the output of {@code keelson version}. */
+  static String commit(String version) throws IOException {
+    var commit = COMMIT.matcher(version);
+    if (!commit.find()) {
+      throw new IOException("cannot find the commit in this version: " + version);
+    }
+    return commit.group(1);
+  }
+
+  void requireCurrent(String built) throws IOException, InterruptedException {
+    if (differs(built)) {
+      throw new IOException(
+          "the sources differ from the built commit %s; commit them and run ./dev build"
+              .formatted(built));
+    }
+  }
+
+  void requireSameCode(String what, String commit, String measured)
+      throws IOException, InterruptedException {
+    if (!commit.equals(measured) && differs(commit + " " + measured)) {
+      throw new IOException(
+          "cannot mix commits: %s is from %s, whose code differs from that of %s"
+              .formatted(what, commit, measured));
+    }
+  }
+
+  /** Also checks that the runs agree with each other. */
+  void requireSame(List<Run.Origin> origins, String file) throws IOException, InterruptedException {
+    String remedy = "; delete it or choose another --data";
+    var commits = origins.stream().map(Run.Origin::commit).distinct().toList();
+    for (String commit : commits) {
+      try {
+        requireSameCode("a run in " + file, commit, commits.getLast());
+      } catch (IOException e) {
+        throw new IOException(e.getMessage() + remedy, e);
+      }
+    }
+    var etcds =
+        origins.stream().map(Run.Origin::etcd).filter(one -> !one.isEmpty()).distinct().toList();
+    if (etcds.size() > 1) {
+      throw new IOException("cannot mix etcd versions %s in %s%s".formatted(etcds, file, remedy));
+    }
+  }
+
+  /** Compares two commits, or one with the working tree. */
+  private boolean differs(String commits) throws IOException, InterruptedException {
+    if (!commits.matches("[0-9a-f ]+")) {
+      throw new IOException("not a commit: " + commits);
+    }
+    return !shell.output("git diff --name-only " + commits + PRODUCT).isBlank();
+  }
+}
