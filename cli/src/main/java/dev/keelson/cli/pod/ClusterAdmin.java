@@ -14,6 +14,7 @@ import dev.keelson.client.ClusterMember;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +28,12 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
   private static final String PASSWORD_VARIABLE = "ROOT_PASSWORD";
 
   /** Empty if the chart does not manage authentication. */
-  static Optional<String> rootPassword() {
-    return Optional.ofNullable(System.getenv(PASSWORD_VARIABLE));
+  static Optional<String> rootPassword() throws IOException {
+    String password = System.getenv(PASSWORD_VARIABLE);
+    if ("".equals(password)) {
+      throw new IOException(PASSWORD_VARIABLE + " is empty: put a password in its Secret");
+    }
+    return Optional.ofNullable(password);
   }
 
   int generation() {

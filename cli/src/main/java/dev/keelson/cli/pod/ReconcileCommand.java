@@ -140,20 +140,21 @@ public final class ReconcileCommand implements CtlCommand {
     }
 
     /** Never changes members, so a job that outlives its upgrade cannot undo the next one. */
-    void verify(boolean mayEnableAuth) throws CtlException {
-      var problem = retry(limit, admin -> verifyOnce(admin, mayEnableAuth));
+    void verify(boolean mayEnableAuth) throws CtlException, IOException {
+      var password = ClusterAdmin.rootPassword();
+      var problem = retry(limit, admin -> verifyOnce(admin, password, mayEnableAuth));
       if (problem.isPresent()) {
         throw failure("the cluster does not match the chart's values: " + problem.get());
       }
       say("the cluster has %d voting members, and all of them serve".formatted(wanted.replicas()));
     }
 
-    private void verifyOnce(ClusterAdmin admin, boolean mayEnableAuth) throws CtlException {
+    private void verifyOnce(ClusterAdmin admin, Optional<String> password, boolean mayEnableAuth)
+        throws CtlException {
       if (admin.generation() < wanted.generation()) {
         throw failure(
             "restore %d has not run; see the log of pod 0".formatted(wanted.generation()));
       }
-      var password = ClusterAdmin.rootPassword();
       if (mayEnableAuth) {
         password.ifPresent(admin::enableAuth);
       }

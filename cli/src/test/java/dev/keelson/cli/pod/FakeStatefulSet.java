@@ -114,6 +114,10 @@ final class FakeStatefulSet implements AutoCloseable {
     run(0, "snapshot", "save", file.toString(), endpoints(1));
   }
 
+  void disableAuth() throws IOException {
+    run(0, "auth", "disable", endpoints(1), "--command-timeout=1m");
+  }
+
   private String run(int exitCode, String... args) throws IOException {
     try (var process = KeelsonProcess.start(directory, VARIABLES, KeelsonProcess.command(args))) {
       assertThat(process.awaitExit()).as(process::logText).isEqualTo(exitCode);

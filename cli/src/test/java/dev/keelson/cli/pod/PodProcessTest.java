@@ -68,6 +68,22 @@ class PodProcessTest {
   }
 
   @Test
+  void survivorOfALostMajorityIsRestoredAndAnUpgradeEnablesAuthentication() throws IOException {
+    set.disableAuth();
+    assertThat(set.hook("check", THREE, "0s", 1)).contains("authentication is disabled");
+    set.hook("after", THREE, "2m", 0);
+
+    set.stop(0, 1, 2);
+    set.deleteVolume(1);
+    set.deleteVolume(2);
+    String restored = settings(3, 1, "source=" + directory.resolve("volume-0"));
+    set.apply(restored);
+    set.start(0, 1, 2);
+    set.awaitHealthy(restored);
+    assertThat(set.keys()).containsExactly("first");
+  }
+
+  @Test
   void failedRestoreIsRolledBackAndCompletedRestoreNeverRepeats() throws IOException {
     Path snapshot = directory.resolve("snapshot.db");
     set.saveSnapshot(snapshot);
