@@ -4,8 +4,8 @@ image: {pullPolicy: Never}
 service: {clusterIP: None}
 persistence: {storageClass: local, size: 1Gi}
 resources:
-  requests: {cpu: 10m, memory: 128Mi}
-  limits: {memory: 512Mi}
+  requests: {cpu: 200m, memory: 128Mi}
+  limits: {memory: 1Gi}
 auth:
   rbac: {create: true, rootPassword: 'a"b: $(POD_NAME)'}
   client: {secureTransport: true, enableAuthentication: true, existingSecret: tls}

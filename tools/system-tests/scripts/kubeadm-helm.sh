@@ -56,7 +56,7 @@ helm_node() {
   on 21 mkdir -p /etc/kubernetes/patches /var/lib/minio/backups
   block securityContext | on 21 tee /etc/kubernetes/patches/etcd.yaml >/dev/null
   # Without leader elections, the control plane survives an overloaded machine.
-  { block 'local:' | for_this_test "$newest" && printf 'clusterDNS: [%s]\nsyncFrequency: 15s\n' "$gateway"; } |
+  { block 'local:' | for_this_test "$newest" && printf 'clusterDNS: [%s]\nsyncFrequency: 5s\n' "$gateway"; } |
     sed -e '/^kind: ClusterConfiguration/a scheduler: {extraArgs: [{name: leader-elect, value: "false"}]}' \
       -e '/^kind: ClusterConfiguration/a controllerManager: {extraArgs: [{name: leader-elect, value: "false"}]}' | init
   within 60 kube taint nodes --all node-role.kubernetes.io/control-plane-
@@ -86,7 +86,7 @@ as_client() {
 
 start_writer() {
   on 21 rm -f /run/stop /run/stopped
-  as_client setsid --fork sh -c "/shared/writer $1 >/dev/null 2>&1"
+  as_client setsid --fork sh -c "exec /shared/writer $1 >/dev/null 2>&1"
 }
 
 stop_writer() {

@@ -17,6 +17,7 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
 Takes about 15 minutes. Requires Docker (deploy/compose.sh install daemon) and micromamba.
 Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
 Set KEEP=1 to keep the containers for inspection. The next run removes them.
+Set IMAGE=NAME to test an existing image instead of building keelson:local.
 TXT
 }
 
@@ -50,13 +51,13 @@ ignored='[SystemVerification, Swap, NumCPU, FileContent--proc-sys-net-ipv4-ip_fo
 # block WORD: the file of the page that has this word.
 block() {
   awk -v word="$1" '
-    /^```yaml/ { text = ""; inside = 1; next }
-    /^```/ && inside { inside = 0; if (index(text, word)) { printf "%s", text; exit } }
-    inside { text = text $0 "\n" }' "$page" | grep . || fail "$page has no code block that contains $1"
+    /^ *```yaml/ { text = ""; inside = index($0, "`"); next }
+    /^ *```/ && inside { inside = 0; if (index(text, word)) { printf "%s", text; exit } }
+    inside { text = text substr($0, inside) "\n" }' "$page" | grep . || fail "$page has no code block that contains $1"
 }
 
 # The names that the page gives to Keelson's image: the first build, then the next.
-tags() { sed -n 's/^docker tag keelson:local //p' "$page"; }
+tags() { sed -n 's/^ *docker tag keelson:local //p' "$page"; }
 
 # --- Images
 
@@ -69,7 +70,7 @@ component_image() {
 # All that the nodes run, in one file.
 images() {
   local release program tag all=("$pause")
-  quietly deploy/compose.sh images
+  if [ -n "${IMAGE:-}" ]; then quietly deploy/compose.sh base; else quietly deploy/compose.sh images; fi
   quietly docker build --network host -t "$name-node:local" tools/system-tests/kubernetes/node
   printf '%s\n' 'FROM keelson-base:local' 'CMD ["sleep", "infinity"]' | quietly docker build -t "$pause" -
   for release in "${releases[@]}"; do
@@ -81,7 +82,7 @@ images() {
     done
   done
   for tag in $(tags); do
-    docker tag keelson:local "$tag"
+    docker tag "${IMAGE:-keelson:local}" "$tag"
     all+=("$tag")
   done
   docker save -o "$state/images.tar" "${all[@]}"
@@ -201,7 +202,7 @@ external() {
   chown -R 10001 "$state/certs"
   for number in 1 2 3; do
     keys=/shared/certs/m$number
-    run "1$number" -e HEALTH_PORT=2381 keelson:local server "--name=m$number" "--initial-cluster=$cluster" \
+    run "1$number" -e HEALTH_PORT=2381 "${IMAGE:-keelson:local}" server "--name=m$number" "--initial-cluster=$cluster" \
       --{listen,advertise}-client-urls="https://$subnet.1$number:2379" \
       --{listen,initial-advertise}-peer-urls="https://$subnet.1$number:2380" \
       --{,peer-}cert-file="$keys.crt" --{,peer-}key-file="$keys.key" --{,peer-}trusted-ca-file=/shared/certs/ca.crt \
