@@ -7,6 +7,7 @@ import dev.keelson.cli.ctl.RawArguments;
 import dev.keelson.cli.ctl.Terminal;
 import dev.keelson.cli.distribution.AotCache;
 import dev.keelson.cli.pod.PodCommand;
+import dev.keelson.cli.pod.ReconcileCommand;
 import dev.keelson.cli.up.UpCommand;
 import dev.keelson.conformance.ConformanceCommand;
 import dev.keelson.server.config.FlagSuggestion;
@@ -34,6 +35,8 @@ public final class Main {
                   List.of(rest),
                   MemberCommand::runAsEtcd,
                   line -> client(Program.KEELSON, line, System.getenv())));
+      case "reconcile" ->
+          leave(client(Program.KEELSON, List.of(args), ReconcileCommand.environment()));
       case "up" -> leave(UpCommand.run(List.of(rest), AotCache::makeInBackground));
       case "certificates" -> leave(CertificatesCommand.run(List.of(rest), System.out, System.err));
       case "bench" -> dev.keelson.bench.Main.main(rest);

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
@@ -33,6 +35,18 @@ public final class ReconcileCommand implements CtlCommand {
   @FunctionalInterface
   private interface Attempt {
     void run(ClusterAdmin admin) throws CtlException;
+  }
+
+  /**
+   * The variables of this process, without certificates that do not exist. The upgrade that follows
+   * the hook may create them, so a missing file counts as a cluster that cannot be reached.
+   */
+  public static Map<String, String> environment() {
+    var variables = new HashMap<>(System.getenv());
+    for (String name : List.of("ETCDCTL_CACERT", "ETCDCTL_CERT", "ETCDCTL_KEY")) {
+      variables.computeIfPresent(name, (_, file) -> Files.exists(Path.of(file)) ? file : null);
+    }
+    return variables;
   }
 
   @Override

@@ -1,0 +1,32 @@
+package dev.keelson.cli.pod;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.cli.KeelsonProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+class ReconcileProcessTest {
+  /** Argo CD runs the hook before the first installation too. */
+  @Test
+  void hookSucceedsBeforeTheCertificatesExist(@TempDir Path directory) throws IOException {
+    var variables = Map.of("ETCDCTL_CACERT", "ca", "ETCDCTL_CERT", "cert", "ETCDCTL_KEY", "key");
+    var command =
+        KeelsonProcess.command(
+            "reconcile",
+            "before",
+            "--endpoints=https://127.0.3.10:1",
+            "--peer-url=https://127.0.3.1{}:2",
+            "--settings=" + FakeStatefulSet.settings(3, 0),
+            "--applied=settings");
+    try (var hook = KeelsonProcess.start(directory, variables, command)) {
+      assertThat(hook.awaitExit()).as(hook::logText).isZero();
+      assertThat(hook.logText()).contains("not installed yet");
+    }
+  }
+}
