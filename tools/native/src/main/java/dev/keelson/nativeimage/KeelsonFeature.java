@@ -19,7 +19,7 @@ import org.graalvm.nativeimage.hosted.RuntimeReflection;
  */
 public final class KeelsonFeature implements Feature {
   /** The packages of protobuf messages, which are initialized at build time. */
-  private static final Predicate<String> MESSAGE_PACKAGES =
+  static final Predicate<String> MESSAGE_PACKAGES =
       matching(
           "(com\\.google\\.protobuf|dev\\.keelson\\.api\\.\\w+"
               + "|io\\.grpc\\.(health|reflection)\\.v1\\w*)\\.[\\w$]+");
@@ -82,12 +82,10 @@ public final class KeelsonFeature implements Feature {
    * For descriptors, JSON and toString, protobuf looks up all accessors of a message by reflection.
    * If that is done now, the program contains the result and needs no metadata for it.
    */
-  private static void createAccessorTable(Class<?> type) {
+  static void createAccessorTable(Class<?> type) {
     if (GeneratedMessage.class.isAssignableFrom(type)
         && !Modifier.isAbstract(type.getModifiers())) {
-      var _ =
-          Internal.getDefaultInstance(type.asSubclass(GeneratedMessage.class))
-              .getDescriptorForType();
+      var _ = Internal.getDefaultInstance(type.asSubclass(GeneratedMessage.class)).getAllFields();
     }
   }
 

@@ -41,12 +41,12 @@ public final class NativeMain {
       }
       String options = System.getenv().getOrDefault("KEELSON_JAVA_OPTS", "");
       apply(RuntimeSettings.of(line, limits, Runtime.getRuntime().availableProcessors(), options));
+      // The program parses no runtime options, so the runtime waits for this call. It checks them.
+      VMRuntime.initialize();
     } catch (IllegalArgumentException e) {
       System.err.println("keelson: " + e.getMessage());
       System.exit(1);
     }
-    // The program parses no runtime options, so the runtime waits for this call.
-    VMRuntime.initialize();
     if (line.savesSnapshot()) {
       Libc.lowerPriority(0); // on a member's machine, its clients come first
     }

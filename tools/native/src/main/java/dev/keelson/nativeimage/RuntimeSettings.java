@@ -4,8 +4,10 @@ import dev.keelson.machine.limits.ProcessLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.StringTokenizer;
+import java.util.regex.Pattern;
 
 /**
  * Fits the runtime to a command and to the limits of its cgroup, as the {@code *.jvm} files do for
@@ -22,7 +24,9 @@ record RuntimeSettings(
   private static final long DIRECT_BYTES = 1L << 30;
 
   /** The young generation starts small, and the collector grows it up to this size under load. */
-  private static final long YOUNG_BYTES = 48L << 20;
+  private static final long YOUNG_BYTES = 64L << 20;
+
+  private static final Pattern SIZE = Pattern.compile("(\\d{1,18})([kmgt]?)");
 
   private static final Map<String, String> SHORT_NAMES =
       Map.of("-Xmx", "MaxHeapSize", "-Xms", "MinHeapSize", "-Xmn", "MaxNewSize");
@@ -37,21 +41,7 @@ record RuntimeSettings(
       CommandLine line, ProcessLimits limits, int processors, String userOptions) {
     var settings =
         new RuntimeSettings(new LinkedHashMap<>(), new LinkedHashMap<>(), new ArrayList<>());
-    long memory = limits.memoryBytes().orElse(Long.MAX_VALUE);
-    long heap = line.needsMemberHeap() ? MEMBER_HEAP_BYTES : COMMAND_HEAP_BYTES;
-    settings.set("MaxHeapSize", Math.min(heap, memory / 2));
-    settings.set("MaxDirectMemorySize", Math.min(DIRECT_BYTES, memory));
-    settings.set(
-        "ActiveProcessorCount",
-        Math.clamp((long) Math.ceil(limits.processors().orElse(processors)), 1, processors));
-    if (line.needsMemberHeap()) {
-      settings.set("MaxNewSize", Math.min(YOUNG_BYTES, memory / 12));
-    }
-    if (line.isLoadGenerator()) {
-      settings.set("MinHeapSize", Math.min(256L << 20, memory / 4));
-    }
     boolean takesAllOptions = line.needsMemberHeap() || line.isLoadGenerator();
-    settings.set("ExitOnOutOfMemoryError", takesAllOptions);
     for (var words = new StringTokenizer(userOptions); words.hasMoreTokens(); ) {
       String word = words.nextToken();
       // Commands often run in a member's environment, and "up" passes the options to its members.
@@ -59,7 +49,45 @@ record RuntimeSettings(
         settings.add(word);
       }
     }
+    settings.addMemoryDefaults(line, limits.memoryBytes().orElse(Long.MAX_VALUE));
+    settings.setDefault(
+        "ActiveProcessorCount",
+        Math.clamp((long) Math.ceil(limits.processors().orElse(processors)), 1, processors));
+    settings.setDefault("ExitOnOutOfMemoryError", takesAllOptions);
     return settings;
+  }
+
+  /** The runtime refuses sizes that contradict each other, so the defaults follow the user's. */
+  private void addMemoryDefaults(CommandLine line, long memory) {
+    long usual = line.needsMemberHeap() ? MEMBER_HEAP_BYTES : COMMAND_HEAP_BYTES;
+    setDefault("MaxHeapSize", Math.max(Math.min(usual, memory / 2), bytes("MinHeapSize")));
+    setDefault("MaxDirectMemorySize", Math.min(DIRECT_BYTES, memory));
+    long heap = bytes("MaxHeapSize");
+    if (line.needsMemberHeap()) {
+      setDefault("MaxNewSize", Math.min(YOUNG_BYTES, heap / 6));
+    } else if (line.isLoadGenerator()) {
+      setDefault("MinHeapSize", heap / 4);
+    }
+  }
+
+  /** The value of a size option, or 0 if it is not set. */
+  private long bytes(String name) {
+    String value = options.getOrDefault(name, "0");
+    var size = SIZE.matcher(value.toLowerCase(Locale.ROOT));
+    if (size.matches()) {
+      int shift = size.group(2).isEmpty() ? 0 : 10 * (1 + "kmgt".indexOf(size.group(2)));
+      long number = Long.parseLong(size.group(1));
+      if (number <= Long.MAX_VALUE >> shift) {
+        return number << shift;
+      }
+    }
+    throw new IllegalArgumentException(
+        "KEELSON_JAVA_OPTS: invalid value '%s' for %s: expected a size such as 512m or 2g"
+            .formatted(value, name));
+  }
+
+  private void setDefault(String name, Object value) {
+    options.putIfAbsent(name, value.toString());
   }
 
   private void set(String name, Object value) {

@@ -19,12 +19,15 @@ final class RuntimeSubstitutions {
     }
   }
 
-  /** With the default of 128 MiB, even an idle member would fill the largest young generation. */
+  /**
+   * With the default of 128 MiB, even an idle member would fill the largest young generation. With
+   * less than 40 MiB, a member would collect garbage while it starts.
+   */
   @TargetClass(className = "com.oracle.svm.core.genscavenge.AbstractCollectionPolicy")
   static final class CollectionPolicy {
     @Substitute
     UnsignedWord getInitialHeapSize() {
-      return WordFactory.unsigned(32L << 20);
+      return WordFactory.unsigned(40L << 20);
     }
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.google.protobuf.DescriptorProtos;
+import com.google.protobuf.DescriptorProtos.FieldOptions;
 import com.oracle.svm.core.annotate.Substitute;
 import com.oracle.svm.core.annotate.TargetClass;
 import java.io.IOException;
@@ -53,6 +55,20 @@ class MetadataTest {
         }
       }
     }
+  }
+
+  /** The text form of every message reads the options of its fields. */
+  @Test
+  void featureCreatesTheAccessorsOfProtobufsOwnMessages() throws ReflectiveOperationException {
+    assertThat(KeelsonFeature.MESSAGE_PACKAGES).accepts(FieldOptions.class.getName());
+
+    KeelsonFeature.createAccessorTable(FieldOptions.class);
+
+    var table =
+        DescriptorProtos.class.getDeclaredField(
+            "internal_static_google_protobuf_FieldOptions_fieldAccessorTable");
+    table.setAccessible(true);
+    assertThat(table.get(null)).hasFieldOrPropertyWithValue("initialized", true);
   }
 
   @Test

@@ -1,12 +1,15 @@
 package dev.keelson.nativeimage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.keelson.machine.limits.ProcessLimits;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RuntimeSettingsTest {
   private static final ProcessLimits UNLIMITED =
@@ -50,6 +53,24 @@ class RuntimeSettingsTest {
         .containsEntry("MaxNewSize", "8m");
     assertThat(settings.properties()).isEqualTo(Map.of("a", "b=c"));
     assertThat(settings.ignored()).containsExactly("-ea", "-D");
+  }
+
+  @Test
+  void defaultsNeverContradictTheUsersHeap() {
+    assertThat(of("server", UNLIMITED, "-Xmx48M").options())
+        .containsEntry("MaxNewSize", mebibytes(8));
+    assertThat(of("bench", UNLIMITED, "-Xmx128m").options())
+        .containsEntry("MinHeapSize", mebibytes(32));
+    assertThat(of("server", UNLIMITED, "-Xms2g").options())
+        .containsEntry("MaxHeapSize", mebibytes(2048));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-Xmx", "-Xmx2gb", "-Xmx-1", "-Xms1.5g", "-Xmx999999999999t"})
+  void invalidHeapSizeIsRefused(String option) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> of("server", UNLIMITED, option))
+        .withMessageContaining("KEELSON_JAVA_OPTS: invalid value '" + option.substring(4) + "'");
   }
 
   @Test

@@ -274,7 +274,7 @@ class NativeProgramTest {
                 1,
                 """
                 keelson bench --help; keelson bench suite --help
-                keelson bench put --endpoints=$AT --clients=4 --warmup=0 --seconds=1
+                keelson bench put --endpoints=$AT --clients=4 --conns=2 --warmup=0 --seconds=1
                 """))
         .contains("p99");
   }
