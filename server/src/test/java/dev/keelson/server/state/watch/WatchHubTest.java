@@ -23,6 +23,21 @@ class WatchHubTest {
   private final WatchWorld world = new WatchWorld(WatchWorld.roomy(), 1);
   private final TestOutlet client = world.openStream();
 
+  /** The leader may delay commit notices to a member without watchers. */
+  @Test
+  void reportsWhetherItHasWatchers() {
+    world.settle();
+    assertThat(world.hub.hasWatchers()).isFalse();
+
+    client.create(1, key("a"), 0, Options.PLAIN);
+    world.settle();
+    assertThat(world.hub.hasWatchers()).isTrue();
+
+    client.stream.cancel(1);
+    world.settle();
+    assertThat(world.hub.hasWatchers()).isFalse();
+  }
+
   @Test
   @Tag("W2")
   void idsAreChosenFromZeroPastThoseInUseAndNeverTwice() {
