@@ -278,6 +278,15 @@ final class Monitor {
         "commit index decreased from %d",
         seen.commit);
     seen.term = status.term();
+    // Before the log, where a second leader's first entry would be reported as I3.
+    long leader = leaders.getOrDefault(status.term(), life.id());
+    check(
+        "I1",
+        status.role() != Role.LEADER || leader == life.id(),
+        life,
+        "is a second leader of term %d, after %x",
+        status.term(),
+        leader);
     followLog(life, seen);
     if (status.role() == Role.LEADER) {
       leads(life, seen, status);
@@ -319,13 +328,6 @@ final class Monitor {
 
   private void leads(MemberLife life, Seen seen, RaftStatus status) {
     var earlier = leaders.putIfAbsent(status.term(), life.id());
-    check(
-        "I1",
-        earlier == null || earlier == life.id(),
-        life,
-        "is a second leader of term %d, after %x",
-        status.term(),
-        earlier);
     if (earlier == null) {
       elections++;
       complete(life, seen, status.term());

@@ -90,7 +90,7 @@ class PlantedPartTest {
       }
     },
     /** Mutant 52. */
-    A_LEADER_RENEWS_UNASKED(Hunt.in(Template.LEASES_AND_A_LEADER_THAT_HEARS_NOTHING, 0), "I20") {
+    A_LEADER_RENEWS_UNASKED(Hunt.in(Template.LEASES_AND_A_LEADER_THAT_HEARS_NOTHING, 1), "I20") {
       @Override
       public ServiceDependencies parts(MemberLife by, ServiceDependencies sound) {
         TamperedLeases.tamper(by.core().leases(), LeaseBugs.ConfirmsItself::new);
@@ -151,7 +151,7 @@ class PlantedPartTest {
       }
     },
     /** Mutant 59, in reads. */
-    READS_ARE_JUDGED_BY_FORMER_RIGHTS(Hunt.in(Template.RIGHTS, 0), "I21") {
+    READS_ARE_JUDGED_BY_FORMER_RIGHTS(Hunt.in(Template.RIGHTS, 5), "I21") {
       @Override
       public ServiceDependencies parts(MemberLife by, ServiceDependencies sound) {
         return ReadBugs.judgesByFormerRights(sound);
