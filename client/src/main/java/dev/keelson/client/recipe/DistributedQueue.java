@@ -19,7 +19,8 @@ import java.util.function.UnaryOperator;
  *
  * <p>If {@link #add} throws {@link dev.keelson.client.IndefiniteException}, the element may have
  * been added. If {@link #poll} or {@link #take} throws it, the first element may have been removed
- * and is then lost. If you cannot lose elements, store them elsewhere until they are processed.
+ * and is then lost. An element that the codec rejects is also removed, so that it cannot block the
+ * queue. If you cannot lose elements, store them elsewhere until they are processed.
  *
  * <p>Every removal scans the whole queue, so the queue suits thousands of elements, not millions.
  *
