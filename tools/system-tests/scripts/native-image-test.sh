@@ -47,7 +47,7 @@ inside etcdctl put greeting hello >/dev/null
 stop 143
 
 start -e KEELSON_JAVA_OPTS=-Xmx2g keelson:native /usr/local/bin/etcd
-expect ' heap_mib=2048 '
+expect '"heap_mib":2048,'
 stop 0
 
 refusal=$(docker run --rm --network none --memory 300m keelson:native 2>&1) && fail 'a member started in 300 MiB'
