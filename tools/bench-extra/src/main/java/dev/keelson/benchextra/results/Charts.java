@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 final class Charts {
   private static final int WIDTH = 880;
   private static final int MARGIN = 12;
-  private static final int PANEL = 200;
+  private static final int PANEL = 215;
   private static final int BAR = 18;
   private static final int BAR_NAMES = 96;
   private static final int BAR_LENGTH = 250;
@@ -56,14 +56,14 @@ final class Charts {
         runs.stream().flatMap(run -> points(run).stream()).filter(point -> point.y() > 0).toList();
     double end = all.stream().mapToDouble(Plot.Point::x).max().orElse(1);
     var latencies = all.stream().mapToDouble(Plot.Point::y).summaryStatistics();
-    // Invisible. The factor leaves space for the names of the disruptions.
+    // Invisible; it gives all panels the same axes.
     var bounds =
         new Plot.Line(
             "",
             "bounds",
             List.of(
                 new Plot.Point(0, Math.min(1, latencies.getMin())),
-                new Plot.Point(end, 3 * latencies.getMax())));
+                new Plot.Point(end, latencies.getMax())));
     var body = new StringBuilder();
     for (int i = 0; i < runs.size(); i++) {
       Run run = runs.get(i);

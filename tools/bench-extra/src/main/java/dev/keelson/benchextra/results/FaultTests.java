@@ -78,7 +78,7 @@ record FaultTests(Shell shell) {
   }
 
   static void readChaos(Shell.Exit exit, double minutes, Run.Found found) throws IOException {
-    var runs = CHAOS_RUN.matcher(exit.output()).results().toList();
+    var runs = CHAOS_RUN.matcher(exit.output().replace("\033[K", "")).results().toList();
     // A violation counts even if a later run crashed before the totals were printed.
     if (CHAOS_TOTALS.matcher(exit.output()).find()
         || runs.stream().noneMatch(run -> run.group(2).equals("VIOLATED"))) {

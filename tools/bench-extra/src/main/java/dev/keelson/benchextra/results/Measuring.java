@@ -144,6 +144,8 @@ final class Measuring {
                 "mixed",
                 "--endpoints=" + String.join(",", endpoints),
                 "--no-prefill",
+                "--conns=6",
+                "--clients=48",
                 "--warmup=0",
                 "--seconds=" + 3 * sizes.seconds()));
     var length = Duration.ofSeconds(sizes.seconds());

@@ -62,7 +62,7 @@ record Recorder(RawData data, Run.Origin origin, PrintWriter log, BooleanSupplie
             origin,
             began.truncatedTo(ChronoUnit.SECONDS).toString(),
             Duration.between(began, Instant.now()).toSeconds(),
-            OtherLoad.now().shareSince(before),
+            OtherLoad.now().shareSince(before, Runtime.getRuntime().availableProcessors()),
             failure,
             found);
     data.add(run);

@@ -226,7 +226,7 @@ final class ResultsMarkdown {
           member. In the floods, 16 clients list up to 19 MB, 16 clients count up to 300,000 keys,
           4,000 clients put, or 64 clients write 128 keys per transaction. Each flood runs on
           separate connections, and then on the light client's connection. Failed requests of the
-          light client:
+          light client:\s\
           """
               + figures.stores(Step.FLOODS).stream()
                   .map(
@@ -484,7 +484,8 @@ final class ResultsMarkdown {
 
   private void section(String heading, String conclusion) {
     paragraph(heading);
-    paragraph(conclusion);
+    paragraph(
+        conclusion.isEmpty() ? "The main figures of this section were not measured." : conclusion);
   }
 
   private void paragraph(String words) {

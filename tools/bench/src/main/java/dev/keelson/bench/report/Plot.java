@@ -46,7 +46,7 @@ public record Plot(
   private static final int TOP = 24;
   private static final int BOTTOM = 38;
   private static final int LINE_HEIGHT = 14;
-  private static final double MARK_LETTER = 5.2;
+  private static final double MARK_LETTER = 6;
 
   public Plot {
     lines = List.copyOf(lines);
@@ -76,11 +76,15 @@ public record Plot(
     private final List<Scale.Tick> xTicks;
     private final List<Scale.Tick> yTicks;
     private final StringBuilder text;
+    private final boolean above;
+    private final int top;
 
     Drawing(List<Scale.Tick> xTicks, List<Scale.Tick> yTicks, StringBuilder text) {
       this.xTicks = xTicks;
       this.yTicks = yTicks;
       this.text = text;
+      this.above = namesFitAbove();
+      this.top = above ? TOP + 2 * LINE_HEIGHT : TOP;
     }
 
     String all() {
@@ -95,20 +99,25 @@ public record Plot(
       return text.append("</svg>\n").toString();
     }
 
-    /** The names are horizontal if each of them fits before the next mark. */
-    private void marks() {
-      boolean fit = true;
-      double end = width - RIGHT;
-      for (var mark : marks.reversed()) {
-        fit &= across(mark.x()) + MARK_LETTER * mark.label().length() <= end;
-        end = across(mark.x());
+    /** Whether the names of the marks fit above the plot, in two rows that they take in turn. */
+    private boolean namesFitAbove() {
+      for (int i = 0; i < marks.size(); i++) {
+        double end = i + 2 < marks.size() ? across(marks.get(i + 2).x()) : width;
+        if (across(marks.get(i).x()) + MARK_LETTER * marks.get(i).label().length() > end) {
+          return false;
+        }
       }
-      for (var mark : marks) {
-        double at = across(mark.x());
-        add("<path class=\"mark\" d=\"M%.1f %dV%d\"/>", at, TOP, height - BOTTOM);
+      return !marks.isEmpty();
+    }
+
+    private void marks() {
+      for (int i = 0; i < marks.size(); i++) {
+        double at = across(marks.get(i).x());
+        int from = above ? TOP + i % 2 * LINE_HEIGHT : TOP;
+        add("<path class=\"mark\" d=\"M%.1f %dV%d\"/>", at, from, height - BOTTOM);
         add(
             "<text class=\"mark\" transform=\"translate(%.1f %d) rotate(%d)\">%s</text>",
-            at + 3, TOP + (fit ? 12 : 3), fit ? 0 : 90, Markup.escaped(mark.label()));
+            at + 3, from + (above ? 9 : 3), above ? 0 : 90, Markup.escaped(marks.get(i).label()));
       }
     }
 
@@ -124,7 +133,7 @@ public record Plot(
         words(at, height - BOTTOM + 17, "tick", "middle", tick.text());
       }
       words((LEFT + width - RIGHT) / 2.0, height - 4, "tick", "middle", x.label());
-      words(LEFT - 5, 14, "tick", "end", y.label());
+      words(LEFT - 5, top - 10, "tick", "end", y.label());
     }
 
     /** At the last point of each line, but never on each other. */
@@ -138,7 +147,7 @@ public record Plot(
       }
       labels.sort(Comparator.comparingDouble(Label::y));
       // Room for all of those below must be left.
-      double free = TOP;
+      double free = top;
       double last = height - BOTTOM - LINE_HEIGHT * (labels.size() - 1.0);
       for (var label : labels) {
         double at = Math.max(free, Math.min(label.y(), last));
@@ -168,7 +177,7 @@ public record Plot(
     }
 
     private double up(double value) {
-      return height - BOTTOM - part(y.scale(), yTicks, value) * (height - TOP - BOTTOM);
+      return height - BOTTOM - part(y.scale(), yTicks, value) * (height - top - BOTTOM);
     }
 
     /** From 0 at the first tick to 1 at the last one. */

@@ -17,14 +17,16 @@ final class Ports {
 
   /** The first of that many free ports in a row. */
   static int free(int count) throws SuiteException {
-    return IntStream.iterate(FIRST, first -> first < END, first -> first + count)
+    // Suites that run at the same time would otherwise choose the same ports.
+    int start = FIRST + (int) (ProcessHandle.current().pid() % 73) * 100;
+    return IntStream.iterate(start, first -> first < END, first -> first + count)
         .filter(first -> IntStream.range(first, first + count).allMatch(Ports::isFree))
         .findFirst()
         .orElseThrow(
             () ->
                 new SuiteException(
                     "cannot find %d consecutive free ports from %d to %d"
-                        .formatted(count, FIRST, END)));
+                        .formatted(count, start, END)));
   }
 
   private static boolean isFree(int port) {

@@ -79,7 +79,12 @@ final class SuiteRun {
     generator.run(members.arguments(load, 0, plan.rehearsalSeconds(), 0));
     for (var each : plan.loads()) {
       if (conditions.warm && each.isSteady() && !each.usesTls()) {
-        generate(each, members, 0, 1, 0);
+        try {
+          generate(each, members, 0, 1, 0);
+        } catch (SuiteException e) {
+          // One second may end before the first response. A real problem shows in the trial.
+          progress.say("no warm-up of the generator for " + each.title() + ": " + e.getMessage());
+        }
       }
     }
     workspace.clear();

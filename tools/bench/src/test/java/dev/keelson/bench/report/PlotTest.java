@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.StringReader;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -45,11 +46,22 @@ class PlotTest {
   }
 
   @Test
+  void namesOfMarksAreHorizontalOnlyIfTheyFit() {
+    assertThat(plot(List.of(line("a", 1, 2))).svg()).contains("rotate(0)");
+
+    var axis = new Plot.Axis("", Scale.LINEAR);
+    var crowded = Collections.nCopies(3, new Plot.Mark(1, "a name"));
+    assertThat(new Plot("", 400, 200, axis, axis, List.of(line("a", 1, 2)), crowded).svg())
+        .contains("rotate(90)")
+        .doesNotContain("rotate(0)");
+  }
+
+  @Test
   void lineIsInterruptedWhereAValueIsMissing() {
     String svg = plot(List.of(line("a", 0, 10, Double.NaN, 10, 0))).svg();
 
     // The plot is from 52 to 308 across, and from 162 up to 24.
-    assertThat(svg).contains("d=\"M52.0 162.0h.1L116.0 24.0M244.0 24.0h.1L308.0 162.0\"");
+    assertThat(svg).contains("d=\"M52.0 162.0h.1L116.0 52.0M244.0 52.0h.1L308.0 162.0\"");
   }
 
   @Test
