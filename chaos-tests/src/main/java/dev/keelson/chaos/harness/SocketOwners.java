@@ -56,7 +56,12 @@ final class SocketOwners {
   }
 
   private static OptionalLong inode(Path table, int fromPort, int toPort) throws IOException {
+    // The table can have thousands of rows. Parsing all of them delayed peers until they timed out.
+    String wanted = ":%04X ".formatted(fromPort);
     for (String line : Files.readAllLines(table)) {
+      if (!line.contains(wanted)) {
+        continue;
+      }
       List<String> fields = BLANKS.splitAsStream(line.trim()).toList();
       if (fields.size() > 9
           && !fields.getFirst().equals("sl")
