@@ -226,7 +226,7 @@ final class ResultsMarkdown {
           member. In the floods, 16 clients list up to 19 MB, 16 clients count up to 300,000 keys,
           4,000 clients put, or 64 clients write 128 keys per transaction. Each flood runs on
           separate connections, and then on the light client's connection. Failed requests of the
-          light client:\s\
+          light client:
           """
               + figures.stores(Step.FLOODS).stream()
                   .map(

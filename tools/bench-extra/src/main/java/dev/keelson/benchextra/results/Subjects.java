@@ -25,7 +25,7 @@ final class Subjects {
       set -e; mkdir -p .keelson/etcd; cd .keelson/etcd; rm -f go.mod go.sum; go mod init etcd
       go get go.etcd.io/etcd/server/v3@v3.7 go.etcd.io/etcd/etcdctl/v3@v3.7
       go get go.etcd.io/etcd/etcdutl/v3@v3.7
-      export CGO_ENABLED=0
+      export CGO_ENABLED=0 GOFLAGS=-mod=mod
       go build -o bin/etcdctl go.etcd.io/etcd/etcdctl/v3
       go build -o bin/etcdutl go.etcd.io/etcd/etcdutl/v3
       go build -o bin/etcd go.etcd.io/etcd/server/v3
