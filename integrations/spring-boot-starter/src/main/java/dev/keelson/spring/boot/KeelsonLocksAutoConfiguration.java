@@ -77,8 +77,9 @@ public final class KeelsonLocksAutoConfiguration {
   static final class Leader {
     @Bean
     @ConditionalOnMissingBean
+    @SuppressWarnings("rawtypes") // Spring fails to read a type argument that version 6 lacks
     LockRegistryLeaderInitiator keelsonLeaderInitiator(
-        LockRegistry<?> registry, KeelsonProperties properties) {
+        LockRegistry registry, KeelsonProperties properties) {
       String role = Objects.requireNonNull(properties.getLockRegistry().getLeaderRole());
       return new LockRegistryLeaderInitiator(
           registry, new DefaultCandidate(UUID.randomUUID().toString(), role));
