@@ -205,7 +205,7 @@ try_frameworks() {
 # Runs the service of the Spring Boot guide, with a namespace of its own, and calls it.
 try_spring_guide() {
   local service port status=0 end=$((SECONDS + 600))
-  SERVER_ADDRESS=127.0.0.1 SERVER_PORT=0 KEELSON_ENDPOINTS=$endpoints KEELSON_NAMESPACE=${PWD##*/}/ \
+  SERVER_ADDRESS=127.0.0.1 SERVER_PORT=0 KEELSON_ENDPOINTS=${endpoints// /,} KEELSON_NAMESPACE=${PWD##*/}/ \
     MANAGEMENT_ENDPOINT_HEALTH_SHOWCOMPONENTS=always \
     mvn -B -q -ntp "-Dmaven.repo.local=$repository" spring-boot:run >service.log 2>&1 &
   service=$!
