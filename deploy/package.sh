@@ -14,7 +14,7 @@ Creates target/package/keelson-VERSION-linux-ARCH.tar.gz and, if dpkg-deb is ins
 
   --native  create target/package/keelson-VERSION-native-linux-x64.tar.gz instead and, if Docker is
             running, the image keelson:native; see docs/operate/native.md
-  --quick   build the native program in about half the time; it runs slower
+  --quick   skip most optimizations of the native program, which then runs slower
   built     use the existing build instead of building Keelson first
 TXT
 }

@@ -45,7 +45,7 @@ run_part() {
     commands)
       java_tests cli CommandLineProcessTest EtcdProcessTest ServiceManagerTest UnreadLogTest UpProcessTest \
         RejoinProcessTest RecoverProcessTest EtcdctlProcessTest EtcdctlTranscriptTest SecureTranscriptTest \
-        TranscriptTest EtcdutlTest SecurityTest AgeProgramTest ReleasedBackupsTest DataDirectoryRestoreTest \
+        dev.keelson.cli.ctl.TranscriptTest EtcdutlTest SecurityTest AgeProgramTest ReleasedBackupsTest DataDirectoryRestoreTest \
         QuotaCommandTest UsageCommandsTest SnapshotUsageTest HistoryCommandsTest UndoTerminalTest MigrateTest
       ;;
     members)
