@@ -14,7 +14,8 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
   helm      run the Helm chart on one node: install, scale, delete pods and volumes, upgrade, restore
             (HELM_VERSION=3.19.0 selects Helm 3)
 
-Takes about 15 minutes. Requires Docker (deploy/compose.sh install daemon) and micromamba.
+The default steps take about 15 minutes, and helm about 6.
+Requires Docker (deploy/compose.sh install daemon) and micromamba.
 Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
 Set KEEP=1 to keep the containers for inspection. The next run removes them.
 Set IMAGE=NAME to test an existing image instead of building keelson:local.

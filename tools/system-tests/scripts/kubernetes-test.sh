@@ -567,7 +567,7 @@ case ${1:-test} in
     fi
     start
     [ "${1:-}" = chart ] || use
-    install_chart
+    [ "$release" != "$newest" ] || install_chart
     say 'passed'
     ;;
   storage | k3s)
