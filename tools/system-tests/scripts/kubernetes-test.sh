@@ -398,10 +398,11 @@ shop() {
 {.spec.clusterIP}{.data.password}{\"\n\"}{end}"
 }
 
-# Without pods: the ReplicaSet controller may see its restored ReplicaSet first, and replace them.
+# Without objects that have an owner: the garbage collector remembers deleted owners, and controllers
+# may see an owner first, so Kubernetes may replace those.
 shop_objects() {
   kube get namespace shop -o 'jsonpath={.metadata.uid} {.status.phase}{"\n"}' &&
-    shop deployments,replicasets,services,secrets
+    shop deployments,services,secrets
 }
 
 shop_has_pods() { [ "$(shop pods | wc -l)" -ge 2 ]; }
@@ -428,6 +429,7 @@ undo_shop() {
   grep -q 'Reading the backups' "$state/undo.log" || fail 'keelson undo did not read the backups'
   within 60 shop_is_back
   [ "$(grep -c /registry/pods/shop/ "$state/undo.log")" -ge 2 ] || fail 'keelson undo did not restore the pods'
+  grep -q /registry/replicasets/shop/ "$state/undo.log" || fail 'keelson undo did not restore the ReplicaSet'
   say 'a deleted namespace came back from the backups, with the same UIDs, service address and secret'
 }
 

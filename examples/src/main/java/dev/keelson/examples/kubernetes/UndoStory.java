@@ -11,8 +11,8 @@ import java.util.List;
 
 /** A namespace is deleted by mistake, and {@code keelson undo} brings it back from the backups. */
 final class UndoStory implements Story {
-  /** Without pods: a controller that sees its restored ReplicaSet first creates new ones. */
-  private static final String KINDS = "deployments,replicasets,services,secrets";
+  /** Without ReplicaSets and pods, which Kubernetes may replace after they are restored. */
+  private static final String KINDS = "deployments,services,secrets";
 
   private static final String COLUMNS =
       "custom-columns=KIND:.kind,NAME:.metadata.name,UID:.metadata.uid,ADDRESS:.spec.clusterIP";
