@@ -78,7 +78,8 @@ class OutageIT {
       await().until(() -> isHealthy(instance));
     }
     long now = client.kv().put("marker", series);
-    await().until(() -> client.kv().get("audited").filter(kv -> kv.modRevision() > now).isPresent());
+    await()
+        .until(() -> client.kv().get("audited").filter(kv -> kv.modRevision() > now).isPresent());
     await().until(() -> issueConcurrently(instances).stream().allMatch(n -> n.startsWith(series)));
     await()
         .until(
