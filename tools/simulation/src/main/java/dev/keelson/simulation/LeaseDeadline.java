@@ -12,6 +12,9 @@ final class LeaseDeadline {
   private static final double DRIFT = 0.01;
   private static final long GRACE_NANOS = 2 * SECOND;
 
+  /** A member that cannot reach the leader holds a renewal until the request times out. */
+  private static final long RENEWAL_DELAY_NANOS = 5 * SECOND;
+
   /** The log records the remaining time of a lease at this interval. */
   private static final long RECORD_NANOS = SECOND;
 
@@ -25,6 +28,7 @@ final class LeaseDeadline {
   private long held;
   private long grewAt;
   private long freshEpoch;
+  private long renewed;
 
   LeaseDeadline(World world) {
     this.world = world;
@@ -65,7 +69,11 @@ final class LeaseDeadline {
     // exists.
     long freshBefore = freshEpoch;
     core.store().current().forEachLease(this::notice);
-    grewAt = held > before || freshEpoch > freshBefore ? now : grewAt;
+    long renewedBefore = renewed;
+    renewed = core.leases().stats().renewed();
+    boolean lateRenewal =
+        renewed > renewedBefore && now - world.leaseAskedAt() < RENEWAL_DELAY_NANOS;
+    grewAt = held > before || freshEpoch > freshBefore || lateRenewal ? now : grewAt;
     long since =
         Math.max(Math.max(ledSince, possibleSince), Math.max(grewAt, world.leaseAskedAt()));
     if (held > 0 && now - since > allowedNanos) {
