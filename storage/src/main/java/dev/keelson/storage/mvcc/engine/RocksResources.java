@@ -43,6 +43,9 @@ final class RocksResources implements AutoCloseable {
   private static final long LATEST_FILE_BYTES = 16L << 20;
   // A merge needs free disk space for its output until it deletes its input.
   private static final long MAX_COMPACTION_BYTES = 512L << 20;
+  // Flushes and compactions write to the disk in steps of this size. A sync of the WAL would
+  // otherwise wait while a whole file of 64 MiB is written at once.
+  private static final long WRITEBACK_BYTES = 1L << 20;
   // Lets a memtable start its search for a key's position at the last one with the same first byte:
   // changes arrive in order, and so do a batch's index entries. The Java API has no setter for it.
   private static final String INSERT_HINTS = "memtable_insert_with_hint_prefix_extractor";
@@ -117,6 +120,8 @@ final class RocksResources implements AutoCloseable {
         // Few files are opened at the start, and the default starts 15 threads for each family.
         .setMaxFileOpeningThreads(1)
         .setMaxBackgroundJobs(config.backgroundJobs())
+        .setBytesPerSync(WRITEBACK_BYTES)
+        .setStrictBytesPerSync(true)
         // A failed background write stops the member and is never retried (DK-stop).
         .setMaxBgErrorResumeCount(0)
         // Only an explicit flush may run before a stop: see KvEngine.close.
