@@ -32,6 +32,7 @@ final class RocksCursor implements EngineIterator {
     if (to.length > 0) {
       options.setIterateUpperBound(upperBound);
     }
+    engine.stopCounting();
     this.iterator = engine.db().newIterator(engine.handle(family), options);
   }
 

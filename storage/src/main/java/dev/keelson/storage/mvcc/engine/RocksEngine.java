@@ -18,6 +18,7 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -256,11 +257,17 @@ public final class RocksEngine implements KvEngine {
 
   @Override
   public void write(EngineBatch batch) {
+    stopCounting();
     try (var nativeBatch = RocksBatch.of(batch, this)) {
       db.write(unlogged, nativeBatch);
     } catch (RocksDBException e) {
       throw failure("write", e);
     }
+  }
+
+  /** By default, RocksDB counts each key comparison for a report that nothing reads. Per thread. */
+  void stopCounting() {
+    db.setPerfLevel(PerfLevel.DISABLE);
   }
 
   @Override
