@@ -5,6 +5,7 @@ import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.server.maintenance.diagnosis.Diagnosis;
 import dev.keelson.server.maintenance.diagnosis.Finding;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
@@ -50,7 +51,7 @@ public final class DoctorCommand implements CtlCommand {
         directories.isEmpty()
             ? Diagnosis.of(EndpointProbe.ofCluster(session.settings().endpoints(), session))
             : new DirectoryCheck(session, arguments.isGiven("endpoints")).of(directories, walDir);
-    if (arguments.isOn(JSON.name())) {
+    if (arguments.isOn(JSON.name()) || session.settings().format() == Format.JSON) {
       FindingsPrinter.json(session.out(), found);
     } else {
       FindingsPrinter.text(session.out(), found);

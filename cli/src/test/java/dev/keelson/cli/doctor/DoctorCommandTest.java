@@ -25,7 +25,7 @@ class DoctorCommandTest {
   @ValueSource(booleans = {false, true})
   void aRunningMemberTellsOfItself(boolean secured) throws Exception {
     try (var member = secured ? TestMember.startSecured(scratch) : TestMember.start(scratch)) {
-      Run found = Run.of("doctor --json", member.environment());
+      Run found = Run.of(secured ? "doctor --json" : "doctor -w json", member.environment());
 
       // A busy machine may have a slow disk, which is no more than a warning.
       assertThat(found.exitCode()).as(found.said()).isLessThan(2);
