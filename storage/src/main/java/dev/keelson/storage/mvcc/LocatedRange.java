@@ -63,8 +63,13 @@ final class LocatedRange implements EncodedRange {
       return false; // a shorter page, whose reader goes on behind the last key
     }
     memory.take(bytes);
-    keys.add(visibleKeys.key());
-    return heads.add(head);
+    add(visibleKeys.key(), head);
+    return true;
+  }
+
+  void add(Bytes key, VersionHead head) {
+    keys.add(key);
+    heads.add(head);
   }
 
   /** Of a range that is not empty. */

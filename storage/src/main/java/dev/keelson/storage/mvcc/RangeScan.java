@@ -1,7 +1,5 @@
 package dev.keelson.storage.mvcc;
 
-import java.util.List;
-
 /**
  * The result of a range read that may be larger than the heap. Its size is known in advance, and
  * its key-values are read in batches while the view is open. Used by one thread at a time; holds no
@@ -19,8 +17,11 @@ public interface RangeScan {
 
   boolean hasNext();
 
-  /** The next key-values: at least one, and at most one beyond about this many bytes of heap. */
-  List<KeyValue> next(long bytes);
+  /**
+   * The next key-values: at least one, and at most one beyond about this many bytes of heap. Only
+   * the key-values of the result have a meaning, and they must be encoded while the view is open.
+   */
+  EncodedRange next(long bytes);
 
   /**
    * Limits of one scan.

@@ -98,7 +98,7 @@ public final class StoreView implements ReadView {
         new StoredRangeScan(
             query,
             range -> visibleKeys(range, revision == revision(), revision),
-            (key, head) -> StoredValues.load(reader(), cache, key, head),
+            () -> new LocatedRange(this::reader, cache),
             limits);
     scan.measure(() -> known(query, revision));
     scan.rememberPage(pageCounts, revision);

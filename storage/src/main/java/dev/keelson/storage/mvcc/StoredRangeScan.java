@@ -7,11 +7,10 @@ import dev.keelson.storage.mvcc.RangeQuery.SortOrder;
 import dev.keelson.storage.mvcc.RangeQuery.SortTarget;
 import dev.keelson.storage.mvcc.ScanOrder.Entry;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Reads a range twice: first the index, which has the size of each key-value, and then the values.
@@ -23,7 +22,7 @@ final class StoredRangeScan implements RangeScan {
 
   private final RangeQuery query;
   private final Function<KeyRange, VisibleKeys> keys;
-  private final BiFunction<Bytes, VersionHead, KeyValue> values;
+  private final Supplier<LocatedRange> batches;
   private final Limits limits;
   private final ScanOrder order;
   private long bytes;
@@ -42,11 +41,11 @@ final class StoredRangeScan implements RangeScan {
   StoredRangeScan(
       RangeQuery query,
       Function<KeyRange, VisibleKeys> keys,
-      BiFunction<Bytes, VersionHead, KeyValue> values,
+      Supplier<LocatedRange> batches,
       Limits limits) {
     this.query = query;
     this.keys = keys;
-    this.values = values;
+    this.batches = batches;
     this.limits = limits;
     this.order = ScanOrder.of(query, keys, limits);
   }
@@ -79,7 +78,7 @@ final class StoredRangeScan implements RangeScan {
       count++;
       var head = visible.head();
       if (RangeReader.passes(query.filters(), head)) {
-        more = (query.limit() > 0 && left == query.limit()) || !add(visible.key(), head);
+        more = (query.limit() > 0 && left == query.limit()) || !add(visible::key, head);
       }
     }
     if (more) {
@@ -99,17 +98,21 @@ final class StoredRangeScan implements RangeScan {
     long wanted = Math.min(matching, query.limit());
     if (wanted > 0) {
       var measuring = ScanOrder.of(query, keys, limits);
-      measuring.visit(entry -> add(entry.kv().key(), entry.head()) && left < wanted);
+      measuring.visit(entry -> add(entry.kv()::key, entry.head()) && left < wanted);
       measuring.release();
     }
   }
 
-  /** Adds a key to the result; false if a page must end before it. */
-  private boolean add(Bytes key, VersionHead head) {
+  /**
+   * Adds a key to the result; false if a page must end before it.
+   *
+   * @param key costs a call into the engine, and most ranges are measured without it
+   */
+  private boolean add(Supplier<Bytes> key, VersionHead head) {
     int size =
         query.projection() == Projection.FULL
             ? head.wireBytes()
-            : KeyValueCodec.size(RangeReader.project(query, head.with(key, Bytes.EMPTY)));
+            : KeyValueCodec.size(RangeReader.project(query, head.with(key.get(), Bytes.EMPTY)));
     long total = bytes + 1 + Varint.size(size) + size;
     if (total > limits.maxBytes()) {
       if (left > 0 && PageCounts.isPage(query)) {
@@ -119,13 +122,15 @@ final class StoredRangeScan implements RangeScan {
     }
     if (query.target() != SortTarget.KEY) {
       boolean byValue = query.target() == SortTarget.VALUE;
-      sortBytes += ReadMemory.BYTES_PER_KEY + (byValue ? head.wireBytes() : key.length());
+      sortBytes += ReadMemory.BYTES_PER_KEY + (byValue ? head.wireBytes() : key.get().length());
       if (sortBytes / MAX_SORT_PASSES > limits.sortBytes()) {
         throw new TooLargeException();
       }
     }
     bytes = total;
-    lastKey = key;
+    if (PageCounts.isPage(query)) {
+      lastKey = key.get();
+    }
     left++;
     return true;
   }
@@ -159,29 +164,45 @@ final class StoredRangeScan implements RangeScan {
   }
 
   @Override
-  public List<KeyValue> next(long maxBytes) {
-    var batch = new ArrayList<KeyValue>();
+  public EncodedRange next(long maxBytes) {
+    if (query.projection() == Projection.FULL && query.target() != SortTarget.VALUE) {
+      var located = batches.get();
+      readBatch(
+          maxBytes,
+          entry -> {
+            located.add(entry.kv().key(), entry.head());
+            return (long) ReadMemory.BYTES_PER_KEY + entry.head().wireBytes();
+          });
+      return located;
+    }
+    var loaded = new ArrayList<KeyValue>();
+    readBatch(
+        maxBytes,
+        entry -> {
+          loaded.add(RangeReader.project(query, entry.kv()));
+          return ReadMemory.footprint(loaded.getLast());
+        });
+    return EncodedRange.of(new RangeOutcome.Found(loaded, false, 0));
+  }
+
+  /**
+   * Visits the keys of one batch.
+   *
+   * @param add returns the memory that the key-value takes
+   */
+  private void readBatch(long maxBytes, ToLongFunction<Entry> add) {
     batchBytes = 0;
     order.visit(
         entry -> {
-          var kv = limits.memory().keep(load(entry));
-          batch.add(kv);
-          batchBytes += ReadMemory.footprint(kv);
+          long taken = add.applyAsLong(entry);
+          limits.memory().take(taken);
+          batchBytes += taken;
           return --left > 0 && batchBytes < maxBytes;
         });
-    Invariant.check(!batch.isEmpty(), "a range ended %d keys before its measured end", left);
+    Invariant.check(batchBytes > 0, "a range ended %d keys before its measured end", left);
     limits.memory().take(-batchBytes);
     if (left == 0) {
       order.release();
     }
-    return batch;
-  }
-
-  private KeyValue load(Entry entry) {
-    boolean needsValue =
-        query.projection() == Projection.FULL && query.target() != SortTarget.VALUE;
-    return needsValue
-        ? values.apply(entry.kv().key(), entry.head())
-        : RangeReader.project(query, entry.kv());
   }
 }

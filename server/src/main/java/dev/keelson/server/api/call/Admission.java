@@ -34,6 +34,9 @@ public final class Admission {
   /** The fraction of the budget for such requests. A single one may exceed it. */
   private static final int VERY_LARGE_FRACTION = 10;
 
+  /** See {@link #streamingThreshold}. */
+  private static final int RAISED_THRESHOLD_FACTOR = 4;
+
   // Levels of use, in sixteenths of the limit.
   private static final int EVICT_DOWN_TO = 11;
   private static final int PLENTY_BELOW = 12;
@@ -255,6 +258,17 @@ public final class Admission {
 
   public StreamingLimits streaming() {
     return budget.streaming();
+  }
+
+  /**
+   * The size above which a range is streamed. Streaming reads the key index twice, so a member that
+   * holds few responses assembles larger ones.
+   */
+  long streamingThreshold() {
+    long threshold = budget.streaming().thresholdBytes();
+    long raised = RAISED_THRESHOLD_FACTOR * threshold;
+    boolean spare = outboundBytes.get() < raised && 4 * raised <= budget.maxOutboundBytes();
+    return spare ? raised : threshold;
   }
 
   boolean hasOutboundMemory() {

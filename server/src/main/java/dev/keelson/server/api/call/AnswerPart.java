@@ -1,6 +1,7 @@
 package dev.keelson.server.api.call;
 
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * A part of an encoded response that is too large to hold in memory. The parts of a response are
@@ -8,6 +9,8 @@ import java.nio.ByteBuffer;
  */
 public final class AnswerPart implements EncodedAnswer {
   private final byte[] bytes;
+  private final int length;
+  private final boolean borrowed;
   private final int offset;
   private final int messageSize;
 
@@ -17,13 +20,29 @@ public final class AnswerPart implements EncodedAnswer {
    * @param offset of this part in the message
    */
   public AnswerPart(byte[] bytes, int offset, int messageSize) {
-    if ((long) offset + bytes.length > messageSize) {
+    this(bytes, bytes.length, false, offset, messageSize);
+  }
+
+  private AnswerPart(byte[] bytes, int length, boolean borrowed, int offset, int messageSize) {
+    if ((long) offset + length > messageSize) {
       throw new IllegalStateException(
           "a response exceeds its announced size of " + messageSize + " bytes");
     }
     this.bytes = bytes;
+    this.length = length;
+    this.borrowed = borrowed;
     this.offset = offset;
     this.messageSize = messageSize;
+  }
+
+  /** A part at the start of an array that its source overwrites once the part has been sent. */
+  public static AnswerPart borrowing(byte[] buffer, int length, int offset, int messageSize) {
+    return new AnswerPart(buffer, length, true, offset, messageSize);
+  }
+
+  /** The same part, for a transport that keeps it after the call that sends it. */
+  public AnswerPart retain() {
+    return borrowed ? new AnswerPart(toArray(), offset, messageSize) : this;
   }
 
   public boolean isFirst() {
@@ -31,7 +50,7 @@ public final class AnswerPart implements EncodedAnswer {
   }
 
   public boolean isLast() {
-    return offset + bytes.length == messageSize;
+    return offset + length == messageSize;
   }
 
   /** The size of all parts together. */
@@ -41,16 +60,16 @@ public final class AnswerPart implements EncodedAnswer {
 
   @Override
   public int size() {
-    return bytes.length;
+    return length;
   }
 
   @Override
   public void writeTo(ByteBuffer target) {
-    target.put(bytes);
+    target.put(bytes, 0, length);
   }
 
   @Override
   public byte[] toArray() {
-    return bytes;
+    return borrowed ? Arrays.copyOf(bytes, length) : bytes;
   }
 }

@@ -96,7 +96,7 @@ final class CallReads {
 
     readRange(
         read,
-        memory -> memory.below(admission.streaming().thresholdBytes()),
+        memory -> memory.below(admission.streamingThreshold()),
         error -> {
           if (error == EtcdError.ANSWER_TOO_LARGE) {
             call.resume(() -> stream(opener));

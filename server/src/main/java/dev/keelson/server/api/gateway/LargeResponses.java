@@ -58,7 +58,7 @@ final class LargeResponses {
     }
     waiting.add(
         switch (response) {
-          case AnswerPart part -> part;
+          case AnswerPart part -> part.retain();
           case EncodedAnswer encoded -> new AnswerPart(encoded.toArray(), 0, size);
           default -> new AnswerPart(((MessageLite) response).toByteArray(), 0, size);
         });

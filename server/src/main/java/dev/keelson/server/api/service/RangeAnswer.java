@@ -80,19 +80,41 @@ final class RangeAnswer implements EncodedAnswer {
   @Override
   public void writeTo(ByteBuffer target) {
     target.put(before);
+    if (target.hasArray()) {
+      writeDirectly(target);
+    } else {
+      writeStaged(target);
+    }
+    target.put(after);
+  }
+
+  private void writeDirectly(ByteBuffer target) {
+    int at = target.arrayOffset() + target.position();
+    for (int i = 0; i < range.size(); i++) {
+      at = writeField(i, target.array(), at);
+    }
+    target.position(at - target.arrayOffset());
+  }
+
+  private void writeStaged(ByteBuffer target) {
     byte[] stage = new byte[Math.max(longestField, Math.min(size, STAGE_BYTES))];
     int staged = 0;
     for (int i = 0; i < range.size(); i++) {
-      int length = range.wireBytes(i);
-      if (staged + fieldBytes(length) > stage.length) {
+      if (staged + fieldBytes(range.wireBytes(i)) > stage.length) {
         target.put(stage, 0, staged);
         staged = 0;
       }
-      staged = beginField(RangeResponse.KVS_FIELD_NUMBER, length, stage, staged);
-      range.encode(i, stage, staged);
-      staged += length;
+      staged = writeField(i, stage, staged);
     }
-    target.put(stage, 0, staged).put(after);
+    target.put(stage, 0, staged);
+  }
+
+  /** Returns the position after the field. */
+  private int writeField(int index, byte[] target, int at) {
+    int length = range.wireBytes(index);
+    int start = beginField(RangeResponse.KVS_FIELD_NUMBER, length, target, at);
+    range.encode(index, target, start);
+    return start + length;
   }
 
   /** Of a field that holds a message of this length, and whose number is below 16. */

@@ -16,7 +16,6 @@ import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.TxnEvaluator;
 import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.storage.mvcc.EncodedRange;
-import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeScan;
 import java.nio.ByteBuffer;
@@ -40,6 +39,9 @@ final class StreamedRanges implements AnswerSource {
   private final long envelopeBytes;
   private long size;
   private int offset;
+
+  /** Holds one part after the other. A new array for each would cause most garbage collections. */
+  private byte[] buffer = new byte[0];
 
   private sealed interface Segment {
     record Encoded(ByteString bytes) implements Segment {}
@@ -156,13 +158,17 @@ final class StreamedRanges implements AnswerSource {
   @Override
   public AnswerPart next() {
     var before = takeEncoded();
-    var kvs = RangeAnswer.ofKeyValues(EncodedRange.of(new RangeOutcome.Found(take(), false, 0)));
+    var kvs = RangeAnswer.ofKeyValues(take());
     var after = takeEncoded();
-    var bytes = ByteBuffer.allocate(before.size() + kvs.size() + after.size());
+    int length = before.size() + kvs.size() + after.size();
+    if (length > buffer.length) {
+      buffer = new byte[Math.max(length, resources.limits().partBytes())];
+    }
+    var bytes = ByteBuffer.wrap(buffer);
     before.copyTo(bytes);
     kvs.writeTo(bytes);
     after.copyTo(bytes);
-    var part = new AnswerPart(bytes.array(), offset, (int) size);
+    var part = AnswerPart.borrowing(buffer, length, offset, (int) size);
     offset += part.size();
     if (part.isLast() != segments.isEmpty()) {
       throw new IllegalStateException("a range response differs from its measured size " + size);
@@ -179,9 +185,9 @@ final class StreamedRanges implements AnswerSource {
     return all;
   }
 
-  private List<KeyValue> take() {
+  private EncodedRange take() {
     if (!(segments.peek() instanceof Segment.KeyValues(var scan))) {
-      return List.of();
+      return EncodedRange.of(new RangeOutcome.Found(List.of(), false, 0));
     }
     var kvs = scan.next(resources.limits().partBytes());
     if (!scan.hasNext()) {

@@ -168,6 +168,19 @@ class StreamedRangeTest {
   }
 
   @Test
+  void rangeAboveTheThresholdIsAssembledOnlyWithSpareMemory() {
+    fill(6, 50_000);
+    var limits = limits(Integer.MAX_VALUE, NEVER);
+    var large = KVGrpc.newBlockingStub(port(budget(64 << 20, limits)).channel());
+    var small = KVGrpc.newBlockingStub(port(budget(1 << 20, limits)).channel());
+
+    var assembled = large.range(EVERYTHING);
+    assertThat(scans).hasValue(0);
+    assertThat(small.range(EVERYTHING)).isEqualTo(assembled);
+    assertThat(scans).hasValue(1);
+  }
+
+  @Test
   void pausedReaderGetsItsRevisionAfterACompaction() throws Exception {
     fill(100, 50_000);
     var port = port(budget(64 << 20, limits(Integer.MAX_VALUE, NEVER)));
