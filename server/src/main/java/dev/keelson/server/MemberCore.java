@@ -179,6 +179,7 @@ public final class MemberCore implements AutoCloseable {
             store().members()::table,
             inbox,
             machine.workers(),
+            machine.clock(),
             around.events);
     var diskBytes = sizesOf(machine.space());
     this.space = spaceGuard(quotaRule(config, diskBytes.getFirst()));

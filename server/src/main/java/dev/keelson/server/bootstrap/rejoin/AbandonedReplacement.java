@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap.rejoin;
 
 import dev.keelson.api.command.MemberChange;
+import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
@@ -30,6 +31,7 @@ public final class AbandonedReplacement implements Round, AutoCloseable {
   private final Supplier<MemberTable> members;
   private final MembershipLog changes;
   private final Workers workers;
+  private final Clock clock;
   private final MemberFailure failure;
   private volatile boolean inProgress;
 
@@ -42,11 +44,13 @@ public final class AbandonedReplacement implements Round, AutoCloseable {
       Supplier<MemberTable> members,
       MembershipLog changes,
       Workers workers,
+      Clock clock,
       MemberFailure failure) {
     this.self = self;
     this.members = members;
     this.changes = changes;
     this.workers = workers;
+    this.clock = clock;
     this.failure = failure;
   }
 
@@ -80,17 +84,19 @@ public final class AbandonedReplacement implements Round, AutoCloseable {
       changes.change(
           MemberChange.newBuilder().setRemove(id).build(),
           MemberRegister.configurationOf(table.without(id).atVersion(table.version() + 1)),
-          outcome -> {
-            inProgress = false;
-            if (outcome instanceof Outcome.Success<?>) {
-              log.info(
-                  "removed the unfinished replacement of this member because its original data"
-                      + " is available again learner={}",
-                  Long.toHexString(id));
-            }
-          });
+          new TimedChange(clock, outcome -> finished(id, outcome)));
     }
     return RETRY_NANOS;
+  }
+
+  private void finished(long learner, Outcome<?> outcome) {
+    inProgress = false;
+    if (outcome instanceof Outcome.Success<?>) {
+      log.info(
+          "removed the unfinished replacement of this member because its original data"
+              + " is available again learner={}",
+          Long.toHexString(learner));
+    }
   }
 
   @Override

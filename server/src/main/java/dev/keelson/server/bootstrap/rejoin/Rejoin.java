@@ -253,7 +253,7 @@ public final class Rejoin implements Round, AutoCloseable {
       parts.changes.change(
           change,
           MemberRegister.configurationOf(next.atVersion(next.version() + 1)),
-          unused -> promoting = false);
+          new TimedChange(parts.clock, unused -> promoting = false));
     } else {
       promoting = false;
     }

@@ -183,6 +183,25 @@ class RejoinTest {
   }
 
   @Test
+  @Tag("MB-promote")
+  void promotionWithoutResponseTimesOutAndIsRetried() {
+    started(new Returning(SELF, List.of(3L)), true);
+    table = TAKEN;
+    worker.run();
+    reads.removeFirst().complete(new Outcome.Success<>(8L));
+    var lost = answers.removeFirst();
+    assertThat(lost.isCancelled()).isFalse();
+
+    clock.advance(Duration.ofSeconds(5).toNanos());
+    assertThat(lost.isCancelled()).isTrue();
+    lost.complete(new Outcome.Failure<>(EtcdError.CANCELED));
+    worker.run();
+    reads.removeFirst().complete(new Outcome.Success<>(9L));
+
+    assertThat(made).hasSize(2);
+  }
+
+  @Test
   void whatWasALearnerIsOneAgain() throws IOException {
     started(new Returning(SELF, List.of(3L)), false);
     table = TAKEN;
