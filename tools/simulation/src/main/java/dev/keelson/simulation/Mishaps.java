@@ -38,6 +38,9 @@ final class Mishaps {
   /** What a machine writes to while its volume is not mounted; it keeps that for the next time. */
   private final Map<SimulatedMember, SimulatedDisk> rootDisks = new HashMap<>();
 
+  /** What each member had acknowledged when an old copy replaced its disk. */
+  private final List<RaftStatus> rolledBack = new ArrayList<>();
+
   /** The machine of the last mishap; no other one is hit until it has healed. */
   private @Nullable SimulatedMember last;
 
@@ -110,7 +113,18 @@ final class Mishaps {
     if (inProgress || world.members().size() < LEAST_MEMBERS || !growth.isIdle()) {
       return false;
     }
-    return victim == last || (healing.isComplete() && areAllKnown());
+    return victim == last || (healing.isComplete() && areAllKnown() && areOldCopiesRepaired());
+  }
+
+  /**
+   * A member on an old copy looks like a healthy voter until a leader reaches it. Its data counts
+   * as lost until it has caught up or has been replaced.
+   */
+  private boolean areOldCopiesRepaired() {
+    return rolledBack.stream()
+        .allMatch(
+            promised ->
+                world.processOf(promised.id()).map(life -> holds(life, promised)).orElse(true));
   }
 
   /** A member that nobody has on record yet cannot be told from a stranger. */
@@ -194,6 +208,7 @@ final class Mishaps {
           boolean isSafe = othersHold(victim, promised);
           if (isSafe) {
             world.monitor().rolledBack(victim.id());
+            rolledBack.add(promised);
           }
           victim.restartOn(isSafe ? copy : victim.disk(), 0);
           end(isSafe ? "old disk copies put back" : "disk copies not used");
