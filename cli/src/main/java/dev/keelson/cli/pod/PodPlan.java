@@ -32,7 +32,7 @@ record PodPlan(
         Math.max(
             own.generation(), states.stream().mapToInt(PodState::generation).max().orElseThrow());
     if (settings.generation() > newest) {
-      return ordinal == 0 ? create() : new Step.Wait("pod 0 to " + creation());
+      return ordinal == 0 ? create() : waitFor(0, creation());
     }
     if (own.promised() > newest && !isRestoreCancelled()) {
       return new Step.Wait("pod 0 to confirm that restore " + own.promised() + " was cancelled");
@@ -62,10 +62,17 @@ record PodPlan(
             case PodState.Unknown _ -> other >= settings.replicas();
           };
       if (!agrees) {
-        return new Step.Wait("pod %d to agree that this pod may %s".formatted(other, creation()));
+        return waitFor(other, "agree that this pod may " + creation());
       }
     }
     return new Step.Create();
+  }
+
+  private Step waitFor(int other, String action) {
+    return new Step.Wait(
+        states.get(other) instanceof PodState.Unknown
+            ? "pod %d to respond. If it is running, check DNS and peer TLS".formatted(other)
+            : "pod %d to %s".formatted(other, action));
   }
 
   private String creation() {

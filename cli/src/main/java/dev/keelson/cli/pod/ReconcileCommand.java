@@ -1,5 +1,6 @@
 package dev.keelson.cli.pod;
 
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
@@ -31,6 +32,16 @@ public final class ReconcileCommand implements CtlCommand {
 
   /** An upgrade that keeps the size may be the repair of a cluster that is down. */
   private static final Duration WAIT_AT_SAME_SIZE = Duration.ofSeconds(15);
+
+  private static final String NO_PASSWORD =
+      "authentication is enabled, but the values have no root password. Keep the auth.rbac values,"
+          + " or run `keelson auth disable` first";
+  private static final Map<String, String> EXPLANATIONS =
+      Map.of(
+          EtcdError.USER_EMPTY.message(),
+          NO_PASSWORD,
+          EtcdError.AUTH_FAILED.message(),
+          "the password from auth.rbac is not the password of root. Upgrade with the correct one");
 
   @FunctionalInterface
   private interface Attempt {
@@ -115,6 +126,9 @@ public final class ReconcileCommand implements CtlCommand {
         requireNewGeneration();
       }
       var problem = retry(wait, this::changeMembers);
+      if (problem.filter(NO_PASSWORD::equals).isPresent()) {
+        throw failure(NO_PASSWORD); // the upgrade would delete the Secret, and then fail
+      }
       if (problem.isPresent() && wanted.replicas() < applied.replicas()) {
         throw failure(
             ("refusing to scale from %d to %d pods, because the cluster could lose its quorum:"
@@ -210,6 +224,7 @@ public final class ReconcileCommand implements CtlCommand {
           problem = e.line();
         } catch (KeelsonException e) {
           problem = session.line(e);
+          problem = EXPLANATIONS.getOrDefault(problem, problem);
         }
         if (System.nanoTime() - begun >= wait.toNanos()) {
           return Optional.of(problem);

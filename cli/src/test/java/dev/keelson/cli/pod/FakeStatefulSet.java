@@ -19,8 +19,6 @@ import java.util.stream.IntStream;
 /** Runs the chart's commands as processes, each pod on its own loopback address. */
 final class FakeStatefulSet implements AutoCloseable {
   private static final String PASSWORD = "pa$(ss):word";
-  private static final Map<String, String> VARIABLES =
-      Map.of("ROOT_PASSWORD", PASSWORD, "ETCDCTL_USER", "root:" + PASSWORD);
   private static final String HOST = "127.0.3.1";
 
   private final Path directory;
@@ -28,9 +26,19 @@ final class FakeStatefulSet implements AutoCloseable {
   private final ReservedPort peerPort = ReservedPort.any();
   private final ReservedPort metricsPort = ReservedPort.any();
   private final Map<Integer, TestProcess> pods = new HashMap<>();
+  private Map<String, String> variables = Map.of();
 
   FakeStatefulSet(Path directory) {
     this.directory = directory;
+    usePassword(PASSWORD);
+  }
+
+  /** Applies to processes that start later. Empty means values without auth.rbac. */
+  void usePassword(String password) {
+    variables =
+        password.isEmpty()
+            ? Map.of()
+            : Map.of("ROOT_PASSWORD", password, "ETCDCTL_USER", "root:" + password);
   }
 
   static String settings(int replicas, int generation, String... more) {
@@ -58,7 +66,7 @@ final class FakeStatefulSet implements AutoCloseable {
               "--listen-peer-urls=" + url(i, peerPort),
               "--listen-metrics-urls=" + url(i, metricsPort),
               "--bcrypt-cost=4");
-      pods.put(i, KeelsonProcess.start(directory, VARIABLES, command));
+      pods.put(i, KeelsonProcess.start(directory, variables, command));
     }
   }
 
@@ -119,7 +127,7 @@ final class FakeStatefulSet implements AutoCloseable {
   }
 
   private String run(int exitCode, String... args) throws IOException {
-    try (var process = KeelsonProcess.start(directory, VARIABLES, KeelsonProcess.command(args))) {
+    try (var process = KeelsonProcess.start(directory, variables, KeelsonProcess.command(args))) {
       assertThat(process.awaitExit()).as(process::logText).isEqualTo(exitCode);
       return process.logText();
     }

@@ -68,6 +68,14 @@ class PodPlanTest {
   }
 
   @Test
+  void waitingPodReportsThatAnotherDoesNotRespond() {
+    var empty = new Waiting(NONE, 0);
+    assertThat(next(1, settings(0), EMPTY, SILENT).toString()).contains("pod 0 to respond");
+    assertThat(next(1, settings(0), EMPTY, empty).toString()).contains("pod 0 to create");
+    assertThat(next(0, settings(0), EMPTY, SILENT, empty).toString()).contains("pod 2 to respond");
+  }
+
+  @Test
   void existingStateForbidsAnEmptyCluster() {
     assertThat(next(0, new PodSettings(1, 0, false, "", List.of()), EMPTY))
         .isInstanceOf(Step.Wait.class);

@@ -58,7 +58,7 @@ class PodProcessTest {
     set.stop(0, 1, 2);
     set.deleteVolume(0);
     set.start(0);
-    set.pod(0).awaitLine("waiting for pod 1 to agree");
+    set.pod(0).awaitLine("waiting for pod 1 to respond");
     assertThat(set.hook("before", ONE, "0s", 1)).contains("refusing to scale from 3 to 1");
     assertThat(set.hook("before", THREE, "0s", 0)).contains("Warning");
 

@@ -29,4 +29,22 @@ class ReconcileProcessTest {
       assertThat(hook.logText()).contains("not installed yet");
     }
   }
+
+  @Test
+  void hooksExplainAWrongOrMissingPassword(@TempDir Path directory) throws IOException {
+    String one = FakeStatefulSet.settings(1, 0);
+    try (var set = new FakeStatefulSet(directory)) {
+      set.apply(one);
+      set.start(0);
+      set.awaitHealthy(one);
+
+      set.usePassword("");
+      assertThat(set.hook("before", one, "0s", 1)).contains("Keep the auth.rbac values");
+
+      // This upgrade may be the one that corrects the Secret.
+      set.usePassword("wrong");
+      assertThat(set.hook("before", one, "0s", 0)).contains("Warning");
+      assertThat(set.hook("after", one, "0s", 1)).contains("not the password of root");
+    }
+  }
 }
