@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs seed after seed, and stops at the first that fails. */
+/** Runs seed after seed, and by default stops at the first that fails. */
 @Command(
     name = "simulate",
     description =
@@ -78,6 +78,11 @@ public final class SimulateCommand implements Callable<Integer> {
 
   @Option(names = "--no-shrink", description = "Do not minimize the faults of a failed run.")
   private boolean noShrink;
+
+  @Option(
+      names = "--keep-going",
+      description = "List failed seeds and continue, instead of stopping at the first one.")
+  private boolean keepGoing;
 
   @Option(names = "--log", description = "Print the members' server logs.")
   private boolean log;
@@ -189,9 +194,15 @@ public final class SimulateCommand implements Callable<Integer> {
       if (again) {
         tally.addReplay();
       }
-      if (result.failure().isPresent() && failed.isEmpty()) {
-        failed = Optional.of(result);
-        over = true;
+      if (result.failure().isPresent()) {
+        failed = failed.or(() -> Optional.of(result));
+        over |= !keepGoing;
+        if (keepGoing) {
+          String cause = result.failure().get().report().lines().findFirst().orElse("");
+          var out = spec.commandLine().getOut();
+          out.printf("seed %d failed at event %,d: %s%n", seed, result.events(), cause);
+          out.flush();
+        }
       }
       long now = System.nanoTime();
       if (now - reportedNanos > reportSeconds * SECOND) {
@@ -230,7 +241,7 @@ public final class SimulateCommand implements Callable<Integer> {
       report();
       tally.everything().forEach(out::println);
       out.println(tally.row(command(first, Optional.of(tally.seeds()))));
-      failed.ifPresent(result -> fail(out, result));
+      failed.filter(_ -> !keepGoing).ifPresent(result -> fail(out, result));
       broken.ifPresent(cause -> cause.printStackTrace(out));
       if (file.isEmpty()) {
         out.println("to continue: " + command(next, Optional.empty()));

@@ -23,7 +23,7 @@ final class Measuring {
   static final String CLIENT = "Keelson client";
 
   // Fault tests run in parts of these sizes, which is the most that an interruption loses.
-  private static final int PART_SEEDS = 500;
+  private static final int PART_SEEDS = 2_500;
   private static final int PART_MINUTES = 10;
 
   private static final Map<String, String> CLIENT_BENCHMARKS =
@@ -163,16 +163,18 @@ final class Measuring {
     for (int part = 1; ; part++) {
       var done = recorder.figures();
       long first = (long) done.sum(Step.SIMULATOR, FaultTests.SEEDS);
-      // A failed seed ends the test: it needs a fix, not more seeds.
-      if (first >= sizes.seeds || done.sum(Step.SIMULATOR, FaultTests.FAILED) > 0) {
+      if (first >= sizes.seeds) {
         return;
       }
+      long count = Math.min(PART_SEEDS, sizes.seeds - first);
       String command =
-          "./dev simulate --seed=%d --seeds=%d --replay=100 --threads=%d"
-              .formatted(first, Math.min(PART_SEEDS, sizes.seeds - first), sizes.threads);
+          "./dev simulate --seed=%d --seeds=%d --replay=100 --threads=%d --keep-going"
+              .formatted(first, count, sizes.threads);
       int round = part;
       Recorder.Work work = found -> new FaultTests(shell).simulate(command, round, found);
-      if (!recorder.record(Step.SIMULATOR, round, Store.KEELSON, command, work)) {
+      // An error of the simulator itself ends a part early, and would end the next one, too.
+      if (!recorder.record(Step.SIMULATOR, round, Store.KEELSON, command, work)
+          || recorder.figures().sum(Step.SIMULATOR, FaultTests.SEEDS) == first) {
         return;
       }
     }
