@@ -83,6 +83,9 @@ check() {
     refused "${line#* | }" helm template store "$chart" --set "${line% | *}"
   done <"$inputs/refusals.txt"
   refused from helm template store "$chart" --set-string $'restore.from=/a\nreplicas=1'
+  quietly helm install store "$chart" --dry-run=client \
+    --set auth.client.secureTransport=true,auth.client.existingSecret=tls,auth.client.caFilename=ca.crt
+  ! grep 'authentication is disabled' "$state/out" || fail 'the notes ignore client certificates'
   # Scaling and restoring must not restart the pods one by one.
   quietly helm template store "$chart" -s templates/statefulset.yaml
   grep -v ' replicas: ' "$state/out" >"$state/before"

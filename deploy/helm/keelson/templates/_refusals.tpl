@@ -77,10 +77,10 @@
 {{- with get $values.auth $port }}
 {{- if and .secureTransport (not (or .existingSecret .useAutoTLS $values.certManager.enabled)) }}
 {{- fail (printf "auth.%s.secureTransport needs certificates: set auth.%s.existingSecret or certManager.enabled" $port $port) }}
-{{- else if and .enableAuthentication (or (not .secureTransport) .useAutoTLS) }}
-{{- fail (printf "auth.%s.enableAuthentication needs auth.%s.secureTransport with certificates from a CA" $port $port) }}
-{{- else if and .existingSecret (not .secureTransport) }}
-{{- fail (printf "auth.%s.existingSecret has no effect without auth.%s.secureTransport" $port $port) }}
+{{- else if and (or .enableAuthentication .caFilename) (or (not .secureTransport) .useAutoTLS) }}
+{{- fail (printf "auth.%s.enableAuthentication and caFilename need auth.%s.secureTransport with certificates from a CA" $port $port) }}
+{{- else if and (or .existingSecret .useAutoTLS) (not .secureTransport) }}
+{{- fail (printf "auth.%s.%s has no effect without auth.%s.secureTransport" $port (ternary "useAutoTLS" "existingSecret" .useAutoTLS) $port) }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -4,7 +4,7 @@ etcd:
   name: etcd
   prefix: /parent
   auth:
-    rbac: {create: true, rootPassword: 'a"b $(c)'}
+    rbac: {create: true, rootPassword: 'a"b $(c)', allowNoneAuthentication: false}
     token: {enabled: false}
     tls: {enabled: false}
   containerSecurityContext: {enabled: false}
