@@ -4,6 +4,19 @@
 {{- $count := int $values.replicaCount -}}
 {{- $name := include "keelson.fullname" . -}}
 
+{{- /* The schema must allow unknown keys here, because parent charts add their own. */}}
+{{- if .Chart.IsRoot }}
+{{- $others := dict
+  "auth" (omit $values.auth "rbac" "token" "client" "peer")
+  "auth.rbac" (omit $values.auth.rbac "create" "enabled" "rootPassword" "existingSecret" "existingSecretPasswordKey" "allowNoneAuthentication")
+  "persistence" (omit $values.persistence "enabled" "size" "storageClass" "accessModes" "annotations" "allowDataLoss" "existingClaim") }}
+{{- range $parent, $unknown := $others }}
+{{- range $key, $_ := $unknown }}
+{{- fail (printf "%s.%s is not a value of this chart" $parent $key) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- if lt $count 1 }}
 {{- fail (printf "replicaCount=%d: a cluster needs at least one member. To stop the pods and keep the volumes, uninstall the release" $count) }}
 {{- else if eq $count 2 }}

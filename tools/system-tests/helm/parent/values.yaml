@@ -10,7 +10,7 @@ etcd:
   containerSecurityContext: {enabled: false}
   service: {port: 2379, peerPort: 2380}
   pdb: {create: false}
-  persistence: {storageClass: null, accessMode: ReadWriteOnce, size: 10Gi}
+  persistence: {storageClass: null, accessMode: ReadWriteOnce, reclaimPolicy: Delete, size: 10Gi}
   readinessProbe: {enabled: true, periodSeconds: 20, timeoutSeconds: 10}
   autoCompactionMode: periodic
   autoCompactionRetention: 1h
