@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -89,6 +90,7 @@ public final class SimulateCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec = CommandSpec.create();
 
+  private final Function<Plan, Simulation.Result> simulation;
   private final Object lock = new Object();
   private final Tally tally = new Tally();
   private final CountDownLatch finished = new CountDownLatch(1);
@@ -98,6 +100,14 @@ public final class SimulateCommand implements Callable<Integer> {
   private boolean over;
   private Optional<Simulation.Result> failed = Optional.empty();
   private Optional<Throwable> broken = Optional.empty();
+
+  public SimulateCommand() {
+    this(Simulation::run);
+  }
+
+  SimulateCommand(Function<Plan, Simulation.Result> simulation) {
+    this.simulation = simulation;
+  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -184,9 +194,9 @@ public final class SimulateCommand implements Callable<Integer> {
 
   private void runOne(long seed) {
     var plan = plan(seed);
-    var result = Simulation.run(plan);
+    var result = simulation.apply(plan);
     boolean again = replayOneIn > 0 && seed % replayOneIn == 0;
-    if (again && Simulation.run(plan).hash() != result.hash()) {
+    if (again && simulation.apply(plan).hash() != result.hash()) {
       throw new IllegalStateException("seed " + seed + " is not deterministic: its replay differs");
     }
     synchronized (lock) {

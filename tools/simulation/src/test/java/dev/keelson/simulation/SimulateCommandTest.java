@@ -7,6 +7,9 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,6 +47,30 @@ class SimulateCommandTest {
 
     assertThat(status).isZero();
     assertThat(told.toString()).contains("1 seeds").contains("--run " + file);
+  }
+
+  @Test
+  void keepGoingListsEveryFailedSeed() {
+    var failure = new Simulation.Failure("I1", "I1: lost", new Error(), List.of(), List.of());
+    var command =
+        new SimulateCommand(
+            plan ->
+                new Simulation.Result(
+                    plan,
+                    5,
+                    1,
+                    0,
+                    Map.of(),
+                    Optional.of(failure).filter(_ -> plan.seed() % 2 == 1)));
+
+    int status =
+        new CommandLine(command)
+            .setOut(new PrintWriter(told, true))
+            .execute("--seeds=5", "--keep-going");
+
+    assertThat(status).isOne();
+    assertThat(told.toString())
+        .contains("seed 1 failed at event 5: I1: lost", "seed 3 failed", "| 5 seeds", "2 failed");
   }
 
   @Test

@@ -4,6 +4,7 @@ import dev.keelson.bench.suite.Store;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -36,6 +37,7 @@ record FaultTests(Shell shell) {
   private static final Pattern SEED_FAULT = Pattern.compile("(?m)^ +([\\d,]+)  fault (.*)$");
   private static final Pattern SEED_FAILURE =
       Pattern.compile("seed \\d+ (failed at event|is not deterministic)");
+  private static final Pattern FAILED_NOTE = Pattern.compile("seed (\\d+) failed");
   private static final Pattern CHAOS_TOTALS =
       Pattern.compile(": runs \\{.*}, ([\\d,]+) operations, of which ([\\d,]+) succeeded");
   private static final Pattern CHAOS_RUN =
@@ -48,6 +50,26 @@ record FaultTests(Shell shell) {
   void simulate(String command, int round, Run.Found found)
       throws IOException, InterruptedException {
     readSimulator(shell.run("simulator-" + round, START + command), found);
+  }
+
+  /** Runs a seed that has failed once more; throws if it still fails. */
+  void retest(String command, long seed, String commit, Run.Found found)
+      throws IOException, InterruptedException {
+    var again = new Run.Found();
+    readSimulator(shell.run("retest-" + seed, START + command), again);
+    if (!again.figures().getOrDefault(FAILED, List.of()).equals(List.of(0.0))) {
+      throw new IOException("seed %d still fails at commit %s".formatted(seed, commit));
+    }
+    found.notes().add("seed %d passes at commit %s.".formatted(seed, commit));
+  }
+
+  static List<Integer> failedSeeds(Figures figures) {
+    return figures.of(Step.SIMULATOR).stream()
+        .flatMap(run -> run.found().notes().stream())
+        .flatMap(note -> FAILED_NOTE.matcher(note).results())
+        .map(seed -> Integer.valueOf(seed.group(1)))
+        .distinct()
+        .toList();
   }
 
   void chaos(String command, int round, double minutes, Run.Found found)

@@ -58,8 +58,18 @@ record Figures(List<Run> runs) {
     return runs.stream().filter(run -> run.step() == step && run.succeeded()).toList();
   }
 
+  /** Without retests, which run on later commits. */
   List<Run.Origin> origins() {
-    return runs.stream().filter(Run::succeeded).map(Run::origin).distinct().toList();
+    return runs.stream()
+        .filter(run -> run.succeeded() && run.step() != Step.RETEST)
+        .map(Run::origin)
+        .distinct()
+        .toList();
+  }
+
+  /** The number of failed seeds that have not passed a retest. */
+  double unfixedSeeds() {
+    return sum(Step.SIMULATOR, FaultTests.FAILED) - (double) of(Step.RETEST).size();
   }
 
   List<String> stores(Step step) {
@@ -106,7 +116,7 @@ record Figures(List<Run> runs) {
                 .formatted(run.round(), run.step().title, run.store(), run.failure()));
       }
     }
-    if (sum(Step.SIMULATOR, FaultTests.FAILED) > 0) {
+    if (unfixedSeeds() > 0) {
       all.add("A seed of the simulator failed.");
     }
     if (sum(Step.CHAOS, FaultTests.VERDICT + "VIOLATED") > 0) {

@@ -72,6 +72,7 @@ final class Measuring {
     switch (step) {
       case SIMULATOR -> simulator();
       case CHAOS -> chaos();
+      case RETEST -> retest();
       default -> {
         for (int round = 1; round <= sizes.rounds(step); round++) {
           for (var store : Store.order(stores(step), round)) {
@@ -177,6 +178,15 @@ final class Measuring {
           || recorder.figures().sum(Step.SIMULATOR, FaultTests.SEEDS) == first) {
         return;
       }
+    }
+  }
+
+  private void retest() throws IOException {
+    for (int seed : FaultTests.failedSeeds(recorder.figures())) {
+      String command = "./dev simulate --seed=%d --seeds=1 --no-shrink".formatted(seed);
+      String commit = recorder.origin().commit();
+      Recorder.Work work = found -> new FaultTests(shell).retest(command, seed, commit, found);
+      recorder.record(Step.RETEST, seed, Store.KEELSON, command, work);
     }
   }
 

@@ -109,7 +109,9 @@ public final class ResultsCommand implements Callable<Integer> {
     }
     var origin = subjects.origin(commit, machine, invocation());
     var origins = new ArrayList<>(new Figures(data.runs()).origins());
-    origins.add(origin);
+    if (!sizes.steps().equals(List.of(Step.RETEST))) {
+      origins.add(origin);
+    }
     new Versions(shell).requireSame(origins, data.file().toString());
     var stopping = new AtomicBoolean();
     try (var workspace = Workspace.under(MEMBERS)) {

@@ -101,7 +101,9 @@ final class ResultsMarkdown {
     }
     item(
         "**Not measured**",
-        Stream.of(Step.values()).filter(step -> !has(step)).map(step -> step.title));
+        Stream.of(Step.values())
+            .filter(step -> step != Step.RETEST && !has(step))
+            .map(step -> step.title));
     warnings().forEach(warning -> text.append("- **Warning:** " + plain(warning) + "\n"));
     paragraph("These commands took the measurements and wrote this page:");
     text.append('\n');
@@ -333,7 +335,11 @@ final class ResultsMarkdown {
     row(Stream.of("Injected faults", whole(figures.sum(step, FaultTests.FAULT + ".*"))));
     counts("Faults", step, FaultTests.FAULT);
     counts("Counts of the checkers", step, FaultTests.CHECKED);
-    var notes = figures.of(step).stream().flatMap(run -> run.found().notes().stream()).distinct();
+    var retests = step == Step.SIMULATOR ? figures.of(Step.RETEST) : List.<Run>of();
+    var notes =
+        Stream.concat(figures.of(step).stream(), retests.stream())
+            .flatMap(run -> run.found().notes().stream())
+            .distinct();
     paragraph(notes.map(note -> "- " + plain(note)).collect(joining("\n")));
     var runs = figures.of(step);
     paragraph("Parts: %d. The first was `%s`.".formatted(runs.size(), runs.getFirst().command()));

@@ -162,12 +162,14 @@ record Sentences(Figures figures) {
                 figures.runs().stream()
                     .filter(run -> run.step().stores == Step.Stores.NONE && !run.succeeded())
                     .count();
-    return "In %s, %s%s.\n"
+    int fixed = figures.of(Step.RETEST).size();
+    return "In %s, %s%s%s.\n"
         .formatted(
             String.join(" and ", parts),
             violations > 0
                 ? "**" + runs(violations) + " violated a rule**"
                 : "no violation was found",
+            fixed > 0 ? " (%s passed after a fix)".formatted(runs(fixed)) : "",
             open > 0 ? ", and " + runs(open) + " ended without a verdict" : "");
   }
 

@@ -131,7 +131,7 @@ final class Sizes {
         .filter(
             step ->
                 only.isEmpty()
-                    ? !brief || step.inShortProfile != Step.Brief.NEVER
+                    ? step != Step.RETEST && (!brief || step.inShortProfile != Step.Brief.NEVER)
                     : only.stream().anyMatch(step::hasName))
         .toList();
   }

@@ -37,7 +37,10 @@ enum Step {
       "nodes-10000,nodes-15000,nodes-25000,nodes-50000"),
   LARGE("a store with 20 GB", Brief.NEVER, Stores.KEELSON, "large"),
   SIMULATOR("the simulator", Brief.NEVER, Stores.NONE, ""),
-  CHAOS("chaos tests", Brief.NEVER, Stores.NONE, "");
+  CHAOS("chaos tests", Brief.NEVER, Stores.NONE, ""),
+
+  /** The only step that may run on a later commit, which has the fixes. It runs only by name. */
+  RETEST("the retest of failed seeds", Brief.NEVER, Stores.NONE, "");
 
   /** What the short profile does with a step. */
   enum Brief {
@@ -79,6 +82,6 @@ enum Step {
 
   /** Whether {@code --only} selects it by this name. */
   boolean hasName(String name) {
-    return name.equals(label()) || (name.equals("faults") && stores == Stores.NONE);
+    return name.equals(label()) || (name.equals("faults") && (this == SIMULATOR || this == CHAOS));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,7 +36,8 @@ class ResultsCommandTest {
 
   @Test
   void profilesChooseStepsAndRounds() {
-    assertThat(sizes().steps()).containsExactly(Step.values());
+    assertThat(sizes().steps())
+        .containsExactlyElementsOf(EnumSet.complementOf(EnumSet.of(Step.RETEST)));
     assertThat(sizes().rounds(Step.TIMELINE)).isEqualTo(5);
     assertThat(sizes("--short").steps())
         .contains(Step.CLIENT)

@@ -156,6 +156,27 @@ class ResultsMarkdownTest {
   }
 
   @Test
+  void fixedSeedStaysOnThePageWithoutChangingTheMeasuredCommit() throws IOException {
+    var found = new Run.Found();
+    found.add(FaultTests.SEEDS, 10);
+    found.add(FaultTests.FAILED, 1);
+    found.notes().add("seed 7 failed.");
+    var failed = Runs.of(Step.SIMULATOR, 1, KEELSON, found, 0, "");
+    var passed = new Run.Found();
+    passed.notes().add("seed 7 passes at commit ffffffffffff.");
+    var later = Runs.origin("ffffffffffff", "");
+    var retest = new Run(Step.RETEST, 7, KEELSON, "", later, failed.startedAt(), 1, 0, "", passed);
+    var figures = new Figures(List.of(failed, retest));
+
+    assertThat(FaultTests.failedSeeds(figures)).containsExactly(7);
+    assertThat(figures.origins()).containsExactly(Runs.ORIGIN);
+    assertThat(figures.problems()).isEmpty();
+    assertThat(page(failed, retest))
+        .contains("**one run violated a rule** (one run passed after a fix).")
+        .contains("- seed 7 failed.", "- seed 7 passes at commit ffffffffffff.");
+  }
+
+  @Test
   void violationSurvivesALaterCrashOfTheChaosCommand() throws IOException {
     var found = new Run.Found();
     FaultTests.readChaos(
