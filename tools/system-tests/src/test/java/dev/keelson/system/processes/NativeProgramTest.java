@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Empty;
+import dev.keelson.member.testing.ClusterLayout;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
@@ -18,14 +19,18 @@ import io.grpc.stub.ServerCalls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -119,6 +124,48 @@ class NativeProgramTest {
         },
         "--snapshot-count=500",
         "--snapshot-catchup-entries=100");
+  }
+
+  /** With the JDK's default of 30 s, ten moves would exceed the timeout. */
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.MINUTES)
+  void dnsCacheSettingsApplyAtRunTime() throws IOException {
+    try (var layout = ClusterLayout.of(2, List.of())) {
+      var own = layout.members().getFirst();
+      followMovingPeer(
+          "http://" + own.endpoint(), own.peerUrl(), layout.members().getLast().peerPort());
+    }
+  }
+
+  private void followMovingPeer(String client, String peer, int port) throws IOException {
+    Path hosts = Files.writeString(scratch.resolve("hosts"), "127.0.0.1 localhost moving");
+    var command =
+        List.of(
+            Program.Keelson.nativeProgram().orElseThrow().toString(),
+            "server",
+            "--listen-client-urls=" + client,
+            "--advertise-client-urls=" + client,
+            "--listen-peer-urls=" + peer,
+            "--initial-advertise-peer-urls=" + peer,
+            "--initial-cluster=default=" + peer + ",other=http://moving:" + port);
+    String options = "-Dsun.net.inetaddr.ttl=0 -Djdk.net.hosts.file=" + hosts;
+    try (var member =
+        new TestProcess(
+            command,
+            Map.of("KEELSON_JAVA_OPTS", options),
+            scratch,
+            scratch.resolve("member.log"))) {
+      member.start();
+      for (int last = 2; last < 12; last++) {
+        var address = new InetSocketAddress("127.0.0." + last, port);
+        try (var listener = ServerSocketChannel.open().bind(address)) {
+          Files.writeString(hosts, address.getHostString() + " moving");
+          try (var connection = listener.accept()) {
+            assertThat(connection.getLocalAddress()).isEqualTo(address);
+          }
+        }
+      }
+    }
   }
 
   @Test
