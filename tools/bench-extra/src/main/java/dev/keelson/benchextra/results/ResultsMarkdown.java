@@ -315,9 +315,11 @@ final class ResultsMarkdown {
           [Chaos tests](internals/testing.md#chaos-tests) inject faults into real members on the
           JVM, and check whether a single correct store could have produced everything that the
           clients and watchers saw. An invalid run found no violation, but had too few successful
-          calls or a fault without an effect.
+          calls or a fault without an effect. The runs last longer than their schedules, because
+          they wait for members to start and to recover, especially on a busy machine.
           """);
       text.append("\n| Total | Count |\n|---|--:|\n");
+      total("Scheduled minutes of faults", Step.CHAOS, FaultTests.MINUTES);
       total("Runs that passed", Step.CHAOS, FaultTests.VERDICT + "passed");
       total("Runs that violated a rule", Step.CHAOS, FaultTests.VERDICT + "VIOLATED");
       total("Invalid runs", Step.CHAOS, FaultTests.VERDICT + "INVALID");

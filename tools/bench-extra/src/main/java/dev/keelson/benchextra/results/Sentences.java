@@ -143,12 +143,12 @@ record Sentences(Figures figures) {
   String faults() {
     var parts = new ArrayList<String>();
     double seeds = figures.sum(Step.SIMULATOR, FaultTests.SEEDS);
-    double minutes = figures.sum(Step.CHAOS, FaultTests.MINUTES);
+    long minutes = figures.of(Step.CHAOS).stream().mapToLong(Run::seconds).sum() / 60;
     if (seeds > 0) {
       parts.add(whole(seeds) + " simulator seeds");
     }
     if (!figures.of(Step.CHAOS).isEmpty()) {
-      parts.add(number(minutes).replaceFirst("\\.0$", "") + " minutes of chaos tests");
+      parts.add(minutes + " minutes of chaos tests");
     }
     if (parts.isEmpty()) {
       return "No fault tests were recorded for this commit.\n";

@@ -61,7 +61,7 @@ final class Sizes {
   @Option(
       names = "--chaos-minutes",
       paramLabel = "N",
-      description = "Total minutes of faults in chaos tests (default: ${DEFAULT-VALUE}).")
+      description = "Scheduled minutes of faults in chaos tests (default: ${DEFAULT-VALUE}).")
   double chaosMinutes = 60;
 
   @Option(
