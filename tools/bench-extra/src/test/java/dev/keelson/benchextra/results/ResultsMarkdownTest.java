@@ -176,6 +176,16 @@ class ResultsMarkdownTest {
         .contains("- seed 7 failed.", "- seed 7 passes at commit ffffffffffff.");
   }
 
+    @Test
+  void setupExplainsSeveralCommits() {
+    var first = Runs.of(Step.PEAK, 1, KEELSON, "puts, ops/s", 2_000);
+    var later = Runs.origin("ffffffffffff", "");
+    var second = new Run(Step.PEAK, 2, KEELSON, "", later, "", 1, 0, "", first.found());
+
+    assertThat(page(first)).doesNotContain("the same product code");
+    assertThat(page(first, second)).contains("the same product code");
+  }
+
   @Test
   void violationSurvivesALaterCrashOfTheChaosCommand() throws IOException {
     var found = new Run.Found();
