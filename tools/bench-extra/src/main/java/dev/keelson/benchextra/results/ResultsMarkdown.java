@@ -83,7 +83,7 @@ final class ResultsMarkdown {
           Figures.name(store),
           origins.stream().map(origin -> origin.build().getOrDefault(store, "")));
     }
-        if (origins.stream().map(Run.Origin::commit).distinct().count() > 1) {
+    if (origins.stream().map(Run.Origin::commit).distinct().count() > 1) {
       text.append("- These commits have the same product code.\n");
     }
     item("etcd", origins.stream().map(Run.Origin::etcd));

@@ -176,7 +176,7 @@ class ResultsMarkdownTest {
         .contains("- seed 7 failed.", "- seed 7 passes at commit ffffffffffff.");
   }
 
-    @Test
+  @Test
   void setupExplainsSeveralCommits() {
     var first = Runs.of(Step.PEAK, 1, KEELSON, "puts, ops/s", 2_000);
     var later = Runs.origin("ffffffffffff", "");
