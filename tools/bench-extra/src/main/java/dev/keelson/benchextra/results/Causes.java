@@ -17,7 +17,7 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Known causes of figures in which etcd is better. The file describes its own format. */
+/** Known causes of failed fault tests and of etcd's leads. The file describes its own format. */
 record Causes(List<Cause> known) {
   /** A line of the file. */
   record Cause(Pattern figures, String builds, String cause, String workaround) {
@@ -49,6 +49,15 @@ record Causes(List<Cause> known) {
       }
     }
     return new Causes(known);
+  }
+
+  /** A sentence to append to a note of a fault test; empty if the cause is unknown. */
+  String ofFailure(Step step, String note) {
+    return known.stream()
+        .filter(one -> one.figures.matcher(step.label() + ": " + note).find())
+        .findFirst()
+        .map(one -> " Cause: " + one.cause + ".")
+        .orElse("");
   }
 
   /** The figures in which etcd is better than a build of Keelson, the clearest first. */

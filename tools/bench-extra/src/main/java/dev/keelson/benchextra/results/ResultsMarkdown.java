@@ -39,7 +39,7 @@ final class ResultsMarkdown {
     sharing();
     kubernetes();
     client();
-    faults();
+    faults(causes);
     losses(causes);
     // The summary comes first, but depends on all tables.
     String sections = text.toString();
@@ -92,7 +92,7 @@ final class ResultsMarkdown {
     double seconds = timed.stream().mapToDouble(Run::seconds).sum();
     if (seconds > 0) {
       text.append(
-          "- Other processes used %s%% of the CPU time on average, and %s%% in the worst run.\n"
+          "- Other processes used %s%% of the CPU time on average, and %s%% in the worst timed run.\n"
               .formatted(
                   whole(
                       100
@@ -110,18 +110,33 @@ final class ResultsMarkdown {
     warnings().forEach(warning -> text.append("- **Warning:** " + plain(warning) + "\n"));
     paragraph("These commands took the measurements and wrote this page:");
     text.append('\n');
-    origins.stream()
-        .map(Run.Origin::invocation)
-        .distinct()
-        .forEach(command -> text.append(command.indent(4)));
+    commands().forEach(command -> text.append(command.indent(4)));
     paragraph(
         """
         Only one store runs at a time. Each round starts new members, and the stores take turns
-        going first. Every write is synced to disk. Figures are medians, with the range in
-        parentheses. CPU time and memory are sums over all members unless a row says otherwise.
+        going first. Both stores use their default heartbeat interval of 100 ms and election timeout
+        of 1 s, and sync every write to disk. Figures are medians, with the range in parentheses. If
+        ranges overlap or there is only one round, a difference may be noise. CPU time and memory
+        are sums over all members unless a row says otherwise.
         [Benchmarking](internals/benchmarking.md) describes the method, and
         [runs.jsonl](results/runs.jsonl) contains every run.
         """);
+  }
+
+  private List<String> commands() {
+    var all = new ArrayList<String>();
+    if (figures.origins().stream().anyMatch(origin -> origin.build().containsKey(Store.NATIVE))) {
+      all.add("./dev package --native");
+    }
+    figures.runs().stream()
+        .filter(Run::succeeded)
+        .map(run -> run.origin().invocation())
+        .distinct()
+        .forEach(all::add);
+    if (all.stream().anyMatch(command -> command.contains("--only"))) {
+      all.add("./dev results --render");
+    }
+    return all;
   }
 
   /** The runs whose figures depend on a quiet machine. */
@@ -172,8 +187,9 @@ final class ResultsMarkdown {
           "### Full load",
           """
           256 clients on 64 connections to three members use values of 256 bytes. Ranges have 4
-          clients, and watches have 20. On the JVM, each load first runs until the JIT compilers are
-          idle 80% of the time.
+          clients, and watches have 20. Each load warms up for 1 s. On the JVM, it first also runs
+          until the JIT compilers are idle 80% of the time, for at most a minute, so those members
+          are warmer and store more data.
           """);
       bars("full-load", "Full load: longer is better", Step.PEAK, "ops/s");
       table(Step.PEAK, "ops/s", "p99", "CPU", "^puts: memory");
@@ -292,7 +308,7 @@ final class ResultsMarkdown {
     }
   }
 
-  private void faults() {
+  private void faults(Causes causes) {
     section("## Fault testing", say.faults());
     if (has(Step.SIMULATOR)) {
       section(
@@ -309,7 +325,7 @@ final class ResultsMarkdown {
       total("Seeds that ran twice to check determinism", Step.SIMULATOR, FaultTests.REPLAYED);
       total("Events", Step.SIMULATOR, FaultTests.EVENTS);
       total("Virtual hours", Step.SIMULATOR, FaultTests.HOURS);
-      faultDetails(Step.SIMULATOR);
+      faultDetails(Step.SIMULATOR, causes);
     }
     if (has(Step.CHAOS)) {
       section(
@@ -318,8 +334,9 @@ final class ResultsMarkdown {
           [Chaos tests](internals/testing.md#chaos-tests) inject faults into real members on the
           JVM, and check whether a single correct store could have produced everything that the
           clients and watchers saw. An invalid run found no violation, but had too few successful
-          calls or a fault without an effect. The runs last longer than their schedules, because
-          they wait for members to start and to recover, especially on a busy machine.
+          calls or a fault without an effect. A problem in a server log is a violation unless it
+          reports slowness or an injected disk failure. The runs last longer than their schedules,
+          because they wait for members to start and to recover, especially on a busy machine.
           """);
       text.append("\n| Total | Count |\n|---|--:|\n");
       total("Scheduled minutes of faults", Step.CHAOS, FaultTests.MINUTES);
@@ -328,7 +345,7 @@ final class ResultsMarkdown {
       total("Invalid runs", Step.CHAOS, FaultTests.VERDICT + "INVALID");
       total("Operations", Step.CHAOS, FaultTests.OPERATIONS);
       total("Operations that succeeded", Step.CHAOS, FaultTests.SUCCEEDED);
-      faultDetails(Step.CHAOS);
+      faultDetails(Step.CHAOS, causes);
     }
   }
 
@@ -336,7 +353,7 @@ final class ResultsMarkdown {
     row(Stream.of(title, whole(figures.sum(step, figure))));
   }
 
-  private void faultDetails(Step step) {
+  private void faultDetails(Step step, Causes causes) {
     row(Stream.of("Injected faults", whole(figures.sum(step, FaultTests.FAULT + ".*"))));
     counts("Faults", step, FaultTests.FAULT);
     counts("Counts of the checkers", step, FaultTests.CHECKED);
@@ -345,7 +362,10 @@ final class ResultsMarkdown {
         Stream.concat(figures.of(step).stream(), retests.stream())
             .flatMap(run -> run.found().notes().stream())
             .distinct();
-    paragraph(notes.map(note -> "- " + plain(note)).collect(joining("\n")));
+    paragraph(
+        notes
+            .map(note -> "- " + plain(note) + causes.ofFailure(step, note))
+            .collect(joining("\n")));
     var runs = figures.of(step);
     paragraph("Parts: %d. The first was `%s`.".formatted(runs.size(), runs.getFirst().command()));
   }

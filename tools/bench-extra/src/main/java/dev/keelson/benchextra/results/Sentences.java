@@ -148,7 +148,9 @@ record Sentences(Figures figures) {
       parts.add(whole(seeds) + " simulator seeds");
     }
     if (!figures.of(Step.CHAOS).isEmpty()) {
-      parts.add(minutes + " minutes of chaos tests");
+      parts.add(
+          "%d minutes of chaos tests with %s scheduled minutes of faults"
+              .formatted(minutes, whole(figures.sum(Step.CHAOS, FaultTests.MINUTES))));
     }
     if (parts.isEmpty()) {
       return "No fault tests were recorded for this commit.\n";

@@ -43,6 +43,11 @@ record Versions(Shell shell) {
     String remedy = "; delete it or choose another --data";
     var commits = origins.stream().map(Run.Origin::commit).distinct().toList();
     for (String commit : commits) {
+      if (commits.size() > 1) {
+        requirePresent(commit, file);
+      }
+    }
+    for (String commit : commits) {
       try {
         requireSameCode("a run in " + file, commit, commits.getLast());
       } catch (IOException e) {
@@ -53,6 +58,17 @@ record Versions(Shell shell) {
         origins.stream().map(Run.Origin::etcd).filter(one -> !one.isEmpty()).distinct().toList();
     if (etcds.size() > 1) {
       throw new IOException("cannot mix etcd versions %s in %s%s".formatted(etcds, file, remedy));
+    }
+  }
+
+  private void requirePresent(String commit, String file) throws IOException, InterruptedException {
+    try {
+      differs(commit + " " + commit);
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot find commit %s of %s in this clone; run git fetch, with --unshallow if needed"
+              .formatted(commit, file),
+          e);
     }
   }
 

@@ -5,12 +5,14 @@ import static dev.keelson.bench.suite.Store.NATIVE;
 import static dev.keelson.benchextra.results.Subjects.ETCD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.bench.suite.Store;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Test;
@@ -131,7 +133,7 @@ class ResultsMarkdownTest {
             page(
                 Runs.of(Step.CRASHES, 1, ETCD, new Run.Found(), 0.3, ""),
                 Runs.of(Step.CRASHES, 1, KEELSON, new Run.Found(), 0, "exited:\n# <b>")))
-        .contains("**Read the warnings there first.**", "30% in the worst run")
+        .contains("**Read the warnings there first.**", "30% in the worst timed run")
         .contains("makes these figures unreliable: leader crashes.")
         .contains("failed on Keelson: exited: # \\<b>\n", "No fault tests were recorded");
   }
@@ -174,6 +176,19 @@ class ResultsMarkdownTest {
     assertThat(page(failed, retest))
         .contains("**one run violated a rule** (one run passed after a fix).")
         .contains("- seed 7 failed.", "- seed 7 passes at commit ffffffffffff.");
+    var cause = new Causes.Cause(Pattern.compile("seed 7 failed"), "both", "a lost vote", "None");
+    assertThat(new ResultsMarkdown(figures, new Causes(List.of(cause))).text())
+        .contains("- seed 7 failed. Cause: a lost vote.\n");
+  }
+
+  @Test
+  void listedCommandsAlsoBuildTheNativeProgramAndWriteThePage() {
+    var builds = Map.of(Store.NATIVE, "keelson");
+    var origin = new Run.Origin("ffffffffffff", "", builds, "", "./dev results --only=peak");
+    var found = Runs.of(Step.PEAK, 1, KEELSON, "puts, ops/s", 2_000).found();
+
+    assertThat(page(new Run(Step.PEAK, 1, KEELSON, "", origin, "", 1, 0, "", found)))
+        .containsSubsequence("./dev package --native", "--only=peak", "./dev results --render");
   }
 
   @Test
@@ -193,7 +208,8 @@ class ResultsMarkdownTest {
         new Shell.Exit(1, "keelson-set-1: VIOLATED {} checked {}\nError"), 9, found);
 
     assertThat(page(Runs.of(Step.CHAOS, 1, KEELSON, found, 0, "")))
-        .contains("In 0 minutes of chaos tests, **one run violated a rule**.");
+        .contains(
+            "In 0 minutes of chaos tests with 0 scheduled minutes of faults, **one run violated");
   }
 
   @Test

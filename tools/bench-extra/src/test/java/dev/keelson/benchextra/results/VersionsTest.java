@@ -38,6 +38,10 @@ class VersionsTest {
     assertThatIOException()
         .isThrownBy(() -> versions.requireCurrent(first.commit()))
         .withMessageContaining("./dev build");
+    var unfetched = Runs.origin("ffffffffffff", "");
+    assertThatIOException()
+        .isThrownBy(() -> versions.requireSame(List.of(first, unfetched), "runs"))
+        .withMessageContaining("cannot find commit ffffffffffff of runs");
     var otherEtcd = Runs.origin(first.commit(), "3.7.1");
     assertThatIOException()
         .isThrownBy(() -> versions.requireSame(List.of(first, otherEtcd), "runs"))
