@@ -92,7 +92,7 @@ final class ResultsMarkdown {
     double seconds = timed.stream().mapToDouble(Run::seconds).sum();
     if (seconds > 0) {
       text.append(
-          "- Other processes used %s%% of the CPU time on average, and %s%% in the worst timed run.\n"
+          "- Other processes used %s%% of the CPU time in timed runs, and %s%% in the worst run.\n"
               .formatted(
                   whole(
                       100

@@ -133,7 +133,7 @@ class ResultsMarkdownTest {
             page(
                 Runs.of(Step.CRASHES, 1, ETCD, new Run.Found(), 0.3, ""),
                 Runs.of(Step.CRASHES, 1, KEELSON, new Run.Found(), 0, "exited:\n# <b>")))
-        .contains("**Read the warnings there first.**", "30% in the worst timed run")
+        .contains("**Read the warnings there first.**", "30% in the worst run")
         .contains("makes these figures unreliable: leader crashes.")
         .contains("failed on Keelson: exited: # \\<b>\n", "No fault tests were recorded");
   }
