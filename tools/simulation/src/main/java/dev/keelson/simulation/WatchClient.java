@@ -134,12 +134,11 @@ final class WatchClient implements Client {
             response.getCompactRevision(),
             next);
         next = Math.max(next, response.getCompactRevision());
-                world.count("watches that met a compaction");
+        world.count("watches that met a compaction");
       } else {
         // A missing or invalid token cancels the watch, and does not fail the stream.
         world.session().renew();
       }
-
       var ended = stream;
       if (ended != null) {
         ended.cancel();
