@@ -11,6 +11,7 @@
 
   <modules>
     <module>integrations/bom</module>
+    <module>tools/test-support/seeds</module>
     <module>common/api</module>
     <module>raft</module>
     <module>common/machine</module>
@@ -227,6 +228,11 @@
         <version>${project.version}</version>
         <type>test-jar</type>
         <scope>test</scope>
+      </dependency>
+      <dependency>
+        <groupId>dev.keelson</groupId>
+        <artifactId>keelson-test-seeds</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.keelson</groupId>
@@ -503,6 +509,7 @@
           <groups>${test.groups}</groups>
           <systemPropertyVariables>
             <keelson.root>${maven.multiModuleProjectDirectory}</keelson.root>
+            <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
           </systemPropertyVariables>
           <environmentVariables>
             <!-- As the launcher does: without a locale, Java cannot encode non-ASCII file names. -->
@@ -656,6 +663,22 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- A profile, because the module that provides this dependency cannot depend on itself. -->
+      <id>has-tests</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.keelson</groupId>
+          <artifactId>keelson-test-seeds</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <!-- The scripts run Maven on JDK 25, where one warm compiler serves all modules. Maven on another
            JDK looks for a JDK 25 and forks its compiler for each module, which is slower. -->

@@ -23,6 +23,10 @@
       <artifactId>keelson-machine</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.keelson</groupId>
+      <artifactId>keelson-test-seeds</artifactId>
+    </dependency>
+    <dependency>
       <!-- A test whose program is missing is skipped. -->
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>

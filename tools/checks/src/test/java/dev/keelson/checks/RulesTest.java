@@ -39,7 +39,7 @@ class RulesTest {
       Pattern.compile("(?s)//[^\n]*|/\\*.*?\\*/|violation\\(\\s*\"[^\"]+\"");
 
   /** Tags that are not rules: conformance cases, test tiers and seeded runs. */
-  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended|seeded");
+  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended|seeded|safety");
 
   @Test
   void everyRuleThatIsCitedIsDefined() throws IOException {

@@ -2,6 +2,7 @@ package dev.keelson.member.testing;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.keelson.testing.MissingPrivilege;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,6 +55,6 @@ public final class External {
    * @param mounted whether the test could mount what it needs
    */
   public static void needsMount(boolean mounted) {
-    assumeTrue(mounted, "needs to mount a tmpfs: root with CAP_SYS_ADMIN");
+    MissingPrivilege.skipUnless(mounted, "needs to mount a tmpfs: root with CAP_SYS_ADMIN");
   }
 }
