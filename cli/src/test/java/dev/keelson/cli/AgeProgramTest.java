@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Encrypted backups of a real member, with the keys and the program of the age project. */
 @Tag("full")
 @Timeout(300)
+@Tag("safety")
 class AgeProgramTest {
   private static final Path AGE = Path.of("/usr/bin/age");
 

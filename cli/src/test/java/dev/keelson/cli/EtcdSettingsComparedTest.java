@@ -7,6 +7,7 @@ import dev.keelson.member.testing.External;
 import dev.keelson.server.EtcdFlags;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.config.ServerCommand;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +17,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,11 +26,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Gives each of etcd's settings unusual values, as a flag and in a file. Where Keelson refuses one,
- * the real etcd must not start either. A run tries a seeded sample of the refusals; {@code
- * -Dkeelson.seeds=100} tries all.
+ * the real etcd must not start either. A run tries a seeded sample of the refusals.
  */
 @Timeout(1800)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdSettingsComparedTest {
   private static final int SAMPLE = 30;
 
@@ -58,8 +60,8 @@ class EtcdSettingsComparedTest {
           refused.add(setting);
         }
       }
-      Collections.shuffle(refused, RealEtcd.random());
-      int count = Math.min(refused.size(), SAMPLE * Integer.getInteger("keelson.seeds", 1));
+      Collections.shuffle(refused, new Random(Seeds.one(EtcdSettingsComparedTest.class)));
+      int count = Math.min(refused.size(), SAMPLE);
       assertThat(count).isPositive();
 
       var differences = new ArrayList<String>();

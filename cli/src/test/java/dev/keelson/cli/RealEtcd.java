@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.stream.Stream;
 
 /** Debian's etcd, or the one that {@code -Dkeelson.etcd=FILE} names. */
@@ -20,13 +19,6 @@ final class RealEtcd {
   private static final String READY = "ready to serve client requests";
 
   private RealEtcd() {}
-
-  /** The random source of a comparison; prints its seed. */
-  static Random random() {
-    long seed = Long.getLong("keelson.seed", System.nanoTime());
-    System.out.println("-Dkeelson.seed=" + seed);
-    return new Random(seed);
-  }
 
   /** Starts etcd, and returns once it serves clients or has exited. */
   static TestProcess start(Path directory, List<String> flags) throws IOException {

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("MB-stale")
 @Timeout(600)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class RejoinProcessTest {
   @Test
   void memberThatStartsEmptyBeforeTheOthersRejoinsWithoutASupervisor() throws IOException {

@@ -11,6 +11,8 @@ import dev.keelson.server.TestCluster;
 import dev.keelson.server.bootstrap.restore.SnapshotRestore;
 import dev.keelson.server.bootstrap.restore.Tools;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
  * cluster. etcd on its directory, Keelson on etcd's and Keelson on its own must serve the same.
  */
 @Timeout(1800)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class RelocationComparedTest {
   private static final String[] FAST = {"--heartbeat-interval=20", "--election-timeout=200"};
 
@@ -44,7 +47,7 @@ class RelocationComparedTest {
   void aDirectoryStartsWhereverItDoesUnderEtcd() throws Exception {
     External.needsEtcd();
     External.needsEtcdctl();
-    Random random = RealEtcd.random();
+    Random random = new Random(Seeds.one(RelocationComparedTest.class));
     try (var old = new EtcdFlags();
         var other = new EtcdFlags();
         var absent = new EtcdFlags()) {
@@ -52,7 +55,7 @@ class RelocationComparedTest {
       Path snapshot = write(old, copied);
       var sources = List.of(restore(snapshot), copied);
 
-      for (int round = 0; round < 2 * Integer.getInteger("keelson.seeds", 1); round++) {
+      for (int round = 0; round < Tier.choose(2, 10); round++) {
         var source = sources.get(round % 2);
         var place = random.nextInt(4) == 0 ? old : other;
         String name = List.of("old", "default", "node1", "node2").get(random.nextInt(4));

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Timeout;
 
 /** A client with a password, against etcd. */
 @Timeout(600)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdAuthTest {
   private EtcdStore store;
 

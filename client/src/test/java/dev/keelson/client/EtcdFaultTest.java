@@ -3,7 +3,8 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link FaultContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdFaultTest extends FaultContract {
   @Override
   protected StoreUnderTest open() {

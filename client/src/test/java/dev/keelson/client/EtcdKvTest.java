@@ -3,7 +3,8 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link KvContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdKvTest extends KvContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,8 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link TlsContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdTlsTest extends TlsContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,8 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link WatchContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdWatchTest extends WatchContract {
   @Override
   protected StoreUnderTest open() {

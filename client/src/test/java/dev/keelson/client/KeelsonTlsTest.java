@@ -3,7 +3,8 @@ package dev.keelson.client;
 import org.junit.jupiter.api.Tag;
 
 /** {@link TlsContract} on Keelson. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class KeelsonTlsTest extends TlsContract {
   @Override
   protected StoreUnderTest open() {

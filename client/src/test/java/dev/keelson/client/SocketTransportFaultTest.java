@@ -5,7 +5,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** {@link FaultContract} over plain sockets. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SocketTransportFaultTest extends FaultContract {
   @Override
   protected StoreUnderTest open() {

@@ -5,7 +5,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** {@link LeaseContract} over plain sockets. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SocketTransportLeaseTest extends LeaseContract {
   @Override
   protected StoreUnderTest open() {

@@ -5,7 +5,8 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 
 /** {@link WatchContract} over plain sockets. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SocketTransportWatchTest extends WatchContract {
   @Override
   protected StoreUnderTest open() {

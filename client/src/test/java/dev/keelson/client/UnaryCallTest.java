@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Calls that end without a normal answer. */
 @Timeout(120)
+@Tag("safety")
 class UnaryCallTest {
 
   private static ClientBuilder client(String endpoint) {
@@ -63,7 +64,7 @@ class UnaryCallTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void aReadReportsTheMissingLeaderInsteadOfAMemberThatIsDown() {
     var attempts = new ConcurrentHashMap<String, Integer>();
     var leaderless =

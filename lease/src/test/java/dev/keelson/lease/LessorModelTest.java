@@ -3,6 +3,7 @@ package dev.keelson.lease;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -20,14 +21,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("LE-max")
 @Tag("LE-once")
 @Tag("LE-epoch")
+@Tag("safety")
 class LessorModelTest {
   private static final long SECOND = 1_000_000_000;
   private static final long ELECTION = SECOND;
   private static final LessorConfig CONFIG = new LessorConfig(ELECTION, 3 * SECOND, 7 * SECOND);
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 300);
+    return Seeds.of(LessorModelTest.class, 300);
   }
 
   @ParameterizedTest(name = "seed {0}")

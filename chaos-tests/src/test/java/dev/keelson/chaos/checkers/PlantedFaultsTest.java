@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.chaos.history.History;
 import dev.keelson.chaos.history.Item;
+import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,12 +20,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The checkers find every kind of planted mistake, in each of many histories. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class PlantedFaultsTest {
-  private static final int WANTED = Integer.getInteger("keelson.histories", 250);
+  private static final int WANTED = Tier.choose(25, 250);
+
+  private static final long FIRST = Seeds.one(PlantedFaultsTest.class);
 
   /** Limits the search for histories with a place for the mistake. */
-  private static final int MOST_TRIED = 20 * WANTED;
+  private static final int MOST_TRIED = 5_000;
 
   private static final int KEPT = 500;
 
@@ -46,12 +51,10 @@ class PlantedFaultsTest {
   @ParameterizedTest(name = "{0}")
   @MethodSource("mutations")
   void isConvictedWhereverItIsPlanted(Mutation mutation) {
-    Long pinned = Long.getLong("keelson.seed");
+
     int planted = 0;
     var missed = new ArrayList<Long>();
-    for (long seed = pinned == null ? 0 : pinned;
-        planted < WANTED && seed < MOST_TRIED && (pinned == null || seed == pinned);
-        seed++) {
+    for (long seed = FIRST; planted < WANTED && seed < FIRST + MOST_TRIED; seed++) {
       History history = history(seed);
       Optional<List<Item>> harmed = mutation.plant().into(history, new Random(seed));
       if (harmed.isPresent()) {
@@ -63,16 +66,17 @@ class PlantedFaultsTest {
       }
     }
     assertThat(missed).as("%s: seeds not convicted, of %d planted", mutation, planted).isEmpty();
-    assertThat(planted).isGreaterThanOrEqualTo(pinned == null ? WANTED : 0);
+    assertThat(planted).isGreaterThanOrEqualTo(WANTED);
   }
 
   private History history(long seed) {
-    if (seed >= KEPT) {
+    int index = (int) (seed - FIRST);
+    if (index >= KEPT) {
       return HistoryGenerator.generate(seed, OPERATIONS);
     }
-    while (histories.size() <= seed) {
-      histories.add(HistoryGenerator.generate(histories.size(), OPERATIONS));
+    while (histories.size() <= index) {
+      histories.add(HistoryGenerator.generate(FIRST + histories.size(), OPERATIONS));
     }
-    return histories.get((int) seed);
+    return histories.get(index);
   }
 }

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.chaos.history.History;
 import dev.keelson.chaos.history.KeyRange;
+import dev.keelson.testing.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** No checker reports a violation in the history of a correct cluster. */
+@Tag("safety")
 class UnharmedHistoriesTest {
   static final List<Checker> ALL =
       List.of(
@@ -29,8 +32,7 @@ class UnharmedHistoriesTest {
   private static final int IN_A_BATCH = 100;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 10);
+    return Seeds.of(UnharmedHistoriesTest.class, 10);
   }
 
   @ParameterizedTest(name = "seeds from {0} * 100")

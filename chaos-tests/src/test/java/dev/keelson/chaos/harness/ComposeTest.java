@@ -7,7 +7,6 @@ import dev.keelson.chaos.history.KeyRange;
 import dev.keelson.chaos.history.Outcome;
 import dev.keelson.chaos.history.Request;
 import dev.keelson.chaos.history.Response;
-import dev.keelson.chaos.nemesis.FaultKind;
 import dev.keelson.chaos.workload.RegisterWorkload;
 import dev.keelson.chaos.workload.WireClient;
 import dev.keelson.raft.Bytes;
@@ -27,7 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Chaos runs and deployment with real containers. Needs root, a docker daemon and a base image:
+ * Partitions and deployment with real containers. Needs root, a docker daemon and a base image:
  * {@code deploy/compose.sh install daemon base} creates them.
  */
 @EnabledIfSystemProperty(named = "keelson.compose", matches = "true")
@@ -90,32 +89,7 @@ class ComposeTest {
     }
   }
 
-  @Test
-  void aScenarioIsServedRightInContainers() throws IOException {
-    var scenario =
-        new Scenario(
-            new RegisterWorkload(),
-            List.of(
-                FaultKind.ISOLATE_LEADER,
-                FaultKind.DISCONNECT_LEADER,
-                FaultKind.KILL_LEADER,
-                FaultKind.PAUSE_LEADER,
-                FaultKind.FILL_DISK,
-                FaultKind.HANG_DISK,
-                FaultKind.SHIFT_CLOCKS),
-            3,
-            4,
-            List.of("--snapshot-count=500"));
-    var plan =
-        new ChaosRun.Plan(
-            1, Duration.ofSeconds(20), Duration.ofSeconds(3), PATIENCE, Duration.ofMillis(10));
-    try (var cluster = ComposeEnvironment.of(ROOT, scenario, directory)) {
-      var result = new ChaosRun(scenario, plan, cluster, _ -> {}).run(directory.resolve("history"));
-      assertThat(result.verdict().passed()).as("%s", result.verdict()).isTrue();
-    }
-  }
-
-  private static void deploy(String... steps) throws IOException, InterruptedException {
+  static void deploy(String... steps) throws IOException, InterruptedException {
     var command = new ArrayList<>(List.of("deploy/compose.sh"));
     command.addAll(List.of(steps));
     Path output = Files.createTempFile("keelson-deploy", ".out");

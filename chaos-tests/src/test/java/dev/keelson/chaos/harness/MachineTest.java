@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process sees the altered clock, and its syncs are slow. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class MachineTest {
   @TempDir private Path directory;
 

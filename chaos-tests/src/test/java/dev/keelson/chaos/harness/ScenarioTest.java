@@ -3,6 +3,8 @@ package dev.keelson.chaos.harness;
 import dev.keelson.chaos.checkers.Verdict;
 import dev.keelson.chaos.nemesis.FaultKind;
 import dev.keelson.member.testing.Members;
+import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +12,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
@@ -26,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("MB-recover")
 @Tag("MB-rejoin")
 @Tag("full")
-@Tag("seeded")
+@Tag("safety")
 class ScenarioTest {
   /**
    * Longer than the longest fault with the quiet time after it, so that there is always a second
@@ -34,7 +35,8 @@ class ScenarioTest {
    */
   private static final int EACH_BUILD = 8;
 
-  private static final int SECONDS = Integer.getInteger("keelson.chaos.seconds", EACH_BUILD);
+  private static final int SECONDS =
+      Integer.getInteger("keelson.chaos.seconds", Tier.choose(EACH_BUILD, 20));
   private static final Duration FAULTS = Duration.ofSeconds(SECONDS);
   private static final Duration QUIET = Duration.ofSeconds(1);
 
@@ -61,23 +63,13 @@ class ScenarioTest {
           "controller", List.of(FaultKind.KILL_ALL, FaultKind.PAUSE_LEADER),
           "five", List.of(FaultKind.RING, FaultKind.HALVES));
 
-  /** The others run with {@code .ci/run --all}, or when a duration or a seed is given. */
-  private static final Set<String> EVERY_COMMIT =
-      Set.of("register", "set", "mvcc", "lease", "lock");
-
   @TempDir private Path directory;
 
   static Stream<Arguments> scenarios() {
-    long seed = Long.getLong("keelson.seed", 1L);
-    boolean all =
-        Boolean.getBoolean("keelson.long")
-            || SECONDS != EACH_BUILD
-            || System.getProperty("keelson.seed") != null;
+    long seed = Seeds.one(ScenarioTest.class);
     String only = System.getProperty("keelson.chaos.scenario");
     return Scenario.all().stream()
-        .filter(
-            one ->
-                only == null ? all || EVERY_COMMIT.contains(one.name()) : one.name().equals(only))
+        .filter(one -> only == null || one.name().equals(only))
         .map(one -> Arguments.of(one.name(), seed));
   }
 

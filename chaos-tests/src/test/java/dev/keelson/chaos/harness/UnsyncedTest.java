@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A simulated power loss undoes everything that was not synced, and nothing else. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class UnsyncedTest {
   private static final String LONG = "long ".repeat(20_000);
 

@@ -32,7 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The chaos scenarios find members with a disabled safety measure, by the rule that it protects.
  */
 @DisabledIfSystemProperty(named = "keelson.chaos.seconds", matches = "0")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SabotageTest {
   private static final List<String> FLAGS =
       List.of("--heartbeat-interval=100", "--election-timeout=1000");
@@ -45,6 +46,9 @@ class SabotageTest {
 
   /** Limit for a hang. Acknowledged writes can only be read once the members serve again. */
   private static final Duration UNTIL_THEY_SERVE = Duration.ofMinutes(2);
+
+  /** Fixed, because not every schedule of faults exposes a planted bug. */
+  private static final long KNOWN_SEED = 1;
 
   @TempDir private Path directory;
 
@@ -104,7 +108,7 @@ class SabotageTest {
     var scenario = new Scenario(workload, List.of(FaultKind.KILL_LEADER), 3, 6, FLAGS);
     ValidRun.convicts(
         rule,
-        Long.getLong("keelson.seed", 1L),
+        KNOWN_SEED,
         directory,
         (seed, place) -> {
           try (var cluster = ProcessEnvironment.of(Members.ofThisBuild(), scenario, place)) {
@@ -123,7 +127,7 @@ class SabotageTest {
     var scenario = new Scenario(workload, faults, 3, 6, FLAGS);
     ValidRun.convicts(
         rule,
-        Long.getLong("keelson.seed", 1L),
+        KNOWN_SEED,
         directory,
         (seed, place) -> {
           try (Environment cluster = ProcessEnvironment.of(program, scenario, place)) {

@@ -11,6 +11,7 @@ import dev.keelson.chaos.history.Operation;
 import dev.keelson.chaos.nemesis.FaultKind;
 import dev.keelson.simulation.Planted;
 import dev.keelson.simulation.PlantedBugTest.Bug;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The chaos scenarios, unchanged, on simulated members. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SimulatedEnvironmentTest {
   /** Virtual time, as long as the faults of processes in each build. */
   private static final Duration FAULTS =
@@ -35,7 +37,7 @@ class SimulatedEnvironmentTest {
 
   private static final Duration QUIET = Duration.ofSeconds(1);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final long SEED = Long.getLong("keelson.seed", 1L);
+  private static final long SEED = Seeds.one(SimulatedEnvironmentTest.class);
 
   @TempDir private Path directory;
 

@@ -14,6 +14,7 @@ import dev.keelson.server.model.RandomHistory;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
 import dev.keelson.storage.wal.WalIdentity;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** {@code snapshot restore} from the data directory of a Keelson member. */
 @Tag("full")
 @Timeout(300)
+@Tag("safety")
 class DataDirectoryRestoreTest {
   /** A member of 915c460 that was killed with more in its WAL than in its store. */
   private static final Path RELEASED =
@@ -42,7 +44,7 @@ class DataDirectoryRestoreTest {
   @TempDir private Path folder;
 
   static LongStream seeds() {
-    return RandomHistory.seeds(1);
+    return Seeds.of(DataDirectoryRestoreTest.class, 1);
   }
 
   private static Map<Path, String> contents(Path directory) throws IOException {

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** etcdctl as a process that a shell starts through the launcher. */
 @Tag("full")
+@Tag("safety")
 class EtcdctlProcessTest {
   private static final Path DIST =
       Path.of(System.getProperty("keelson.root")).resolve("cli/src/main/dist");
@@ -127,7 +128,6 @@ class EtcdctlProcessTest {
   }
 
   @Test
-  @Tag("extended")
   void aSignalLetsTheProgramOfALockFinish() throws Exception {
     String program = "kill $PPID; sleep 1; exit 7";
     try (var lock = bash("exec etcdctl lock p -- sh -c '" + program + "'")) {
@@ -136,7 +136,6 @@ class EtcdctlProcessTest {
   }
 
   @Test
-  @Tag("extended")
   void aSignalEndsAnElectionSuccessfully() throws Exception {
     try (var leader = bash("exec etcdctl elect v proposal");
         var observer = bash("exec etcdctl elect -l v")) {
@@ -151,7 +150,6 @@ class EtcdctlProcessTest {
   }
 
   @Test
-  @Tag("extended")
   void aSignalKillsAWatch() throws Exception {
     assertThat(output("put", "w", "first")).isEqualTo("OK\n");
     try (var watch = bash("exec etcdctl watch w --rev=1")) {
@@ -165,7 +163,6 @@ class EtcdctlProcessTest {
   }
 
   @Test
-  @Tag("extended")
   void runningOutOfTheConfiguredHeapIsOneLine() throws IOException {
     try (var put = bash("head -c 40000000 /dev/zero | KEELSON_JAVA_OPTS=-Xmx24m etcdctl put k")) {
       assertThat(put.awaitExit()).isEqualTo(1);

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Quotas through the commands and the Java client, on one member. */
 @Tag("full")
+@Tag("safety")
 class QuotaCommandTest {
   @TempDir private static Path directory;
   private static TestMember member;
@@ -121,7 +122,6 @@ class QuotaCommandTest {
   }
 
   @Test
-  @Tag("extended")
   void setWaitsUntilMoreKeysThanOneStepAreCounted() {
     for (int batch = 0; batch < 101; batch++) {
       var txn = TxnRequest.newBuilder();

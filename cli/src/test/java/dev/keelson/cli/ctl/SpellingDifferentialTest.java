@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.member.testing.External;
+import dev.keelson.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 @Timeout(600)
+@Tag("safety")
 class SpellingDifferentialTest {
   private static final int LINES_PER_SEED = 20;
   private static final String ETCDCTL =
@@ -92,16 +94,13 @@ class SpellingDifferentialTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 3));
+    return Seeds.of(SpellingDifferentialTest.class, 3);
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
   void etcdctlPrintsTheSameForEverySpelling(long seed) throws Exception {
-    System.out.println("etcdctl spellings: -Dkeelson.seed=" + seed);
+
     var random = new Random(seed);
     int accepted = 0;
     for (int i = 0; i < LINES_PER_SEED; i++) {
@@ -125,7 +124,7 @@ class SpellingDifferentialTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void etcdutlAcceptsTheSameSpellings(long seed) throws Exception {
-    System.out.println("etcdutl spellings: -Dkeelson.seed=" + seed);
+
     var random = new Random(seed);
     var status = Line.of("snapshot status | " + snapshot + " | write-out=json", List.of(), random);
     if (real(ETCDUTL, status).exitCode() == 0) {

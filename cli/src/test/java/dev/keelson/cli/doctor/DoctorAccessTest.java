@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Doctor distinguishes a member that refuses this client from one that is down. */
 @Timeout(300)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class DoctorAccessTest {
   private static final Duration YEAR = Duration.ofDays(365);
 

@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each test breaks a cluster, checks the diagnosis, and repairs the cluster by the advice. */
 @Timeout(600)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class DoctorScenarioTest {
   @TempDir private Path folder;
 
   @Test
-  @Tag("extended")
   void twoLostDisksLeadToRecoverAlthoughTheFirstEndpointsWait() throws IOException {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       cluster.moveAside(1);
@@ -68,7 +68,6 @@ class DoctorScenarioTest {
   }
 
   @Test
-  @Tag("extended")
   void aLostDiskWithOtherInitialFlagsIsToRejoinTheRunningCluster() throws Exception {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       cluster.moveAside(3);
@@ -405,7 +404,6 @@ class DoctorScenarioTest {
   }
 
   @Test
-  @Tag("extended")
   void theVolumeOfAReplacedMemberIsOutdatedWhenItReturns() throws Exception {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       Path volume = cluster.moveAside(3);
@@ -450,7 +448,6 @@ class DoctorScenarioTest {
   }
 
   @Test
-  @Tag("extended")
   void aSecondProcessWithTheNameOfAMemberIsStoppedOrGivenItsAddress() {
     try (var cluster = new DrillCluster(folder, 3).startWithData()) {
       String members = cluster.initialCluster().replace(cluster.peerUrl(3), cluster.peerUrl(4));

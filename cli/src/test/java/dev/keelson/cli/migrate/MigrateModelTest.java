@@ -7,6 +7,7 @@ import dev.keelson.cli.ctl.RunningCommand;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.model.RandomHistory;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,14 +21,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** A cluster migrates during a random history, and the new cluster must equal the model. */
 @Tag("full")
 @Timeout(600)
+@Tag("safety")
 class MigrateModelTest {
   private static final int COMMANDS = 60;
 
   @TempDir private Path folder;
 
   static LongStream seeds() {
-    // Seed 3 reuses the ids of leases with and without keys.
-    return RandomHistory.seeds(1).map(seed -> Long.getLong("keelson.seed", seed + 3));
+    return Seeds.of(MigrateModelTest.class, 1);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * miss nothing.
  */
 @Timeout(300)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class MigrateTest {
   private static final int SOME = 100;
   private static final long LEASE = 0x4d2;

@@ -8,6 +8,7 @@ import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,11 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every revision of the source gets the same number at the target, whatever happens on the way. */
+@Tag("safety")
 class ReplayTest {
   private static final Timing AT_ONCE =
       new Timing() {
@@ -101,8 +105,12 @@ class ReplayTest {
   }
 
   /** Each transaction may be lost, or its answer, or change places with others under way. */
+  static LongStream seeds() {
+    return Seeds.of(ReplayTest.class, 8);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void nothingIsLostOrDoneTwice(long seed) throws InterruptedException, MigrationException {
     var random = new Random(seed);
     writeRandomly(random, 20);

@@ -15,9 +15,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The orders of events that real pods cannot be made to follow. Authentication is enabled. */
-@Tag("extended")
 @Timeout(900)
 @EnabledOnOs(OS.LINUX)
+@Tag("full")
+@Tag("safety")
 class PodProcessTest {
   private static final String ONE = settings(1, 0);
   private static final String THREE = settings(3, 0);

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("MB-recover")
 @Tag("MB-rejoin")
 @Timeout(600)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class RecoverProcessTest {
   private static final Pattern INITIAL = Pattern.compile("ETCD_INITIAL_CLUSTER=\"([^\"]+)\"");
   private static final Pattern PROMOTE = Pattern.compile("ETCD_AUTO_PROMOTE=\"([^\"]+)\"");

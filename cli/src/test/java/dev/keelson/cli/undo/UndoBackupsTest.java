@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Which backups {@code undo} accepts, and what users without the root role can undo. */
+@Tag("safety")
 class UndoBackupsTest {
   @TempDir private Path directory;
 
@@ -94,7 +95,7 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void backupsThatEndEarlyGiveAnErrorOrAWarning() throws IOException {
     try (var store = start("own")) {
       store.put("/a", "v");
@@ -115,7 +116,7 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void encryptedBackupsNeedTheIdentity() throws IOException {
     var key = AgeKey.generate(directory.resolve("key"));
     var wrong = AgeKey.generate(directory.resolve("wrong"));
@@ -139,7 +140,7 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void userUndoesOnlyWithinItsPermissions() {
     try (var store = start("own")) {
       store.put("/app/a", "v");

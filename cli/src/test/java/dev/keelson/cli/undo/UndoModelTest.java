@@ -11,6 +11,7 @@ import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.undo.UndoModel.Expected;
 import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,10 +34,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Undoes random histories on three members, between compactions, leader changes, other writers,
- * lost responses and interruptions. {@code -Dkeelson.seeds=N} runs more seeds.
+ * lost responses and interruptions.
  */
 @Tag("full")
 @Timeout(600)
+@Tag("safety")
 class UndoModelTest {
   private static final int UNDOS = 6;
   private static final int MAX_RUNS = 100;
@@ -64,10 +66,7 @@ class UndoModelTest {
   }
 
   static LongStream seeds() {
-    Long seed = Long.getLong("keelson.seed");
-    return seed != null
-        ? LongStream.of(seed)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+    return Seeds.of(UndoModelTest.class, 2);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -18,9 +18,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code del} and {@code undo} on a terminal, which the program {@code script} provides. */
-@Tag("extended")
 @EnabledOnOs(OS.LINUX)
 @Timeout(600)
+@Tag("full")
+@Tag("safety")
 class UndoTerminalTest {
   private static final Path SCRIPT = Path.of("/usr/bin/script");
 

@@ -15,6 +15,7 @@ import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
+import dev.keelson.testing.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +23,14 @@ import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Caches that follow the store. */
+@Tag("safety")
 abstract class CacheContract extends Contract {
 
   /** Records the calls of a listener. */
@@ -174,8 +178,12 @@ abstract class CacheContract extends Contract {
     root().kv().run(Delete.prefix("c/"));
   }
 
+  static LongStream seeds() {
+    return Seeds.of(CacheContract.class, 3);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void randomChangesOverBreakingConnectionsEndInTheSameState(long seed)
       throws InterruptedException {
     var random = new Random(seed);

@@ -4,7 +4,8 @@ import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
 /** {@link CacheContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdCacheTest extends CacheContract {
   @Override
   protected StoreUnderTest open() {

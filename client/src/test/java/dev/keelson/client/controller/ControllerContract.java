@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** The behaviour of a controller on every store. */
 @SuppressWarnings("try") // a controller works without being referenced
+@Tag("safety")
 abstract class ControllerContract extends Contract {
   /** Keeps a copy of each key under "out/". */
   private static final Reconciler<Long> COPY =
@@ -245,7 +246,7 @@ abstract class ControllerContract extends Contract {
 
   /** With these timeouts, a close that waited for its call or its lease would exceed the test's. */
   @Test
-  @Tag("extended")
+  @Tag("full")
   void leadsAgainAfterAnOutageThatOutlastsItsLeaseAndClosesDuringAnother() throws Exception {
     var direct = root().namespace("long/");
     try (var proxy = new CuttingProxy(store().endpoints().get(0));

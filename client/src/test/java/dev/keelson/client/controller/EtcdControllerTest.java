@@ -4,7 +4,8 @@ import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
 /** {@link ControllerContract} on etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdControllerTest extends ControllerContract {
   @Override
   protected StoreUnderTest open() {

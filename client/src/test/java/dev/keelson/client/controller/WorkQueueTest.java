@@ -3,6 +3,7 @@ package dev.keelson.client.controller;
 import static java.time.Duration.ofNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.testing.Seeds;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("safety")
 class WorkQueueTest {
   private static final long FIRST = 10;
   private static final long MAX = 70;
@@ -68,10 +70,8 @@ class WorkQueueTest {
   }
 
   @Test
-  @Tag("seeded")
   void matchesTheModelUnderRandomOperations() {
-    long first = Long.getLong("keelson.seed", 1);
-    for (long seed = first; seed < first + Long.getLong("keelson.seeds", 50); seed++) {
+    for (long seed : Seeds.of(WorkQueueTest.class, 50).toArray()) {
       compare(seed);
     }
   }

@@ -3,7 +3,8 @@ package dev.keelson.client.grpc;
 import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdResolverTest extends ResolverContract {
   @Override
   protected StoreUnderTest open() {

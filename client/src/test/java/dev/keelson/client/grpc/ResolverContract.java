@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Service discovery, observed through real calls. */
+@Tag("safety")
 abstract class ResolverContract extends Contract {
   private static final Duration LONG = ofMinutes(10);
 
@@ -132,7 +133,7 @@ abstract class ResolverContract extends Contract {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void channelStartsDuringAnOutageAndKeepsItsAddressesInTheNext() {
     GrpcEndpoints.register(root(), "outage", a.address(), LONG);
     LeasedKey second = GrpcEndpoints.register(root(), "outage", b.address(), LONG);
@@ -154,7 +155,7 @@ abstract class ResolverContract extends Contract {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void serverRegistersAgainAfterItsLeaseHasExpired() {
     try (var proxy = new CuttingProxy(store().endpoints().get(0));
         var cutOff = KeelsonClient.connect(proxy.endpoint())) {
@@ -185,7 +186,7 @@ abstract class ResolverContract extends Contract {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void goAndJavaFindEachOthersServers() throws IOException, InterruptedException {
     var go =
         Stream.of(("/usr/local/go/bin:" + System.getenv("PATH")).split(":", -1))

@@ -4,7 +4,8 @@ import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
 /** {@link RecipeContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdRecipeTest extends RecipeContract {
   @Override
   protected StoreUnderTest open() {

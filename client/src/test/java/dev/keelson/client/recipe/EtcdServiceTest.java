@@ -4,7 +4,8 @@ import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
 /** {@link ServiceContract} on Etcd. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdServiceTest extends ServiceContract {
   @Override
   protected StoreUnderTest open() {

@@ -3,7 +3,8 @@ package dev.keelson.client.shedlock;
 import dev.keelson.client.StoreUnderTest;
 import org.junit.jupiter.api.Tag;
 
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdShedLockTest extends ShedLockContract {
   @Override
   protected StoreUnderTest open() {

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the provider adds to ShedLock's contract, without sleeping. */
+@Tag("safety")
 abstract class JobLockContract extends Contract {
   private static final String KEY = "shedlock:default:job";
 
@@ -121,7 +122,7 @@ abstract class JobLockContract extends Contract {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void lockThatIsUnlockedDuringAnOutageIsReleasedAfterIt() {
     try (var proxy = new CuttingProxy(store().endpoints().get(0));
         var cutOff = KeelsonClient.connect(proxy.endpoint())) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Certificates that are made here, as others see them. */
+@Tag("safety")
 class CertificateAuthorityTest {
   private static final Path OPENSSL = Path.of("/usr/bin/openssl");
 

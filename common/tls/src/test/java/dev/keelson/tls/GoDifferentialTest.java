@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -21,12 +21,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Compares the verdicts of Keelson's handshakes on random chains with those of Go's. Repeat one
- * chain with {@code -Dkeelson.seed=N -Dkeelson.seeds=1}.
- */
-@Tag("seeded")
-@Tag("extended")
+/** Compares the verdicts of Keelson's handshakes on random chains with those of Go's. */
+@Tag("full")
+@Tag("safety")
 class GoDifferentialTest {
   /** The version that etcd 3.7 is built with. Older ones differ, for example in constraints. */
   private static final int MIN_GO_VERSION = 26;
@@ -41,9 +38,7 @@ class GoDifferentialTest {
   void keelsonAcceptsAndRejectsTheSameChainsAsGo() throws Exception {
     var go = findGo();
     assumeTrue(go.isPresent(), "Go 1." + MIN_GO_VERSION + " or later is not installed");
-    long first = Long.getLong("keelson.seed", new Random().nextInt(1_000_000_000));
-    long count = Long.getLong("keelson.seeds", Boolean.getBoolean("keelson.long") ? 1_000 : 80);
-    System.out.println("GoDifferentialTest: -Dkeelson.seed=" + first + " -Dkeelson.seeds=" + count);
+    long[] seeds = Seeds.of(GoDifferentialTest.class, 80, 1_000).toArray();
     var ordinary =
         new Material(directory)
             .write("ordinary", Material.authority("ordinary").issue(Material.member("127.0.0.1")));
@@ -51,7 +46,7 @@ class GoDifferentialTest {
     var oracle = start(go.get());
     try (var questions = oracle.outputWriter(UTF_8);
         var answers = oracle.inputReader(UTF_8)) {
-      for (long seed = first; seed < first + count; seed++) {
+      for (long seed : seeds) {
         var chain = RandomChain.generate(seed);
         chain.write(directory.resolve("case"));
         questions.write("case " + chain.host() + "\n");
@@ -65,7 +60,7 @@ class GoDifferentialTest {
 
     System.out.println("GoDifferentialTest: accepted " + accepted + " of " + compared);
     assertThat(differences).isEmpty();
-    if (count >= 80) {
+    if (seeds.length >= 80) {
       assertThat(accepted).as("accepted handshakes").isBetween(compared / 20, compared * 4 / 5);
     }
   }

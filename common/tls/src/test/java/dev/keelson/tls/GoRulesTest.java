@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates on which Go differs from the JDK or BoringSSL. These tests do not need Go. */
 @Tag("full")
+@Tag("safety")
 class GoRulesTest {
   private static final String TLS_13 = "TLSv1.3";
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("safety")
 class ExhaustiveTest {
 
   /** A core that keeps more state, or sends other messages, has another number of states. */
@@ -40,7 +41,7 @@ class ExhaustiveTest {
     "FORGETS_ITS_VOTE, I1 election safety",
     "APPLIES_UNCOMMITTED, I14",
   })
-  @Tag("extended")
+  @Tag("full")
   void findsAWayToEachMistake(RaftMutant mutant, String promise) {
     var exploration = new Exploration(new Scope(2, 1, 1), mutant);
 

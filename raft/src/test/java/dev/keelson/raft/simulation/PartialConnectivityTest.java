@@ -8,6 +8,7 @@ import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
 import dev.keelson.raft.SeededRandom;
+import dev.keelson.testing.Seeds;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
@@ -21,16 +22,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * election timeout, is 100 ms here.
  */
 @Tag("LV-bound")
-@Tag("seeded")
+@Tag("safety")
 class PartialConnectivityTest {
   private static final long E_MILLIS = 100;
   private static final long LONG_MILLIS = 50 * E_MILLIS;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Boolean.getBoolean("keelson.long") ? 20 : 3);
+    return Seeds.of(PartialConnectivityTest.class, 3, 20);
   }
 
   private static SimulatedCluster healthy(long seed, int size) {

@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Shows that the checkers find bugs: the mutants of docs/internals/testing.md. */
 @Tag("mutants")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 public class PlantedBugTest {
   private static final long MAX_SEEDS = 5_000;
   private static final int MANY_TICKS = 2_000;

@@ -6,6 +6,7 @@ import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.ScriptedMember;
 import dev.keelson.raft.SeededRandom;
 import dev.keelson.raft.membership.Configuration;
+import dev.keelson.testing.Seeds;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,15 +15,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A group keeps Raft's safety properties under all faults, and works again after them. */
-@Tag("seeded")
+@Tag("safety")
 class SimulationTest {
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(
-            0, Long.getLong("keelson.seeds", Boolean.getBoolean("keelson.long") ? 200L : 20L));
+    return Seeds.of(SimulationTest.class, 20, 200);
   }
 
   static LongStream fewSeeds() {

@@ -46,7 +46,7 @@ class TraceTest {
     var folder = Files.createDirectories(Path.of(System.getProperty("keelson.traces")));
     var mutant = System.getProperty("keelson.mutant");
     Consensus.Factory cores = mutant == null ? RaftNode::restore : RaftMutant.valueOf(mutant);
-    for (long seed = 0; seed < Long.getLong("keelson.seeds", 100L); seed++) {
+    for (long seed = 0; seed < 100; seed++) {
       Files.write(folder.resolve(seed + ".ndjson"), new TracedGroup(seed, cores).run(LINES));
     }
   }

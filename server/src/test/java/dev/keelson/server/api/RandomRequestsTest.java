@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import dev.keelson.api.etcdserverpb.Rpc;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.TestCluster;
+import dev.keelson.testing.Seeds;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("T10")
 @Tag("full")
+@Tag("safety")
 class RandomRequestsTest {
   /** They would keep the rest from being heard: locked out, without a quorum, under an alarm. */
   private static final Set<String> LEFT_OUT =
@@ -52,9 +54,8 @@ class RandomRequestsTest {
   @Test
   @Tag("OV-oom")
   void everyRequestIsAnsweredAndAppliedByAllMembersAlikeAndAgain() throws Exception {
-    long seed = Long.getLong("keelson.seed", System.nanoTime());
+    long seed = Seeds.one(RandomRequestsTest.class);
     int rounds = Integer.getInteger("keelson.requests", 6_000) / AT_ONCE;
-    System.out.println("-Dkeelson.seed=" + seed);
     var random = new Random(seed);
     var messages = new RandomMessages(random);
     var requests = requests();

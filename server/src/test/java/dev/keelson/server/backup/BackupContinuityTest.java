@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ManualClock;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -19,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Three members go through random writes, compactions, leader changes, crashes and short outages of
  * their backup location. Afterwards each location has every change, and needed only one backup.
  */
+@Tag("safety")
 class BackupContinuityTest {
   private static final int STEPS = 300;
 
@@ -33,10 +36,7 @@ class BackupContinuityTest {
   private long term = 1;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 4));
+    return Seeds.of(BackupContinuityTest.class, 4);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -18,6 +18,7 @@ import dev.keelson.server.model.ModelClient;
 import dev.keelson.server.model.RandomHistory;
 import dev.keelson.server.model.StoreImage;
 import dev.keelson.server.model.StoreModel;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 @Timeout(600)
+@Tag("safety")
 class BackupModelScenarioTest {
   private static final int MEMBERS = 3;
   private static final int COMMANDS = 120;
@@ -46,7 +48,7 @@ class BackupModelScenarioTest {
   @TempDir private Path directory;
 
   static LongStream seeds() {
-    return RandomHistory.seeds(1);
+    return Seeds.of(BackupModelScenarioTest.class, 1);
   }
 
   @ParameterizedTest(name = "seed {0}")

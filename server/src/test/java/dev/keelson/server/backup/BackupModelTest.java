@@ -9,6 +9,7 @@ import dev.keelson.server.model.StoreImage;
 import dev.keelson.server.model.StoreModel;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.server.support.age.Recipients;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * status must list exactly the revisions that can be restored.
  */
 @Tag("full")
+@Tag("safety")
 class BackupModelTest {
   private static final long BEGIN = 1_767_323_045;
   private static final int EVENTS = 170;
@@ -67,7 +69,7 @@ class BackupModelTest {
   private boolean forgotChanges;
 
   static LongStream seeds() {
-    return RandomHistory.seeds(8);
+    return Seeds.of(BackupModelTest.class, 8);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -100,7 +102,7 @@ class BackupModelTest {
         damages.clear();
       }
     } catch (AssertionError | IOException | RuntimeException e) {
-      throw new AssertionError("-Dkeelson.seed=" + seed + " " + damages + ": " + e, e);
+      throw new AssertionError("seed " + seed + " " + damages + ": " + e, e);
     }
   }
 

@@ -25,6 +25,7 @@ import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.StoredLease;
 import dev.keelson.storage.mvcc.WriteTxn;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
+import dev.keelson.testing.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,12 +35,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What a store says of itself, read again from its image. */
+@Tag("safety")
 class EtcdImageTest {
   private static final KeyRange ALL = new KeyRange.From(Bytes.EMPTY);
 
@@ -100,8 +104,12 @@ class EtcdImageTest {
     txn.commit();
   }
 
+  static LongStream seeds() {
+    return Seeds.of(EtcdImageTest.class, 8);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void everyRevisionIsTheSame(long seed) throws IOException {
     live(new Random(seed));
     try (var view = store.openView();

@@ -18,6 +18,7 @@ import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoredLease;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,13 +28,16 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Each state between two backups comes back as it was. */
+@Tag("safety")
 class SavedStoreTest {
   private static final long BEGIN = 1_767_323_045;
   private static final long HOUR = 3_600;
@@ -142,8 +146,12 @@ class SavedStoreTest {
     commit();
   }
 
+  static LongStream seeds() {
+    return Seeds.of(SavedStoreTest.class, 4);
+  }
+
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void everyRevisionIsTheSame(long seed) throws IOException {
     var random = new Random(seed);
     worker.run();

@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("MB-bootstrap")
 @Tag("full")
 @Timeout(300)
+@Tag("safety")
 class BootstrapScenarioTest {
   private static final int WRONG_DATA = 72;
   private static final String HEALTHY = "\"health\":\"true\"";
@@ -130,7 +131,6 @@ class BootstrapScenarioTest {
   }
 
   @Test
-  @Tag("extended")
   void backupsDoNotKeepAMemberFromJoiningLateOrRejoining() throws Exception {
     Path backups = directory.resolve("backups");
     try (var cluster = new TestCluster(directory, 3, "--backup-dir=" + backups)) {
@@ -159,7 +159,6 @@ class BootstrapScenarioTest {
   }
 
   @Test
-  @Tag("extended")
   void backupsDoNotKeepTheFounderOfAGrownClusterFromRejoining() throws Exception {
     Path backups = directory.resolve("backups");
     try (var cluster =

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("MB-rejoin")
 @Tag("full")
 @Timeout(300)
+@Tag("safety")
 class RejoinScenarioTest {
   @TempDir private Path directory;
 
@@ -117,7 +118,6 @@ class RejoinScenarioTest {
   /** It begins anew as the member that it was, and is refused; then it asks. */
   @Test
   @Tag("MB-id")
-  @Tag("extended")
   void aMemberWithoutItsDataThatStartsBeforeAllOthersComesBackAtItsSecondStart()
       throws StartException, IOException, InterruptedException {
     var logs = directory.resolve("logs");

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members that start on a directory that is not the one their cluster expects. */
 @Tag("MB-stale")
 @Timeout(400)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class StaleDataScenarioTest {
   /** Long, so that a busy machine does not change the leader. */
   private static final String ELECTION = "--election-timeout=2000";

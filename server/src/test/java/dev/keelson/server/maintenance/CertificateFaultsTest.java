@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is wrong with the certificate of one member, or with its callers, while clients write. */
 @Timeout(300)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class CertificateFaultsTest {
   /** The start of a TLS record that announces more. */
   private static final byte[] HALF_A_HELLO = {22, 3, 1, 2, 0, 1};

@@ -17,7 +17,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
-import java.util.stream.LongStream;
 
 /** Seeded random commands that a store accepts. Each is applied to the model when it is drawn. */
 public final class RandomHistory {
@@ -37,14 +36,6 @@ public final class RandomHistory {
 
   public RandomHistory(long seed) {
     this.random = new Random(new SplittableRandom(seed).nextLong());
-  }
-
-  /** The seeds of a test: {@code -Dkeelson.seed=N} pins one, {@code -Dkeelson.seeds=N} counts. */
-  public static LongStream seeds(long byDefault) {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", byDefault));
   }
 
   public StoreModel model() {

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * survives shows a gap in those runs.
  */
 @Tag("mutants")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class StorageMutantsTest {
 
   static Stream<Arguments> mutants() throws IOException {

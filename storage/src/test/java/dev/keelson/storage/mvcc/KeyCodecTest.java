@@ -3,16 +3,18 @@ package dev.keelson.storage.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.testing.Seeds;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class KeyCodecTest {
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 20);
+    return Seeds.of(KeyCodecTest.class, 20);
   }
 
   private record Version(Bytes key, long main, int sub) {

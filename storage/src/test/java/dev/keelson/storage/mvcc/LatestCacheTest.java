@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -11,10 +12,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class LatestCacheTest {
   private static final int VALUE_BYTES = 100;
 
@@ -124,8 +128,12 @@ class LatestCacheTest {
     assertThat(none.find(bytes("a"))).isEmpty();
   }
 
+  static LongStream seeds() {
+    return Seeds.of(LatestCacheTest.class, 3);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void whatIsFoundIsTheNewestVersion(long seed) {
     var random = new Random(seed);
     var newest = new HashMap<Bytes, LatestCache.Entry>();

@@ -7,26 +7,25 @@ import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.InvariantViolation;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("safety")
 class LocatedRangeTest {
   private static final int KEYS = 40;
   private static final RangeQuery ALL = RangeQuery.all(new KeyRange.From(Bytes.EMPTY));
 
-  private final long seed = Long.getLong("keelson.seed", System.nanoTime());
+  private final long seed = Seeds.one(LocatedRangeTest.class);
   private long index;
-
-  LocatedRangeTest() {
-    System.out.println("-Dkeelson.seed=" + seed);
-  }
 
   /** With no value in the cache, with some, and with all. */
   @ParameterizedTest

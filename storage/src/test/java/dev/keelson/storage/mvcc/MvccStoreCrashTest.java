@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -16,14 +17,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("DU-apply")
 @Tag("M8")
 @Tag("C6")
+@Tag("safety")
 class MvccStoreCrashTest {
   @TempDir Path directory;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 6));
+    return Seeds.of(MvccStoreCrashTest.class, 6);
   }
 
   @ParameterizedTest(name = "seed {0}")

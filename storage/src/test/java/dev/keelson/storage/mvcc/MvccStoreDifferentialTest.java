@@ -2,26 +2,26 @@ package dev.keelson.storage.mvcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares random commands, and all reads after them, with a simple model. */
+@Tag("safety")
 class MvccStoreDifferentialTest {
   private static final int BATCHES = 25;
 
   @TempDir Path directory;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 60));
+    return Seeds.of(MvccStoreDifferentialTest.class, 60);
   }
 
   static Stream<Arguments> runs() {

@@ -6,13 +6,16 @@ import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.storage.mvcc.engine.WatchedEngine;
+import dev.keelson.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("safety")
 class PageCountsTest {
   private static final int KEYS = 1_000;
   private static final int PAGE = 10;
@@ -64,7 +67,7 @@ class PageCountsTest {
   /** Few revisions and ends, so that most pages meet a count that is nearly theirs. */
   @Test
   void pagesInAnyOrderHaveTheCountsOfTheirRanges() {
-    long seed = Long.getLong("keelson.seed", 1);
+    long seed = Seeds.one(PageCountsTest.class);
     var random = new Random(seed);
     long first = store.revision();
     IntStream.range(0, 3).forEach(i -> put("key-" + (i + 1) + "50-new"));

@@ -27,7 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("kv-kill")
 @Timeout(3_600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class RocksFaultTest {
   /**
    * The number of runs in each test; beyond that, only every n-th operation fails. {@code

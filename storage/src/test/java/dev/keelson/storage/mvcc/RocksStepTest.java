@@ -33,7 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("DU-apply")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class RocksStepTest {
   /**
    * The number of states in each test; beyond that, only every n-th is checked. {@code

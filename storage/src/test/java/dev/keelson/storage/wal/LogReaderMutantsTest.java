@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("mutants")
 @Tag("DK-torn")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class LogReaderMutantsTest {
   private static final Path DIRECTORY = Path.of("/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);

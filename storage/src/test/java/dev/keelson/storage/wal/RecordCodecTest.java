@@ -5,19 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.testing.Seeds;
 import java.nio.ByteBuffer;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class RecordCodecTest {
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 50);
+    return Seeds.of(RecordCodecTest.class, 50);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -12,6 +12,7 @@ import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -21,16 +22,18 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** An audit finds damage under an open log, and does not take a write under way for damage. */
 @Tag("DK-scrub")
 @Timeout(300)
+@Tag("safety")
 class WalAuditTest {
   private static final Path DIRECTORY = Path.of("/data/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);
@@ -180,8 +183,12 @@ class WalAuditTest {
     }
   }
 
+  static LongStream seeds() {
+    return Seeds.of(WalAuditTest.class, 3);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3})
+  @MethodSource("seeds")
   void aLogThatIsWrittenMeanwhileIsNeverTakenForDamaged(long seed, @TempDir Path directory)
       throws Exception {
     var random = new Random(seed);

@@ -9,6 +9,7 @@ import dev.keelson.machine.testing.SimulatedCrash;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
 import dev.keelson.raft.HardState;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Stops the machine, or makes the disk fail, at every single operation of random runs. */
 @Tag("full")
+@Tag("safety")
 class WalCrashTest {
   private static final Path DIRECTORY = Path.of("/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);
@@ -33,10 +35,7 @@ class WalCrashTest {
   private static final List<Survival> SURVIVALS = List.of(Survival.values());
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 8));
+    return Seeds.of(WalCrashTest.class, 8);
   }
 
   @Tag("DU-ack")

@@ -8,6 +8,7 @@ import dev.keelson.machine.testing.FaultPlan.Verdict;
 import dev.keelson.machine.testing.SimulatedCrash;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("DU-ack")
 @Tag("DU-vote")
 @Tag("DK-torn")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class WalEveryByteTest {
   private static final Path DIRECTORY = Path.of("/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);
@@ -37,10 +39,7 @@ class WalEveryByteTest {
   private static final int STEPS = Integer.getInteger("keelson.steps", 40);
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+    return Seeds.of(WalEveryByteTest.class, 2);
   }
 
   /** The disk before an operation, and the possible states of the log then. */

@@ -17,6 +17,7 @@ import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Timeout(300)
+@Tag("safety")
 class WalWriterTest {
   private static final Duration HANGS = Duration.ofSeconds(60);
   private static final Path DIRECTORY = Path.of("/wal");
@@ -191,8 +193,7 @@ class WalWriterTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 6);
+    return Seeds.of(WalWriterTest.class, 6);
   }
 
   /**

@@ -38,8 +38,8 @@ class RulesTest {
   private static final Pattern JAVA_PROSE =
       Pattern.compile("(?s)//[^\n]*|/\\*.*?\\*/|violation\\(\\s*\"[^\"]+\"");
 
-  /** Tags that are not rules: conformance cases, test tiers and seeded runs. */
-  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended|seeded|safety");
+  /** Tags that are not rules: conformance cases, test tiers and safety tests. */
+  private static final Pattern NO_RULE = Pattern.compile("case-\\d+|full|extended|safety");
 
   @Test
   void everyRuleThatIsCitedIsDefined() throws IOException {

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("full")
+@Tag("safety")
 class EtcdClusterTakeoverTest {
   private static final Keys KEYS = new Keys(ByteString.copyFromUtf8("moved/"));
   private static final Duration HANGS = Duration.ofSeconds(60);

@@ -56,6 +56,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("AU39")
 @Tag("AU40")
 @Tag("full")
+@Tag("safety")
 class KeelsonConformanceTest {
   private static final List<String> CHEAP_PASSWORDS = List.of("--bcrypt-cost=4");
 
@@ -86,7 +87,6 @@ class KeelsonConformanceTest {
 
   /** Uses the last member, so that most writes and reads are forwarded to the leader. */
   @TestFactory
-  @Tag("extended")
   Stream<DynamicTest> everyCaseHoldsOnThreeMembers() {
     return run(
         Environment.own(clusters.getLast().endpoints().reversed()),

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 /** Cases about watches and leases in which members stop and return. */
 @Tag("L14")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class LostLeaderTest {
   private static final Keys KEYS = new Keys(ByteString.copyFromUtf8("lost/"));
   private static final Duration HANGS = Duration.ofSeconds(60);

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("AU22")
 @Tag("AU27")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SecureConformanceTest {
   private static final String CHEAP_PASSWORDS = "--bcrypt-cost=4";
   private static final String ROOT = "root";
@@ -48,7 +49,6 @@ class SecureConformanceTest {
 
   /** Each caller is the user whom its certificate names. */
   @TestFactory
-  @Tag("extended")
   Stream<DynamicTest> everyCaseHoldsForRootByItsCertificate() {
     EmbeddedCluster cluster = start(List.of(CHEAP_PASSWORDS));
     switchOn(cluster.endpoint(0));

@@ -16,7 +16,7 @@ record Hunt(LongFunction<Plan> plans, long first) {
   /** Stands for a member's own checks, which find the bug and stop the member. */
   static final String MEMBER = "member";
 
-  private static final int SEEDS = Integer.getInteger("keelson.seeds", 400);
+  private static final int SEEDS = 400;
 
   /** In the plans that seeds draw. */
   static Hunt from(long first) {

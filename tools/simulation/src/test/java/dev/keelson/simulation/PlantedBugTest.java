@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The simulation finds planted bugs: mutants by their number in docs/internals/testing.md. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 public class PlantedBugTest {
   private final QuietLogs quiet = new QuietLogs();
 

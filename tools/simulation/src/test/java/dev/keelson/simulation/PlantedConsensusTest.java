@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource.Mode;
  * docs/internals/testing.md.
  */
 @Tag("mutants")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class PlantedConsensusTest {
   private final QuietLogs quiet = new QuietLogs();
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
  * docs/internals/testing.md.
  */
 @Tag("mutants")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class PlantedPartTest {
   private final QuietLogs quiet = new QuietLogs();
 

@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
  * testing.md.
  */
 @Tag("MB-recover")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class PlantedRecoveryTest {
   private final QuietLogs quiet = new QuietLogs();
 

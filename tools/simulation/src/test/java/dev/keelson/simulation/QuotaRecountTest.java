@@ -8,11 +8,11 @@ import dev.keelson.server.api.service.ServiceDependencies;
 import dev.keelson.storage.mvcc.SizeListener;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.mvcc.engine.Family;
+import dev.keelson.testing.Seeds;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Quota counters equal a recount through crashes, snapshots and compactions. */
 @Tag("I33")
+@Tag("safety")
 class QuotaRecountTest {
   private final QuietLogs quiet = new QuietLogs();
 
@@ -50,17 +51,15 @@ class QuotaRecountTest {
   @Test
   @Tag("full")
   void countersEqualARecount() {
-    Long only = Long.getLong("keelson.seed");
+
     var counts = new TreeMap<String, Long>();
-    var seeds =
-        only == null ? LongStream.range(0, Long.getLong("keelson.seeds", 2)) : LongStream.of(only);
-    for (long seed : seeds.toArray()) {
+    for (long seed : Seeds.of(QuotaRecountTest.class, 2).toArray()) {
       var result = Simulation.run(plan(seed));
       assertThat(result.failure().map(Simulation.Failure::report)).as("seed %d", seed).isEmpty();
       result.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
     }
     System.out.println(counts);
-    if (only == null) {
+    if (!Seeds.isPinned()) {
       assertThat(counts)
           .containsKeys(
               "writes rejected by a prefix quota",
@@ -130,7 +129,7 @@ class QuotaRecountTest {
   @ParameterizedTest(name = "{0}")
   @EnumSource
   @Tag("mutants")
-  @Tag("extended")
+  @Tag("full")
   void plantedBugIsFoundByTheRecount(Bug bug) {
     new Hunt(QuotaRecountTest::plan, 2).mustFind(bug, List.of(QuotaRecount.INVARIANT));
   }

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Repeats every run that once found a bug, reduced to the faults that it needs. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class SavedRunsTest {
   private final QuietLogs quiet = new QuietLogs();
 
@@ -47,7 +48,6 @@ class SavedRunsTest {
   }
 
   @Test
-  @Tag("extended")
   void aRunIsTheSameAgain() throws IOException, URISyntaxException {
     var plan = plan(saved().getFirst());
 

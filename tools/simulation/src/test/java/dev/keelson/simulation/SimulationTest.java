@@ -2,20 +2,17 @@ package dev.keelson.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import dev.keelson.testing.Seeds;
 import java.util.List;
 import java.util.Locale;
 import java.util.TimeZone;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import picocli.CommandLine;
 
 /** Runs whole clusters through faults and their recovery. */
 @Tag("I10")
@@ -31,7 +28,7 @@ import picocli.CommandLine;
 @Tag("WA-fresh")
 @Tag("WA-start")
 @Tag("full")
-@Tag("seeded")
+@Tag("safety")
 class SimulationTest {
   private static final long MANY_SEEDS = 60;
 
@@ -42,33 +39,16 @@ class SimulationTest {
     quiet.close();
   }
 
-  /**
-   * Runs 200 seeds. With {@code -Dkeelson.long=true} it continues for up to a minute, 1,000 seeds
-   * or 20 million events. The test's output lists what was run.
-   */
-  @Test
-  void everyInvariantHoldsAndAMajorityRecovers() {
-    Long pinned = Long.getLong("keelson.seed");
-    var which =
-        pinned != null
-            ? List.of("--seed", pinned.toString(), "--seeds", "1")
-            : List.of(
-                "--seeds",
-                Long.getLong("keelson.seeds", Boolean.getBoolean("keelson.long") ? 1_000 : 200)
-                    .toString());
-    var volume = List.of("--events", "20000000", "--minutes", "1", "--at-least", "200");
-    var told = new StringWriter();
+  static LongStream seeds() {
+    return Seeds.of(SimulationTest.class, 100, 1_000);
+  }
 
-    int status =
-        new CommandLine(new SimulateCommand())
-            .setOut(new PrintWriter(told, true))
-            .execute(
-                Stream.of(which, volume, List.of("--threads", "2"))
-                    .flatMap(List::stream)
-                    .toArray(String[]::new));
-
-    System.out.println(told);
-    assertThat(status).as(told.toString()).isZero();
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void everyInvariantHoldsAndAMajorityRecovers(long seed) {
+    assertThat(Simulation.run(seed).failure().map(Simulation.Failure::report))
+        .as("./dev simulate --seed %d --seeds 1 reduces the faults and prints the plan", seed)
+        .isEmpty();
   }
 
   /** Runs seeds until every kind of change that an operator makes has occurred. */

@@ -2,8 +2,10 @@ package dev.keelson.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.testing.Seeds;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,9 +23,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("MB-id")
 @Tag("MB-recover")
 @Tag("MB-rejoin")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class TemplateTest {
-  private static final int SEEDS = 1;
+
   private static final int MANY_SEEDS = 40;
 
   private final QuietLogs quiet = new QuietLogs();
@@ -37,14 +40,21 @@ class TemplateTest {
   @EnumSource
   void reachesWhatItIsForWithoutBreakingAnInvariant(Template template) {
     var unseen = new HashSet<>(reached(template));
-    for (int seed = 0; seed < SEEDS || (seed < MANY_SEEDS && !unseen.isEmpty()); seed++) {
-      var result = Simulation.run(template.plan(seed));
-      assertThat(result.failure().map(Simulation.Failure::report))
-          .as("%s, seed %d", template, seed)
-          .isEmpty();
-      unseen.removeAll(result.counts().keySet());
+    Seeds.of(TemplateTest.class, 1).forEach(seed -> unseen.removeAll(run(template, seed)));
+    // Fixed seeds, because a new one need not reach every state.
+    for (int seed = 0; seed < MANY_SEEDS && !unseen.isEmpty(); seed++) {
+      unseen.removeAll(run(template, seed));
     }
     assertThat(unseen).isEmpty();
+  }
+
+  /** Returns what happened in the run. */
+  private static Set<String> run(Template template, long seed) {
+    var result = Simulation.run(template.plan(seed));
+    assertThat(result.failure().map(Simulation.Failure::report))
+        .as("%s, seed %d", template, seed)
+        .isEmpty();
+    return result.counts().keySet();
   }
 
   private static List<String> reached(Template template) {

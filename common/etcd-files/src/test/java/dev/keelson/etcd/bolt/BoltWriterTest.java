@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.etcd.Samples;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,18 +17,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class BoltWriterTest {
   @TempDir Path folder;
 
   static LongStream seeds() {
-    return Long.getLong("keelson.seed") == null
-        ? LongStream.range(0, 60)
-        : LongStream.of(Long.getLong("keelson.seed"));
+    return Seeds.of(BoltWriterTest.class, 60);
   }
 
   @ParameterizedTest(name = "seed {0}")

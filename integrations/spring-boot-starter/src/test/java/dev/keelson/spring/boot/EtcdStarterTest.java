@@ -9,8 +9,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestInstance;
 
-@Tag("extended")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
+@Tag("safety")
 class EtcdStarterTest extends LocksContract {
   private ProcessCluster cluster;
 

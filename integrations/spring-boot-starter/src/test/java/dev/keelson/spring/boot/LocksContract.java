@@ -11,6 +11,7 @@ import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.shedlock.JobLock;
 import dev.keelson.spring.integration.KeelsonLockRegistry;
+import dev.keelson.testing.Seeds;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.List;
@@ -35,6 +36,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 
 /** The locks for ShedLock and Spring Integration, with any store that has the etcd API. */
 @SuppressWarnings("LockNotBeforeTry") // each test starts with an empty store
+@Tag("safety")
 abstract class LocksContract extends StarterContract {
   private static final Duration TTL = Duration.ofMinutes(10);
 
@@ -86,11 +88,8 @@ abstract class LocksContract extends StarterContract {
 
   @ParameterizedTest
   @EnumSource
-  @Tag("seeded")
   void lockHasOneValidHolderAndIncreasingTokens(LockOracle.Adapter adapter) {
-    long first = Long.getLong("keelson.seed", 1);
-    long seeds = Long.getLong("keelson.seeds", Boolean.getBoolean("keelson.long") ? 20 : 1);
-    for (long seed = first; seed < first + seeds; seed++) {
+    for (long seed : Seeds.of(LocksContract.class, 1, 20).toArray()) {
       System.out.println("lock oracle: " + adapter + ", seed " + seed);
       var oracle = new LockOracle(store, adapter, seed);
       oracle.compareWithModel(40);
@@ -198,7 +197,7 @@ abstract class LocksContract extends StarterContract {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void leaderIsGrantedAgainAfterAnOutageLongerThanItsLease() {
     var poller = new Poller();
     candidate(poller, "3s")

@@ -3,6 +3,7 @@ package dev.keelson.testkit.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.testing.Seeds;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -14,13 +15,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Uses the client and all recipes while members are killed, paused and cut off: for two rounds, or
  * for {@code -Dkeelson.soak.seconds}. The seed determines the faults, but not their exact moment.
  */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class ClientSoakTest {
   private static final Duration LENGTH =
       Duration.ofSeconds(Long.getLong("keelson.soak.seconds", 20));
 
   static LongStream seeds() {
-    return LongStream.of(Long.getLong("keelson.seed", 1));
+    return Seeds.of(ClientSoakTest.class, 1, 2);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -3,6 +3,7 @@ package dev.keelson.server.api.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("MEM-bound")
+@Tag("safety")
 class EvictionTest {
   private static final long MIB = 1 << 20;
 
@@ -144,7 +146,7 @@ class EvictionTest {
 
   @Test
   void everythingIsReleasedInAnyOrder() {
-    long seed = Long.getLong("keelson.seed", 0);
+    long seed = Seeds.one(EvictionTest.class);
     var random = new Random(seed);
     var accounts = IntStream.range(0, 20).mapToObj(i -> connect("c" + i)).toList();
     var uses = List.of(Use.values());

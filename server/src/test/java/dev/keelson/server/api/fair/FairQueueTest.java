@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.server.api.fair.FairQueue.Ticket;
-import dev.keelson.server.model.RandomHistory;
 import dev.keelson.server.state.auth.Client;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class FairQueueTest {
   private static final int MAX_COST = 100;
 
@@ -27,7 +29,7 @@ class FairQueueTest {
   private record Item(Flow flow, int number, long cost) {}
 
   static LongStream seeds() {
-    return RandomHistory.seeds(10);
+    return Seeds.of(FairQueueTest.class, 10);
   }
 
   static Flow flow(String client, String key, int connection) {

@@ -36,8 +36,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On every member, a lease is renewed on a connection that also floods with puts and ranges. */
-@Tag("extended")
 @Timeout(600)
+@Tag("full")
+@Tag("safety")
 class LeasesDuringFloodTest {
   private static final int MEMBERS = 3;
   private static final int TTL_SECONDS = 30;

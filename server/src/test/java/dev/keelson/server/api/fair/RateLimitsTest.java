@@ -12,9 +12,9 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.fair.RateLimits.Limit;
 import dev.keelson.server.api.fair.RateMeasures.Action;
 import dev.keelson.server.api.fair.RateMeasures.Rate;
-import dev.keelson.server.model.RandomHistory;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.server.state.quota.QuotaRules;
+import dev.keelson.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
@@ -23,11 +23,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
+@Tag("safety")
 class RateLimitsTest {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
@@ -54,7 +56,7 @@ class RateLimitsTest {
   }
 
   static LongStream seeds() {
-    return RandomHistory.seeds(10);
+    return Seeds.of(RateLimitsTest.class, 10);
   }
 
   private void set(long writes, long readBytes, boolean warnOnly) {

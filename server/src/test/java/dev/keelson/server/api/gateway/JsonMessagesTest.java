@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.testing.Seeds;
 import java.nio.charset.Charset;
 import java.util.Arrays;
 import java.util.Random;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("safety")
 class JsonMessagesTest {
   private final JsonMessages json = new JsonMessages();
 
@@ -150,8 +152,7 @@ class JsonMessagesTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 50);
+    return Seeds.of(JsonMessagesTest.class, 50);
   }
 
   /** Whatever is broken: the names of the library that read it are of no use to the caller. */

@@ -8,6 +8,8 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import dev.keelson.server.api.port.TestPort;
+import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -15,11 +17,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("safety")
 class JsonTranscoderTest {
   private static final List<String> TEXTS = List.of("", "a", "<a b='c'>&=\"\\\n\0", "é\u2028😀");
   private static final long[] NUMBERS = {0, 1, 300, -1, Long.MAX_VALUE, Long.MIN_VALUE};
 
-  private final long seed = Long.getLong("keelson.seed", 1);
+  private final long seed = Seeds.one(JsonTranscoderTest.class);
   private final Random random = new Random(seed);
 
   @Test
@@ -27,7 +30,7 @@ class JsonTranscoderTest {
   void everyResponseOfTheGatewayPrintsAsProtobufPrintsItWhereverItIsCut() {
     var json = new JsonMessages();
     for (var type : responseTypes()) {
-      for (int i = 0; i < 20 * Integer.getInteger("keelson.seeds", 1); i++) {
+      for (int i = 0; i < Tier.choose(20, 200); i++) {
         var message = message(type, 5);
 
         assertThat(transcoded(message))

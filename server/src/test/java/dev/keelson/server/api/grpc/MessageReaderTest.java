@@ -2,6 +2,7 @@ package dev.keelson.server.api.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class MessageReaderTest {
   private static final int MAX = 20_000;
   private static final int PREFIX_BYTES = 5;
@@ -20,8 +22,7 @@ class MessageReaderTest {
   private final MessageReader reader = new MessageReader();
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 200);
+    return Seeds.of(MessageReaderTest.class, 200);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -23,7 +23,6 @@ import dev.keelson.api.inspect.VersionsRequest;
 import dev.keelson.api.inspect.VersionsResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.testing.SimulatedDisk;
-import dev.keelson.server.model.RandomHistory;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.server.state.auth.Permission;
 import dev.keelson.server.state.auth.TestStates;
@@ -33,6 +32,7 @@ import dev.keelson.storage.mvcc.WriteTxn;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,11 +45,13 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares Inspect's calls with a list of all changes, under random permissions and budgets. */
+@Tag("safety")
 class InspectModelTest {
   private static final String LETTERS = "aaA///.0\0\1\377";
   private static final String MASKED = "A";
@@ -80,7 +82,7 @@ class InspectModelTest {
   private BrowsedStore store;
 
   static LongStream seeds() {
-    return RandomHistory.seeds(8);
+    return Seeds.of(InspectModelTest.class, 8);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -10,6 +10,7 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Role;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
+@Tag("safety")
 class ClientPortTest {
   private final TestPort port = TestPort.start();
   private final HttpClient http =
@@ -200,8 +202,7 @@ class ClientPortTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 20);
+    return Seeds.of(ClientPortTest.class, 20);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -7,6 +7,7 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.testing.Seeds;
 import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2FrameTypes;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Interleaves the frames of valid, invalid and cancelled requests on one connection. */
 @Timeout(180)
 @Tag("full")
+@Tag("safety")
 class MixedRequestsTest {
   private static final int REQUESTS = 300;
   private static final int CONCURRENT = 8;
@@ -45,10 +47,7 @@ class MixedRequestsTest {
   }
 
   static LongStream seeds() {
-    Long seed = Long.getLong("keelson.seed");
-    return seed != null
-        ? LongStream.of(seed)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 3));
+    return Seeds.of(MixedRequestsTest.class, 3);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -9,19 +9,21 @@ import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.testing.Seeds;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("safety")
 class RangeAnswerTest {
   private static final ResponseHeader HEADER =
       ResponseHeader.newBuilder().setClusterId(-1).setMemberId(7).setRevision(300).build();
 
   @Test
   void itsBytesAreThoseOfTheMessage() {
-    long seed = Long.getLong("keelson.seed", System.nanoTime());
-    System.out.println("-Dkeelson.seed=" + seed);
+    long seed = Seeds.one(RangeAnswerTest.class);
     var random = new SplittableRandom(seed);
     for (int keys = 0; keys < 300; keys++) {
       var kvs = Stream.generate(() -> keyValue(random)).limit(keys).toList();

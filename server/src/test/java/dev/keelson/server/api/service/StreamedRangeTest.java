@@ -34,6 +34,7 @@ import dev.keelson.storage.mvcc.RangeQuery;
 import dev.keelson.storage.mvcc.RangeScan;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
+import dev.keelson.testing.Seeds;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -74,6 +75,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Ranges that are streamed from a real store, over gRPC and the JSON gateway. */
 @Tag("MEM-stream")
 @Tag("full")
+@Tag("safety")
 class StreamedRangeTest {
   private static final int KEYS = 80;
   private static final int REQUESTS = 150;
@@ -103,10 +105,7 @@ class StreamedRangeTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+    return Seeds.of(StreamedRangeTest.class, 2);
   }
 
   @ParameterizedTest(name = "seed {0}")

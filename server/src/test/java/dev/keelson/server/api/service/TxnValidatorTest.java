@@ -10,6 +10,7 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class TxnValidatorTest {
   private static final String ALL_FROM = "\0";
 
@@ -229,7 +231,7 @@ class TxnValidatorTest {
   @Test
   @Tag("T17")
   @Timeout(180)
-  @Tag("extended")
+  @Tag("full")
   void hostileTreeIsJudgedInTime() {
     var leaf = new ArrayList<RequestOp>();
     for (int i = 0; i < 64; i++) {
@@ -252,8 +254,7 @@ class TxnValidatorTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 300);
+    return Seeds.of(TxnValidatorTest.class, 300);
   }
 
   /** Against the rule written down as plainly as can be: every pair of operations is looked at. */

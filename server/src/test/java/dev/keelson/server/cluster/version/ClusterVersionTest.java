@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.keelson.api.command.VersionChange;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -19,11 +20,12 @@ import org.junit.jupiter.api.Test;
  * proposals come late.
  */
 @Tag("UP-mixed")
+@Tag("safety")
 class ClusterVersionTest {
   private static final int MEMBERS = 3;
   private static final int STEPS = 100_000;
   private static final int MOST_UNDER_WAY = 10;
-  private static final long SEED = Long.getLong("keelson.seed", 7);
+  private static final long SEED = Seeds.one(ClusterVersionTest.class);
 
   /** How a member decides what is to change. */
   private interface Rule {

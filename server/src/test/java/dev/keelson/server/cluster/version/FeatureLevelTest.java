@@ -17,6 +17,7 @@ import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.VersionRegister;
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
  * large deletes arrive. Proposals reach the log late and out of order.
  */
 @Tag("UP-level")
+@Tag("safety")
 class FeatureLevelTest {
   private static final int STEPS = 300;
   private static final Capabilities NEW = Features.forHeap(512 << 20);
@@ -233,10 +235,7 @@ class FeatureLevelTest {
   }
 
   private static LongStream seeds() {
-    long first = Long.getLong("keelson.seed", 1);
-    int count = Integer.getInteger("keelson.seeds", Long.getLong("keelson.seed") == null ? 60 : 1);
-    System.out.printf("feature level model: %d seeds from %d%n", count, first);
-    return LongStream.range(first, first + count);
+    return Seeds.of(FeatureLevelTest.class, 60);
   }
 
   private static void run(long seed, UnaryOperator<List<Optional<Capabilities>>> bug) {

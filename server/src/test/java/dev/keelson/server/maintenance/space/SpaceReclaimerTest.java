@@ -17,6 +17,7 @@ import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
+import dev.keelson.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,12 +30,14 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the size of RocksDB's files with a model of the live keys. */
+@Tag("safety")
 class SpaceReclaimerTest {
   private static final long MINUTE = Duration.ofMinutes(1).toNanos();
   private static final long MIB = 1 << 20;
@@ -51,10 +54,7 @@ class SpaceReclaimerTest {
   private SpaceReclaimer reclaimer;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 3));
+    return Seeds.of(SpaceReclaimerTest.class, 3);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -12,6 +12,7 @@ import dev.keelson.api.usage.UsageRequest;
 import dev.keelson.api.usage.UsageResponse;
 import dev.keelson.storage.mvcc.KeyInterval;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,10 +20,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares usage figures with a full read of the store's values, which they never read. */
+@Tag("safety")
 class SpaceOracleTest {
   private static final List<String> PIECES =
       List.of("/", "/", "/", "a", "b", "c/", "a.b/", "\0", "\u00ff");
@@ -48,10 +51,7 @@ class SpaceOracleTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+    return Seeds.of(SpaceOracleTest.class, 2);
   }
 
   @ParameterizedTest(name = "seed {0}")

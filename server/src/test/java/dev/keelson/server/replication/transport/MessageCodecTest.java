@@ -26,21 +26,23 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.membership.ConfigurationCodec;
+import dev.keelson.testing.Seeds;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class MessageCodecTest {
   private static final long FROM = 0xa1;
   private static final long TO = 0xb2;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 200);
+    return Seeds.of(MessageCodecTest.class, 200);
   }
 
   @ParameterizedTest(name = "seed {0}")

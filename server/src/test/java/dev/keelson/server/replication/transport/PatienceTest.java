@@ -4,16 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.machine.testing.SeededRandom;
 import dev.keelson.server.replication.transport.TransportConfig.Timing;
+import dev.keelson.testing.Seeds;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** How long the transport waits between attempts. */
+@Tag("safety")
 class PatienceTest {
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 50);
+    return Seeds.of(PatienceTest.class, 50);
   }
 
   @ParameterizedTest(name = "seed {0}")

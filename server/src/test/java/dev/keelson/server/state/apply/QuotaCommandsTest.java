@@ -18,6 +18,7 @@ import dev.keelson.storage.mvcc.engine.Family;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("safety")
 class QuotaCommandsTest {
   private final QuotaMember member =
       new QuotaMember(MvccConfig.defaults().withSpillBytes(0), QuotaRegister.MAX_COUNTERS);
@@ -114,7 +115,7 @@ class QuotaCommandsTest {
   }
 
   @Test
-  @Tag("extended")
+  @Tag("full")
   void numberOfRulesIsLimited() {
     for (int i = 0; i < QuotaRegister.MAX_RULES; i++) {
       set("/" + i + "/", 1, 0);

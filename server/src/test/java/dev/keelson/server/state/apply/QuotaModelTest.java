@@ -19,6 +19,7 @@ import dev.keelson.server.state.apply.QuotaModel.Account;
 import dev.keelson.server.state.apply.QuotaModel.Usage;
 import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.MvccConfig;
+import dev.keelson.testing.Seeds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import java.util.SplittableRandom;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -34,16 +36,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Applies random commands to two members. One commits each command. The other forms batches, spills
  * and restarts. Verdicts and counters must equal the model's, and the state hashes each other.
  */
+@Tag("safety")
 class QuotaModelTest {
   private static final int COMMANDS = 500;
   private static final long LEASE = 7;
   private static final int[] VALUE_LENGTHS = {0, 1, 10, 60, 126, 127, 128, 129, 200};
 
   static LongStream seeds() {
-    Long only = Long.getLong("keelson.seed");
-    return only == null
-        ? LongStream.range(0, Long.getLong("keelson.seeds", 6))
-        : LongStream.of(only);
+    return Seeds.of(QuotaModelTest.class, 6);
   }
 
   @ParameterizedTest(name = "seed {0}")

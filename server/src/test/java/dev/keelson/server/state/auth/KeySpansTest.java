@@ -3,6 +3,7 @@ package dev.keelson.server.state.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.testing.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 class KeySpansTest {
   private static final String OPEN = "\0";
 
@@ -71,8 +73,7 @@ class KeySpansTest {
   }
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 300);
+    return Seeds.of(KeySpansTest.class, 300);
   }
 
   /** Keys of one or two letters out of three, so that all keys can be checked. */

@@ -13,6 +13,7 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.server.state.auth.Client;
+import dev.keelson.testing.Seeds;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the journals of three members with a model, through crashes, snapshots, compactions,
  * trimming, skewed clocks, and periods in which a member runs a release without a journal.
  */
+@Tag("safety")
 class JournalModelTest {
   private static final int STEPS = 120;
   private static final long SMALL_QUOTA_BYTES = 75_000;
@@ -56,10 +59,7 @@ class JournalModelTest {
   }
 
   static LongStream seeds() {
-    Long seed = Long.getLong("keelson.seed");
-    return seed != null
-        ? LongStream.of(seed)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 3));
+    return Seeds.of(JournalModelTest.class, 3);
   }
 
   @ParameterizedTest(name = "seed {0}")

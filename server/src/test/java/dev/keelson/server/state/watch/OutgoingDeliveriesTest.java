@@ -7,16 +7,19 @@ import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.Revision;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("safety")
 final class OutgoingDeliveriesTest {
   private static final Bytes KEY = WatchWorld.bytes("k");
 
@@ -137,8 +140,12 @@ final class OutgoingDeliveriesTest {
     assertThat(revisions(waiting.remove().delivery())).containsExactly(6L, 7L, 8L);
   }
 
+  static LongStream seeds() {
+    return Seeds.of(OutgoingDeliveriesTest.class, 5);
+  }
+
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5})
+  @MethodSource("seeds")
   @Tag("W11")
   void everyWatcherIsToldOfEveryRevisionOnceAndInOrder(long seed) {
     RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);

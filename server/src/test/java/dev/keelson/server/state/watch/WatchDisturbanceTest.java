@@ -24,6 +24,7 @@ import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.state.watch.ResumingWatcher.Protocol;
 import dev.keelson.server.state.watch.ResumingWatcher.Seen;
+import dev.keelson.testing.Seeds;
 import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -37,7 +38,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -59,7 +59,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("WA-fresh")
 @Timeout(600)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class WatchDisturbanceTest {
   private static final String HISTORY_READER = "keelson-watch-history";
   private static final String NO_LEADER = "etcdserver: no leader";
@@ -105,12 +106,9 @@ class WatchDisturbanceTest {
   private Channel writer;
 
   static Stream<Arguments> cases() {
-    Long pinned = Long.getLong("keelson.seed");
-    var seeds =
-        pinned != null
-            ? LongStream.of(pinned)
-            : LongStream.range(0, Long.getLong("keelson.seeds", 1));
-    return seeds.boxed().flatMap(seed -> table().map(row -> Arguments.of(row, seed)));
+    return Seeds.of(WatchDisturbanceTest.class, 1, 3)
+        .boxed()
+        .flatMap(seed -> table().map(row -> Arguments.of(row, seed)));
   }
 
   private static Stream<Named<Case>> table() {

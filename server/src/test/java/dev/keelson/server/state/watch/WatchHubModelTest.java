@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -19,15 +20,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  * received with the list of all changes. Clients that read must receive everything while the others
  * stay stalled.
  */
+@Tag("safety")
 class WatchHubModelTest {
   private static final int STEPS = 1_500;
   private static final String[] KEYS = {"a", "aa", "ab", "b", "ba", "c", "d", "dd"};
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 60));
+    return Seeds.of(WatchHubModelTest.class, 60);
   }
 
   @ParameterizedTest(name = "seed {0}")

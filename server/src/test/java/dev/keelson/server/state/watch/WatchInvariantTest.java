@@ -13,6 +13,7 @@ import dev.keelson.server.TestCluster;
 import dev.keelson.server.replication.transport.PeerFilter;
 import dev.keelson.server.state.watch.ResumingWatcher.Protocol;
 import dev.keelson.server.state.watch.ResumingWatcher.Seen;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 @Timeout(600)
+@Tag("safety")
 class WatchInvariantTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -63,10 +65,7 @@ class WatchInvariantTest {
   private long compacted;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 2));
+    return Seeds.of(WatchInvariantTest.class, 2);
   }
 
   @BeforeEach

@@ -19,6 +19,7 @@ import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.WebSocketClient;
 import dev.keelson.server.api.http.JsonStream;
+import dev.keelson.testing.Seeds;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
+@Tag("safety")
 class WatchResumeTest {
   private static final int WRITES = 2_500;
   private static final int MAX_REQUEST_BYTES = 100_000;
@@ -71,8 +73,7 @@ class WatchResumeTest {
   private TestCluster cluster;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 20);
+    return Seeds.of(WatchResumeTest.class, 20);
   }
 
   @BeforeAll

@@ -18,6 +18,7 @@ import dev.keelson.server.Scrape;
 import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.state.watch.SoakWatcher.Wish;
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A thousand watchers on twenty streams that come and go between three members, while keys are
  * written and history is compacted: what each has pieced together is exactly what happened.
  */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class WatchSoakTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final int STREAMS = 20;
@@ -47,7 +49,7 @@ class WatchSoakTest {
   @TempDir Path directory;
 
   static LongStream seeds() {
-    return LongStream.of(Long.getLong("keelson.seed", System.nanoTime()));
+    return Seeds.of(WatchSoakTest.class, 1, 3);
   }
 
   @ParameterizedTest(name = "seed {0}")

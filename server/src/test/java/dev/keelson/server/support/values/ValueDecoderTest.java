@@ -12,6 +12,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
 import dev.keelson.server.support.values.DecodedValue.Format;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -20,11 +21,13 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.zip.GZIPInputStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.Yaml;
 
+@Tag("safety")
 class ValueDecoderTest {
   private static final String PASSWORD = "correct-horse-battery";
   private static final String ENCODED =
@@ -181,7 +184,7 @@ class ValueDecoderTest {
 
   @Test
   void corruptValuesNeverFailAndAreSearchedOnlyIfTheyAreShown() throws IOException {
-    long seed = Long.getLong("keelson.seed", 0);
+    long seed = Seeds.one(ValueDecoderTest.class);
     var random = new Random(seed);
     var objects = objects();
     for (int round = 0; round < 2_000; round++) {

@@ -2,6 +2,7 @@ package dev.keelson.storage.mvcc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -11,15 +12,16 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares all versions of the tree with a sorted map of the JDK. */
+@Tag("safety")
 class ByteTreeTest {
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 10);
+    return Seeds.of(ByteTreeTest.class, 10);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -8,6 +8,7 @@ import dev.keelson.machine.testing.FaultPlan.Verdict;
 import dev.keelson.machine.testing.SimulatedCrash;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the engine of the simulator with RocksDB. */
 @Tag("full")
+@Tag("safety")
 class EngineDifferentialTest {
   private static final int STEPS = 150;
   private static final List<Survival> SURVIVALS = List.of(Survival.values());
@@ -32,10 +34,7 @@ class EngineDifferentialTest {
   @TempDir Path directory;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null
-        ? LongStream.of(pinned)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 8));
+    return Seeds.of(EngineDifferentialTest.class, 8);
   }
 
   @ParameterizedTest(name = "seed {0}")

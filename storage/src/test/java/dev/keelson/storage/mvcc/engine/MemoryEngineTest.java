@@ -13,6 +13,7 @@ import dev.keelson.machine.testing.SimulatedCrash;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
 import dev.keelson.raft.InvariantViolation;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Crashes and damage under the engine that simulations rely on. */
+@Tag("safety")
 class MemoryEngineTest {
   private static final Path STATE = Path.of("/member/state");
   private static final Path STORE = STATE.resolve("store");
@@ -35,8 +37,7 @@ class MemoryEngineTest {
   private static final byte[] KEY = {1, 2, 3};
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 4);
+    return Seeds.of(MemoryEngineTest.class, 4);
   }
 
   @ParameterizedTest(name = "seed {0}")

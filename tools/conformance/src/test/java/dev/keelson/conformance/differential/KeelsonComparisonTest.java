@@ -7,6 +7,7 @@ import dev.keelson.embedded.EmbeddedCluster;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
+import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,9 +20,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends the same random requests to Keelson members and to the machine's etcd, and compares answers
- * and event streams field by field. {@code -Dkeelson.seed} draws other requests.
+ * and event streams field by field.
  */
 @Tag("full")
+@Tag("safety")
 class KeelsonComparisonTest {
   private static final int LANES = 4;
   private static final int COMMANDS_EACH = Integer.getInteger("keelson.commands", 8_000) / LANES;
@@ -29,7 +31,7 @@ class KeelsonComparisonTest {
   @TempDir private Path directory;
 
   static LongStream seeds() {
-    return LongStream.of(Long.getLong("keelson.seed", 1));
+    return Seeds.of(KeelsonComparisonTest.class, 1);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -55,7 +57,7 @@ class KeelsonComparisonTest {
           .allSatisfy(
               verdict ->
                   assertThat(verdict.difference())
-                      .as("-Dkeelson.seed=%d, after %d commands", seed, verdict.commands())
+                      .as("seed %d, after %d commands", seed, verdict.commands())
                       .isEmpty());
       assertThat(verdicts).allMatch(verdict -> verdict.commands() == COMMANDS_EACH);
       assertThat(verdicts)

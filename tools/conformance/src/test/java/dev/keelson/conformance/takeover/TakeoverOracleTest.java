@@ -11,6 +11,7 @@ import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,11 +40,11 @@ import org.opentest4j.TestAbortedException;
  * <p>Only puts without a response may differ: whether etcd commits them depends on its election.
  */
 @Timeout(900)
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class TakeoverOracleTest {
   static LongStream seeds() {
-    Long one = Long.getLong("keelson.seed");
-    return one != null ? LongStream.of(one) : LongStream.range(0, Long.getLong("keelson.seeds", 4));
+    return Seeds.of(TakeoverOracleTest.class, 4);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -65,7 +66,7 @@ class TakeoverOracleTest {
         throw e;
       } catch (RuntimeException | AssertionError e) {
         System.out.println(history.cluster.logs());
-        throw new AssertionError("-Dkeelson.seed=" + seed + " " + history.steps + ": " + e, e);
+        throw new AssertionError("seed " + seed + " " + history.steps + ": " + e, e);
       }
       System.out.println("takeover seed " + seed + ": " + history.steps);
     }

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The API server of Kubernetes keeps its objects in three members, with kubeadm's certificates. */
 @Tag("full")
+@Tag("safety")
 class DistributionKubernetesTest {
   @TempDir private Path scratch;
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Performs the installation of the production checklist with the commands of that page. */
 @Timeout(900)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs all of 127.0.0.0/8")
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class ProductionChecklistTest {
   private static final Path PACKAGE = Page.ROOT.resolve("deploy/package");
 

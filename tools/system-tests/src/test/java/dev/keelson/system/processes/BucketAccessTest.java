@@ -30,7 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a process reaches a bucket. All servers are stand-ins on loopback. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class BucketAccessTest {
   private static final String PLACE = "s3://backups/of/this-test";
 

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Backups in a bucket of a real server that speaks the protocol of S3, on loopback. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class BucketBackupTest {
   private static final String KEY = "backup-tester";
   private static final String SECRET = "a-secret-for-no-log";

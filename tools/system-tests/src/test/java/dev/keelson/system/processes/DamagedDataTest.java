@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 
 /** A member refuses damaged or foreign data with a clear message, and destroys none. */
 @Tag("full")
+@Tag("safety")
 class DamagedDataTest {
   private static final Keys KEYS = new Keys(ByteString.copyFromUtf8("kept/"));
   private static final Duration ENDS_WITHIN = Clusters.PATIENCE;
@@ -52,7 +53,6 @@ class DamagedDataTest {
   }
 
   @Test
-  @Tag("extended")
   void aSecondProcessOnTheSameDirectoryIsRefused() {
     Clusters.patient(
         1,
@@ -92,7 +92,6 @@ class DamagedDataTest {
   }
 
   @Test
-  @Tag("extended")
   void anotherMembersDirectoryIsRefusedAndStaysItsOwn() {
     Clusters.patient(
         3,
@@ -114,7 +113,6 @@ class DamagedDataTest {
   }
 
   @Test
-  @Tag("extended")
   void aMemberFileWithAnotherIdIsRefused() {
     Clusters.patient(
         1,
@@ -139,7 +137,6 @@ class DamagedDataTest {
   }
 
   @Test
-  @Tag("extended")
   void aLogOfAnotherVersionIsRefusedAndKept() {
     Clusters.patient(
         1,
@@ -213,7 +210,6 @@ class DamagedDataTest {
    * members serve meanwhile, and the new member has every acknowledged write.
    */
   @Test
-  @Tag("extended")
   void aMemberWithADamagedDiskIsRemovedWipedAndAddedAgain() {
     Clusters.patient(
         3,

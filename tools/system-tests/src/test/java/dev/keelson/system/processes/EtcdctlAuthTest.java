@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Creates and uses users and roles with Debian's etcdctl. */
 @Tag("AU41")
 @Tag("full")
+@Tag("safety")
 class EtcdctlAuthTest extends EtcdctlScenario {
   private static final String ROOT = "--user=root:secret";
   private static final String ALICE = "--user=alice:wonder";

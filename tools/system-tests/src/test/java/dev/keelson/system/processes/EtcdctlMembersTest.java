@@ -14,7 +14,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes the members with the real etcdctl, by etcd's own guide. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class EtcdctlMembersTest {
   private static final Duration SOON = Clusters.PATIENCE;
 

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
  * The disk of one of three members fills up. Slowly, and the member stands aside until there is
  * room again; at once, and it stops and logs why. The others go on, and no write is lost.
  */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class FullDiskTest {
   /** A quarter of it is the member's reserve. */
   private static final String SIZE = "256m";

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("kv-kill")
 @Tag("full")
+@Tag("safety")
 class KillAndRestartTest {
   private static final int CONNECTIONS = 16;
   private static final int ROUNDS = 10;
@@ -27,15 +29,13 @@ class KillAndRestartTest {
   private static final Duration RESUMES_WITHIN = Duration.ofMinutes(3);
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.of(1);
+    return Seeds.of(KillAndRestartTest.class, 1, 2);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   @Tag("DU-ack")
   @Tag("DV-hash")
-  @Tag("extended")
   void tenKillsLoseNoAcknowledgedWrite(long seed) {
     Clusters.with(
         3,

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** A follower that was down for longer than the leader keeps its log. */
 @Tag("full")
+@Tag("safety")
 class LaggingFollowerTest {
   /** Small segments and frequent snapshots: entries are gone from the log within a minute. */
   private static final String[] SHORT_MEMORY = {
@@ -67,7 +68,6 @@ class LaggingFollowerTest {
   @Test
   @Tag("case-210")
   @Tag("W22")
-  @Tag("extended")
   void aWatcherOfAFollowerThatMissedMoreThanTheLogIsToldAllOfItOnce() {
     Clusters.with(
         3,
@@ -110,7 +110,6 @@ class LaggingFollowerTest {
    * sent again.
    */
   @Test
-  @Tag("extended")
   void aFollowerThatMissedLessThanTheLogIsSentItOnce() {
     int count = 3_000;
     int valueBytes = 16 << 10;

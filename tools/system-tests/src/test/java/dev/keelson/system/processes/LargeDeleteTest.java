@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Deletes and leases with more keys than a member's heap could hold. */
 @Tag("MEM-apply")
 @Tag("full")
+@Tag("safety")
 class LargeDeleteTest {
   private static final int KEYS_PER_TXN = 5_000;
   private static final String MANY_OPERATIONS = "--max-txn-ops=" + KEYS_PER_TXN;
@@ -67,7 +68,6 @@ class LargeDeleteTest {
   }
 
   @Test
-  @Tag("extended")
   @Tag("DU-apply")
   void aDeleteOfTwoMillionKeysSurvivesAKillInTheMiddle() {
     Clusters.with(
@@ -105,7 +105,6 @@ class LargeDeleteTest {
   }
 
   @Test
-  @Tag("extended")
   @Tag("LE-keys")
   void otherLeasesAreRenewedWhileALeaseWithTwoMillionKeysIsRevoked() {
     Clusters.with(
@@ -141,7 +140,6 @@ class LargeDeleteTest {
   }
 
   @Test
-  @Tag("extended")
   @Tag("LE-keys")
   void theLeaderKeepsItsTermWhileALeaseWithManyKeysExpires() {
     int keys = 300_000;

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two of three members are down: which calls still succeed, and when and how the others fail. */
 @Tag("full")
+@Tag("safety")
 class NoQuorumTest {
   private static final Keys KEYS = new Keys(ByteString.copyFromUtf8("quorum/"));
 
@@ -52,7 +53,6 @@ class NoQuorumTest {
   @Tag("case-140")
   @Tag("case-276")
   @Tag("case-277")
-  @Tag("extended")
   void aMemberWithoutQuorumAnswersWhatItCanAndRefusesTheRestInTime(boolean leaderSurvives) {
     Clusters.with(
         3,

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What an operator does after the loss of all members, by the commands of the guide. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class RestoreDrillTest {
   @Test
   @Tag("case-233")

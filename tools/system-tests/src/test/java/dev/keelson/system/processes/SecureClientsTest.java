@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("AU22")
 @Tag("full")
+@Tag("safety")
 class SecureClientsTest {
   private static final ByteSequence ROOT = ByteSequence.from("root", StandardCharsets.UTF_8);
   private static EmbeddedCluster cluster;

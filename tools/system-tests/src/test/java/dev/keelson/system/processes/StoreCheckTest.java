@@ -11,7 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The checks find missing writes and different states. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class StoreCheckTest {
   private static final Keys KEYS = new Keys(ByteString.copyFromUtf8(Writers.PREFIX));
 

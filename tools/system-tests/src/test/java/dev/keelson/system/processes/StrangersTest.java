@@ -8,6 +8,7 @@ import dev.keelson.member.testing.ClusterLayout;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.MemberSpec;
 import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.testing.Seeds;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -15,8 +16,9 @@ import org.junit.jupiter.api.Test;
 
 /** Unwanted connections: noise on the ports, and members of another cluster. */
 @Tag("full")
+@Tag("safety")
 class StrangersTest {
-  private static final long SEED = 1;
+  private static final long SEED = Seeds.one(StrangersTest.class);
 
   /** Avoids elections on a busy machine. */
   private static final String PATIENT = "--election-timeout=10000";

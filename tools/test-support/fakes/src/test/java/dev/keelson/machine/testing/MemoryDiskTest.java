@@ -6,6 +6,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.Disk.Mode;
 import dev.keelson.machine.disk.MemoryDisk;
 import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -13,12 +14,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Disks in memory do what the machine's does. */
+@Tag("safety")
 class MemoryDiskTest {
   private static final int STEPS = 400;
   private static final List<String> NAMES = List.of("a", "b", "a/c", "a/d", "a-b", "b/e", "a/c/f");
@@ -26,8 +29,7 @@ class MemoryDiskTest {
   @TempDir Path directory;
 
   static LongStream seeds() {
-    Long pinned = Long.getLong("keelson.seed");
-    return pinned != null ? LongStream.of(pinned) : LongStream.range(0, 20);
+    return Seeds.of(MemoryDiskTest.class, 20);
   }
 
   @ParameterizedTest(name = "seed {0}")
