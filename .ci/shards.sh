@@ -1,0 +1,170 @@
+# shellcheck shell=bash
+# What each shard runs. A shard takes at most 30 minutes on two cores, and builds what it needs.
+# Sourced by .ci/run.
+
+scripts=tools/system-tests/scripts
+
+commit_shards=(quick full-1 full-2 console compose)
+# shellcheck disable=SC2034 # read by .ci/run
+mapfile -t all_shards < <(
+  printf '%s\n' "${commit_shards[@]}"
+  seq -f 'extended-%g' "${extended_shards:?}"
+  printf '%s\n' console-extended older-java libraries containers packages debian-12 debian-13 helm \
+    native-build native-commands native-members native-deployments
+)
+
+shard() {
+  [ "$1" = quick ] || require_build
+  case $1 in
+    quick)
+      step 'shell scripts' lint_scripts
+      step 'console: lint and types' common/console/check.sh
+      step 'static checks and quick tier' testing_all_modules ./dev test --checks -Dkeelson.tier=full -Dkeelson.strict=true
+      built=yes
+      ;;
+    full-1)
+      start_in_background step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
+      step 'full tier, first half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 1 | as_test_list)"
+      await_background
+      ;;
+    full-2) step 'full tier, second half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 2 | as_test_list)" ;;
+    console) step 'console: browser tests' common/console/check.sh test ;;
+    compose) step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true ;;
+    extended-*)
+      step "extended tier, part ${1#*-} of $extended_shards" java_tests extended 'any() | none()' \
+        "$(extended_classes | every_nth "$extended_shards" "${1#*-}" | as_test_list)"
+      ;;
+    console-extended) step 'console: all browser tests' common/console/check.sh test --all ;;
+    older-java) step 'the client on an older JVM' older_java ;;
+    libraries) step 'all projects that use the libraries' "$scripts/outside-projects.sh" --all "$PWD" ;;
+    containers)
+      step 'container tests' with_docker java_tests extended extended "$(IFS=, && echo "${container_tests[*]:?}")" \
+        -Dkeelson.compose=true
+      ;;
+    packages) step 'packages on bare systems' java_tests extended extended "${package_tests[*]:?}" ;;
+    debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
+    debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
+    helm) step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm ;;
+    native-build) step 'native package' require_native_program ;;
+    native-commands) step 'native program: commands' native_tests features commands installers console ;;
+    native-members) step 'native program: members' native_tests members backups chaos ;;
+    native-deployments) step 'native program: deployments' with_docker native_tests kubernetes service image ;;
+  esac
+}
+
+# A safety test fails if its program is missing, so a failed download needs no check here.
+install_programs() {
+  require jdk mvn etcdctl etcd cc shellcheck debootstrap curl openssl age npm chromium
+  # Not every Debian release has these packages.
+  ! has_package python3-etcd3 || require python3-etcd3
+  ! has_package micromamba || require micromamba
+  require_go || true
+  "$scripts/kubernetes-test.sh" programs || true
+  "$scripts/helm-test.sh" programs || true
+  "$scripts/bucket-server.sh" || true
+}
+
+# The X.509 oracle needs the Go that etcd is built with, which is newer than Debian's.
+require_go() {
+  local place=$PWD/.keelson/go minor
+  PATH=$place/bin:$PATH:/usr/local/go/bin
+  minor=$(go version 2>/dev/null | sed -n 's/.*go1\.\([0-9]*\).*/\1/p') || true
+  [ "${minor:-0}" -lt 26 ] || return 0
+  micromamba create -y -q -p "$place" --override-channels -c conda-forge 'go-nocgo=1.26'
+  hash -r
+}
+
+# step NAME COMMAND...: exit code 77 means that the command has printed why it cannot run here.
+step() {
+  local name=$1 result=0 TIMEFORMAT="== $1: %0R s (CPU: %0U s user, %0S s system)"
+  shift
+  printf '\n== %s\n' "$name"
+  { time "$@" || result=$?; } 2>&1
+  case $result in
+    0) ;;
+    77) skipped_steps=$((skipped_steps + 1)) ;;
+    *) failed_steps=$((failed_steps + 1)) && printf '== %s FAILED\n' "$name" ;;
+  esac
+}
+
+# For a step that mostly waits or uses one core, and so runs in parallel with a test tier.
+start_in_background() {
+  background_log=$(mktemp)
+  (
+    "$@"
+    exit "$failed_steps"
+  ) >"$background_log" 2>&1 &
+  background=$!
+}
+
+await_background() {
+  wait "$background" || failed_steps=$((failed_steps + 1))
+  cat "$background_log"
+  rm "$background_log"
+}
+
+require_build() {
+  if [ -z "${built:-}" ]; then
+    rm -f cli/target/dist/complete
+    step build maven -q package -T 2 -DskipTests
+    built=yes
+  fi
+  [ -e cli/target/dist/complete ] || fail 'the build failed, so no further tests can run'
+}
+
+lint_scripts() {
+  git ls-files -z ':!*.java' | xargs -0 awk 'FNR == 1 && /^#!.*sh$|^# shellcheck shell/ { print FILENAME }' |
+    xargs shellcheck -x
+}
+
+# Keeps a failed test from stopping Maven, so that later modules are still built and tested. Maven logs
+# every failed test and every crashed JVM as an error.
+testing_all_modules() {
+  local log result=0
+  log=$(mktemp)
+  "$@" -Dmaven.test.failure.ignore | tee "$log" || result=$?
+  ! grep -qF '[ERROR]' "$log" || result=1
+  rm "$log"
+  return "$result"
+}
+
+# java_tests TIER TAGS CLASSES [OPTION...]: tests the classes and the distribution that are built.
+java_tests() {
+  testing_all_modules maven test -T 2 -Dbuilt -Dsystem.tests.phase=test "-Dkeelson.tier=$1" "-Dtest.groups=$2" \
+    "-Dtest=$3" -Dsurefire.failIfNoSpecifiedTests=false "-Dsurefire.reportNameSuffix=$1" -Dkeelson.strict=true "${@:4}"
+}
+
+# Debian's Maven package installs the default JVM, which is older than 25.
+older_java() {
+  local java=/usr/lib/jvm/default-java/bin/java
+  [ -x "$java" ] || { echo "skipped: $java does not exist" && return 77; }
+  testing_all_modules maven test -Dbuilt -pl client -am '-Dtest.groups=none() & any()' "-Dolder.java=$java"
+}
+
+# The daemon needs privileges that many containers lack. It is stopped only if it was started here.
+with_docker() {
+  local result=0
+  without_services deploy/compose.sh install || return
+  deploy/compose.sh daemon || { echo 'skipped: the Docker daemon cannot start on this machine' && return 77; }
+  { deploy/compose.sh base && "$@"; } || result=$?
+  deploy/compose.sh stop
+  return "$result"
+}
+
+# Builds the program once for all shards that test the same files.
+require_native_program() {
+  local stamp=target/package/native-tree
+  [ "$(uname -m)" = x86_64 ] || { echo 'skipped: the native program needs x86_64' && return 77; }
+  [ -z "${results:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$results" ] || return 0
+  rm -f "$stamp"
+  (require cc zlib unzip) || return
+  local result=0
+  with_docker ./dev package --native built || result=$?
+  # Without Docker, the package has no image.
+  if [ "$result" -eq 77 ]; then ./dev package --native built || return; elif [ "$result" -ne 0 ]; then return "$result"; fi
+  echo "${results:-}" >"$stamp"
+}
+
+native_tests() {
+  require_native_program && "$scripts/native-test.sh" "$@"
+}
