@@ -8,13 +8,14 @@ import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.RandomSource;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 
 /**
  * Computes and checks bcrypt hashes (AU11). Both are slow by design: not for a thread that must not
  * block. Thread-safe.
  */
 public final class Passwords {
-  /** bcrypt ignores what exceeds 72 bytes, so longer passwords are refused (AU11). */
+  /** bcrypt ignores what exceeds 72 bytes, so longer new passwords are refused (AU11). */
   private static final int MAX_BYTES = 72;
 
   /** Of which each has six bits; a point has none set. */
@@ -59,13 +60,21 @@ public final class Passwords {
         .array();
   }
 
-  /** Whether the password has this hash, which may have any cost and any of bcrypt's forms. */
+  /**
+   * Whether the password has this hash, which may have any cost and any of bcrypt's forms. Only the
+   * first 72 bytes count, because older etcd versions accepted longer passwords.
+   */
   public boolean matches(String password, String hash) {
-    if (isTooLong(password) || hash.isEmpty()) {
+    if (hash.isEmpty()) {
       takeAsLong(password);
       return false;
     }
-    return BCrypt.verifyer().verify(password.getBytes(UTF_8), hash.getBytes(ISO_8859_1)).verified;
+    return BCrypt.verifyer().verify(significant(password), hash.getBytes(ISO_8859_1)).verified;
+  }
+
+  private static byte[] significant(String password) {
+    byte[] bytes = password.getBytes(UTF_8);
+    return Arrays.copyOf(bytes, Math.min(bytes.length, MAX_BYTES));
   }
 
   /**
@@ -73,8 +82,7 @@ public final class Passwords {
    * tell.
    */
   public void takeAsLong(String password) {
-    byte[] bytes = isTooLong(password) ? new byte[0] : password.getBytes(UTF_8);
-    var result = BCrypt.verifyer().verify(bytes, dummyHash);
+    var result = BCrypt.verifyer().verify(significant(password), dummyHash);
     Invariant.check(
         result.validFormat,
         "the placeholder password hash is malformed: %s",

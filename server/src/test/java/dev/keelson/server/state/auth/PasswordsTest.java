@@ -1,9 +1,12 @@
 package dev.keelson.server.state.auth;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import at.favre.lib.crypto.bcrypt.BCrypt;
 import dev.keelson.machine.testing.SeededRandom;
+import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -28,12 +31,11 @@ class PasswordsTest {
   }
 
   @Test
-  void longOnesAreNotCut() {
+  void newPasswordsAreLimitedTo72Bytes() {
     String longest = "x".repeat(72);
     String hash = passwords.hash(longest);
     assertThat(passwords.matches(longest, hash)).isTrue();
     assertThat(passwords.matches("x".repeat(71), hash)).isFalse();
-    assertThat(passwords.matches(longest + "x", hash)).isFalse();
     assertThat(Passwords.isTooLong(longest)).isFalse();
     assertThat(Passwords.isTooLong(longest + "x")).isTrue();
     assertThat(Passwords.isTooLong("\u00e4".repeat(37))).as("74 bytes").isTrue();
@@ -61,5 +63,22 @@ class PasswordsTest {
     for (var text : new String[] {"x", "$2a$", "$2a$05$short", "plain secret"}) {
       assertThat(passwords.matches("x", text)).isFalse();
     }
+  }
+
+  /** etcd 3.4 accepts a password of any length, and hashes its first 72 bytes. */
+  @Test
+  void loginComparesTheFirst72Bytes() {
+    String hash = passwords.hash("x".repeat(72));
+    assertThat(passwords.matches("x".repeat(96), hash)).isTrue();
+    assertThat(passwords.matches("x".repeat(71) + "y".repeat(25), hash)).isFalse();
+    assertThat(passwords.matches("x".repeat(96), passwords.hash("x".repeat(71)))).isFalse();
+    assertThat(passwords.matches("x".repeat(96), "")).isFalse();
+  }
+
+  @Test
+  void the72ndByteMayBeInsideACharacter() {
+    String password = "x" + "\u00e4".repeat(40);
+    byte[] hash = BCrypt.withDefaults().hash(4, Arrays.copyOf(password.getBytes(UTF_8), 72));
+    assertThat(passwords.matches(password, new String(hash, UTF_8))).isTrue();
   }
 }
