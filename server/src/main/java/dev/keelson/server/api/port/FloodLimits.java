@@ -6,10 +6,13 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.http2.DecoratingHttp2FrameWriter;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameWriter;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Stream;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,10 +20,18 @@ import java.util.concurrent.TimeUnit;
  * and frames whose acknowledgements the client does not read. Confined to one connection's thread.
  */
 final class FloodLimits {
-  /** Per window, counting the client's resets and those that its errors cause. */
+  /**
+   * Per window, counting the client's early resets and those that its errors cause. They are a
+   * flood only if they also end most streams, because hedged requests cancel one call in two.
+   */
   static final int MAX_RESETS = 10_000;
 
   private static final long RESET_WINDOW_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  /** A client that has waited this long for a response was slowed by the limit of open streams. */
+  private static final long EARLY_RESET_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** In addition to one reset for each open stream, because the member may end them all at once. */
   private static final int MAX_UNSENT_CONTROL_FRAMES = 10_000;
 
   /** As in grpc-go. */
@@ -28,9 +39,12 @@ final class FloodLimits {
 
   private final long minPingNanos;
   private final Clock clock;
+  private final Http2Connection.PropertyKey openedNanos;
 
   private long windowStartNanos;
+  private int streams;
   private int resets;
+  private int mostOpenStreams;
   private int unsentControlFrames;
 
   /** The first ping, and the first after each response, may come at any time. */
@@ -39,10 +53,26 @@ final class FloodLimits {
   private long lastPingNanos;
   private int earlyPings;
 
-  FloodLimits(long minPingNanos, Clock clock) {
+  FloodLimits(Http2Connection connection, long minPingNanos, Clock clock) {
     this.minPingNanos = minPingNanos;
     this.clock = clock;
     this.windowStartNanos = clock.nanoTime();
+    this.openedNanos = connection.newKey();
+    connection.addListener(
+        new Http2ConnectionAdapter() {
+          @Override
+          public void onStreamActive(Http2Stream stream) {
+            countStream(stream, connection.numActiveStreams());
+          }
+        });
+  }
+
+  private void countStream(Http2Stream stream, int open) {
+    long now = clock.nanoTime();
+    advanceWindow(now);
+    streams++;
+    mostOpenStreams = Math.max(mostOpenStreams, open);
+    stream.setProperty(openedNanos, now);
   }
 
   void responded() {
@@ -60,13 +90,26 @@ final class FloodLimits {
     lastPingNanos = now;
   }
 
+  /** Clients ordinarily cancel a stream after a response, as KeepAliveOnce does, or a timeout. */
+  void countCancellation(Http2Stream stream) {
+    Long opened = stream.getProperty(openedNanos);
+    boolean waited = opened != null && clock.nanoTime() - opened >= EARLY_RESET_NANOS;
+    if (!stream.isHeadersSent() && !waited) {
+      countReset();
+    }
+  }
+
   void countReset() {
-    long now = clock.nanoTime();
+    advanceWindow(clock.nanoTime());
+    resets++;
+  }
+
+  private void advanceWindow(long now) {
     if (now - windowStartNanos > RESET_WINDOW_NANOS) {
       windowStartNanos = now;
+      streams = 0;
       resets = 0;
     }
-    resets++;
   }
 
   /** Throws the connection error of an exceeded limit. gRPC clients match "too_many_pings". */
@@ -74,10 +117,10 @@ final class FloodLimits {
     if (earlyPings > MAX_EARLY_PINGS) {
       throw exceeded("too_many_pings");
     }
-    if (resets > MAX_RESETS) {
+    if (resets > MAX_RESETS && resets > streams / 2) {
       throw exceeded("too_many_rststreams");
     }
-    if (unsentControlFrames > MAX_UNSENT_CONTROL_FRAMES) {
+    if (unsentControlFrames > MAX_UNSENT_CONTROL_FRAMES + mostOpenStreams) {
       throw exceeded("too_many_unread_control_frames");
     }
   }

@@ -82,7 +82,7 @@ final class Http2Handler extends Http2ConnectionHandler {
    */
   static Http2Handler create(int maxStreams, long minPingNanos, Clock clock) {
     var connection = flowControlled();
-    var floods = new FloodLimits(minPingNanos, clock);
+    var floods = new FloodLimits(connection, minPingNanos, clock);
     var headers =
         new DefaultHttp2HeadersEncoder(
             Http2HeadersEncoder.NEVER_SENSITIVE, false, HEADER_TABLE_BUCKETS, Integer.MAX_VALUE);

@@ -125,8 +125,9 @@ final class InboundFrames extends Http2FrameListenerDecorator {
   @Override
   public void onRstStreamRead(ChannelHandlerContext context, int streamId, long code)
       throws Http2Exception {
-    if (connection.stream(streamId) != null) {
-      floods.countReset();
+    var stream = connection.stream(streamId);
+    if (stream != null) {
+      floods.countCancellation(stream);
     }
     received(context);
     if (!isAfterGoAway(streamId)) {

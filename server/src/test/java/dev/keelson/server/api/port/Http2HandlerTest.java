@@ -17,28 +17,35 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.codec.http2.Http2Error;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The rules of a connection that depend on time, with a clock that stands still. */
 class Http2HandlerTest {
+  private static final int END_STREAM = 1;
   private static final int END_HEADERS = 4;
 
   /** GET http / from HPACK's static table. */
   private static final byte[] GET = {(byte) 0x82, (byte) 0x86, (byte) 0x84};
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final ManualClock clock = new ManualClock();
+  private final Http2Handler handler = Http2Handler.create(Integer.MAX_VALUE, 0, clock);
 
   @BeforeEach
   void connect() {
     channel.freezeTime();
     ConnectionMeter.install(channel, new Admission(CallBudget.DEFAULT), false);
-    channel.pipeline().addLast(Http2Handler.create(Integer.MAX_VALUE, 0, new ManualClock()));
+    channel.pipeline().addLast(handler);
     channel.writeInbound(Http2CodecUtil.connectionPrefaceBuf());
     send(SETTINGS, 0, 0, new byte[0]);
   }
@@ -113,5 +120,82 @@ class Http2HandlerTest {
     assertThat(channel.isOpen()).isTrue();
     send(RST_STREAM, 0, 1, new byte[4]);
     assertThat(channel.isOpen()).isFalse();
+  }
+
+  private void respond(int stream, boolean last) {
+    var context = channel.pipeline().context(handler);
+    var headers = new DefaultHttp2Headers().status("200");
+    var _ = handler.encoder().writeHeaders(context, stream, headers, 0, last, context.newPromise());
+    channel.flush();
+    channel.releaseOutbound();
+  }
+
+  private void cancel(int stream) {
+    send(RST_STREAM, 0, stream, new byte[] {0, 0, 0, (byte) Http2Error.CANCEL.code()});
+  }
+
+  /** As KeepAliveOnce of etcd's Go client. */
+  @Test
+  @Tag("P-floods")
+  void cancellingStreamsAfterTheirResponseIsNoFlood() {
+    for (int stream = 1; stream < 3 * FloodLimits.MAX_RESETS; stream += 2) {
+      send(HEADERS, END_HEADERS, stream, GET);
+      respond(stream, false);
+      cancel(stream);
+    }
+    assertThat(channel.isOpen()).isTrue();
+  }
+
+  /** As a busy client whose calls time out while there is no leader. */
+  @Test
+  @Tag("P-floods")
+  void cancellingStreamsAfterWaitingIsNoFlood() {
+    int stream = 1;
+    for (int round = 0; round < 30; round++) {
+      int first = stream;
+      for (; stream < first + 1_000; stream += 2) {
+        send(HEADERS, END_HEADERS, stream, GET);
+      }
+      clock.advance(Duration.ofMillis(100).toNanos());
+      for (int open = first; open < stream; open += 2) {
+        cancel(open);
+      }
+    }
+    assertThat(channel.isOpen()).isTrue();
+  }
+
+  /** Hedged requests cancel one call in two. */
+  @ParameterizedTest
+  @CsvSource({"2, true", "3, false"})
+  @Tag("P-floods")
+  void earlyResetsAreAFloodOnlyIfTheyEndMostStreams(int oneServedIn, boolean staysOpen) {
+    for (int call = 0; call < 2.1 * FloodLimits.MAX_RESETS && channel.isOpen(); call++) {
+      send(HEADERS, END_HEADERS | END_STREAM, 2 * call + 1, GET);
+      if (call % oneServedIn == 0) {
+        respond(2 * call + 1, true);
+      } else {
+        cancel(2 * call + 1);
+      }
+    }
+    assertThat(channel.isOpen()).isEqualTo(staysOpen);
+  }
+
+  /** The member ends every stream that requires a leader when it loses the leader. */
+  @Test
+  @Tag("P-floods")
+  void endingAllOpenStreamsAtOnceIsNoFlood() {
+    int end = 2 * 10_100;
+    for (int stream = 1; stream < end; stream += 2) {
+      send(HEADERS, END_HEADERS, stream, GET);
+    }
+    var context = channel.pipeline().context(handler);
+    for (int stream = 1; stream < end; stream += 2) {
+      var _ =
+          handler.resetStream(context, stream, Http2Error.NO_ERROR.code(), context.newPromise());
+    }
+    send(HEADERS, END_HEADERS, end + 1, GET);
+
+    assertThat(output()).doesNotContain("too_many");
+    assertThat(channel.isOpen()).isTrue();
   }
 }
