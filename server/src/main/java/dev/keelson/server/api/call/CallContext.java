@@ -97,6 +97,14 @@ public interface CallContext extends Flow.Source {
   CallContext detached();
 
   /**
+   * As {@link #detached}, for a command whose result must be seen. If the client has gone before
+   * the command is proposed, the command is dropped.
+   */
+  default CallContext detachedOnceProposed() {
+    return detached();
+  }
+
+  /**
    * Reads the newest state, on a thread that fits. Does nothing for a cancelled call; where reads
    * have piled up, ends it with "too many requests".
    *

@@ -7,11 +7,16 @@ import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 
-/** A call whose work continues after its client has gone. */
-record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext {
+/**
+ * A call whose work continues after its client has gone.
+ *
+ * @param dropsQueued whether queues may then drop the work that has not started
+ */
+record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
+    implements CallContext {
   @Override
   public boolean isCancelled() {
-    return false;
+    return dropsQueued && call.isCancelled();
   }
 
   @Override
@@ -62,7 +67,7 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane) implements CallContext 
 
   @Override
   public CallContext detached() {
-    return this;
+    return call.detached();
   }
 
   @Override

@@ -289,7 +289,12 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public CallContext detached() {
-    return new DetachedCall(this, lane);
+    return new DetachedCall(this, lane, false);
+  }
+
+  @Override
+  public CallContext detachedOnceProposed() {
+    return new DetachedCall(this, lane, true);
   }
 
   @Override

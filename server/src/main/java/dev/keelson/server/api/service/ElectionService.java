@@ -78,7 +78,7 @@ final class ElectionService {
           var candidacy = new Candidacy(request, lease, call, answer);
           kv.txn(
               QueueKeys.stand(candidacy.prefix(), candidacy.key(), request.getValue(), lease),
-              call.detached(), // E3: also a client that goes meanwhile leaves no key behind
+              call.detachedOnceProposed(), // E3: a cancelled call leaves no key behind
               new UnknownErrors<TxnResponse>(response -> stand(candidacy, response), answer));
         });
   }

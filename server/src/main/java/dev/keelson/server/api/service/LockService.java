@@ -47,7 +47,7 @@ final class LockService {
           var key = QueueKeys.key(request.getName(), lease);
           kv.txn(
               QueueKeys.stand(QueueKeys.prefix(request.getName()), key, ByteString.EMPTY, lease),
-              call.detached(), // K6: also a client that goes meanwhile leaves no key behind
+              call.detachedOnceProposed(), // K6: a cancelled call leaves no key behind
               new UnknownErrors<TxnResponse>(
                   response -> stand(request, key, response, call, answer), answer));
         });

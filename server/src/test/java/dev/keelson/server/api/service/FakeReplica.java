@@ -40,6 +40,7 @@ public final class FakeReplica implements Replica, AutoCloseable {
   private final AtomicInteger proposals = new AtomicInteger();
   private final AtomicInteger barriers = new AtomicInteger();
   private volatile boolean holding;
+  private volatile boolean leaderless;
   private volatile List<AlarmMember> alarms = List.of();
   private volatile Optional<EtcdError> failure = Optional.empty();
   private volatile RaftStatus status = status(Role.LEADER, MEMBER);
@@ -72,6 +73,7 @@ public final class FakeReplica implements Replica, AutoCloseable {
 
   public void release() {
     holding = false;
+    leaderless = false;
     pass();
   }
 
@@ -80,6 +82,12 @@ public final class FakeReplica implements Replica, AutoCloseable {
     for (var task = held.poll(); task != null; task = held.poll()) {
       applier.execute(task);
     }
+  }
+
+  /** Holds commands before they are proposed, so that {@link #release} drops cancelled ones. */
+  void awaitLeader() {
+    leaderless = true;
+    hold();
   }
 
   public int held() {
@@ -96,6 +104,17 @@ public final class FakeReplica implements Replica, AutoCloseable {
 
   @Override
   public void propose(Command command, Completion<ApplyResult> completion) {
+    if (leaderless) {
+      held.add(
+          () -> {
+            if (completion.isCancelled()) {
+              completion.complete(new Outcome.Failure<>(EtcdError.CANCELED));
+            } else {
+              propose(command, completion);
+            }
+          });
+      return;
+    }
     proposals.incrementAndGet();
     run(
         () ->

@@ -71,6 +71,43 @@ class LockServiceTest {
     assertProposals(2);
   }
 
+  @Test
+  @Tag("K6")
+  void cancelledLockRequestIsNotProposed() {
+    port.replica.awaitLeader();
+    var request = LockRequest.newBuilder().setName(NAME).setLease(1).build();
+    goAway(LockGrpc.newFutureStub(port.channel()).lock(request), "v3lockpb.Lock/Lock");
+    assertProposals(1);
+  }
+
+  @Test
+  @Tag("E3")
+  void cancelledCampaignIsNotProposed() {
+    port.replica.awaitLeader();
+    var request = CampaignRequest.newBuilder().setName(NAME).setLease(1).build();
+    goAway(
+        ElectionGrpc.newFutureStub(port.channel()).campaign(request),
+        "v3electionpb.Election/Campaign");
+    assertProposals(1);
+  }
+
+  /** The call is already cancelled when the removal of its key is proposed. */
+  @Test
+  @Tag("K6")
+  void cancelledWaiterRemovesItsKeyOnceThereIsALeader() {
+    var locks = LockGrpc.newFutureStub(port.channel());
+    var request = LockRequest.newBuilder().setName(NAME);
+    var _ = LockGrpc.newBlockingStub(port.channel()).lock(request.setLease(1).build());
+    var waiting = locks.lock(request.setLease(2).build());
+    await().until(() -> port.replica.proposals() == 2);
+    port.replica.awaitLeader();
+
+    waiting.cancel(true);
+    await().until(() -> port.replica.held() == 1);
+
+    assertProposals(4);
+  }
+
   private void goAway(ListenableFuture<?> call, String method) {
     await().until(() -> port.replica.held() == 1);
     assertThat(call.cancel(true)).isTrue();
