@@ -3,6 +3,7 @@ package dev.keelson.client;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import io.grpc.Status;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Maps the status of a call to the subclasses of {@link KeelsonException}. */
@@ -10,6 +11,15 @@ final class Failures {
   private static final String TOO_LARGE = "grpc: received message larger than max";
 
   private static final String OVER_QUOTA = "etcdserver: prefix quota exceeded";
+
+  /** The beginnings of refusals that have the code RESOURCE_EXHAUSTED and change nothing. */
+  private static final List<String> EXHAUSTED_REFUSALS =
+      List.of(
+          TOO_LARGE,
+          "request headers exceed the limit",
+          "not enough disk space to defragment",
+          "too many defragmentation requests");
+
   private static final int MAX_CAUSES = 16;
 
   private Failures() {}
@@ -37,7 +47,8 @@ final class Failures {
     if (is(status, EtcdError.NO_PASSWORD_USER) || is(status, EtcdError.VERIFY_ONLY)) {
       return new AccessDeniedException(code, message);
     }
-    if (is(status, EtcdError.PASSWORD_TOO_LONG)) {
+    if (is(status, EtcdError.PASSWORD_TOO_LONG)
+        || is(status, EtcdError.MEMBER_NOT_ENOUGH_STARTED)) {
       return new InvalidRequestException(code, message);
     }
     return switch (status.getCode()) {
@@ -105,16 +116,28 @@ final class Failures {
       return new QuotaExceededException(codeOf(status), message);
     }
     boolean askedForTooMuch = kind.isRead() && is(status, EtcdError.ANSWER_TOO_LARGE);
-    return askedForTooMuch || message.startsWith(TOO_LARGE)
+    return askedForTooMuch || EXHAUSTED_REFUSALS.stream().anyMatch(message::startsWith)
         ? new InvalidRequestException(codeOf(status), message)
         : unknownOutcome(status, kind, sent);
   }
 
   private static KeelsonException unknownOutcome(Status status, CallKind kind, boolean sent) {
     String message = text(status);
-    return kind.isRead() || !sent
+    return kind.isRead() || !sent || isRefusal(status)
         ? new UnavailableException(codeOf(status), message)
         : new IndefiniteException(codeOf(status), message);
+  }
+
+  /**
+   * Whether the cluster refused a change because of its present state. etcd 3.4 sends the last two
+   * errors as UNAVAILABLE. With UNKNOWN, they come from one of the several steps of a lock.
+   */
+  private static boolean isRefusal(Status status) {
+    return status.getCode() != Status.Code.UNKNOWN
+        && (is(status, EtcdError.UNHEALTHY)
+            || is(status, EtcdError.CORRUPT)
+            || is(status, EtcdError.NOT_SUPPORTED_FOR_LEARNER)
+            || is(status, EtcdError.NOT_CAPABLE));
   }
 
   static boolean is(Status status, EtcdError error) {

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The exceptions for errors: whether a failed change may have taken effect (ER-class). */
@@ -29,8 +30,6 @@ class FailuresTest {
           EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL,
           EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST,
           EtcdError.TIMEOUT_WAIT_APPLIED_INDEX,
-          EtcdError.UNHEALTHY,
-          EtcdError.CORRUPT,
           EtcdError.CANCELED,
           EtcdError.DEADLINE_EXCEEDED,
           EtcdError.INTERNAL_ERROR);
@@ -111,5 +110,31 @@ class FailuresTest {
     assertThat(Failures.explainTimeout(late, "m1:2379", false, refused).getDescription())
         .isEqualTo(
             "timed out connecting to m1:2379; the previous attempt failed: Connection refused");
+  }
+
+  /** The status codes of these refusals are also used for unknown outcomes. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          UNKNOWN | etcdserver: re-configuration failed due to not enough started members
+          UNAVAILABLE | etcdserver: unhealthy cluster
+          UNAVAILABLE | etcdserver: rpc not supported for learner
+          UNAVAILABLE | etcdserver: not capable
+          RESOURCE_EXHAUSTED | request headers exceed the limit of 65536 bytes
+          RESOURCE_EXHAUSTED | not enough disk space to defragment: 1 MiB are free
+          """)
+  void refusalIsDefiniteWhateverItsCode(Status.Code code, String message) {
+    assertThat(Failures.of(code.toStatus().withDescription(message), CallKind.WRITE, true))
+        .isInstanceOf(DefiniteException.class);
+  }
+
+  /** Lock and Campaign write more than once, and report every error as UNKNOWN. */
+  @Test
+  void refusedStepOfALockIsIndefinite() {
+    Status step = Status.UNKNOWN.withDescription(EtcdError.CORRUPT.message());
+
+    assertThat(Failures.of(step, CallKind.WRITE, true)).isInstanceOf(IndefiniteException.class);
   }
 }

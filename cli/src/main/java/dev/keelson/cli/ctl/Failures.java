@@ -30,6 +30,7 @@ public final class Failures {
     }
     String line =
         failure instanceof IndefiniteException
+                && !said.equals(EtcdError.APPLIED_ANSWER_TOO_LARGE.message())
             ? said + "; the change may have been applied: read the data to check"
             : said;
     return said.equals(EtcdError.CORRUPT.message())

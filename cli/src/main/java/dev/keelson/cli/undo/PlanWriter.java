@@ -126,6 +126,7 @@ final class PlanWriter {
     String reason = String.valueOf(failure.getMessage());
     switch (failure) {
       case NotFoundException _ -> store.forgetLeases();
+      case KeelsonException _ when failure.code() == StatusCode.DATA_LOSS -> throw failed(reason);
       case OverloadedException _, UnavailableException _ -> {}
       case SpaceExceededException _ when reason.equals(EtcdError.NO_SPACE.message()) -> {
         outcome.setUncertain(true);
@@ -134,8 +135,7 @@ final class PlanWriter {
       case AccessDeniedException _ -> throw failed(reason + ": undo must write the planned keys");
       case KeelsonException _ when failure.code() == StatusCode.RESOURCE_EXHAUSTED ->
           throw failed(reason + ". Raise the quota with `keelson quota set`, or delete keys first");
-      case IndefiniteException _ when failure.code() != StatusCode.DATA_LOSS ->
-          outcome.setUncertain(true);
+      case IndefiniteException _ -> outcome.setUncertain(true);
       default -> throw failed(reason);
     }
     retries.after(reason);

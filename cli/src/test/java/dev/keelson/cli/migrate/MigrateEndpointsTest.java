@@ -61,7 +61,8 @@ class MigrateEndpointsTest {
       assertThat(Run.of(migrate, environment).said())
           .contains("old cluster: " + source.endpoint() + "; new cluster: " + target.endpoint());
       assertThat(Run.of("put a 2", environment).said())
-          .contains("etcdserver: corrupt cluster", "`keelson migrate`", "`keelson doctor`");
+          .contains("etcdserver: corrupt cluster", "`keelson migrate`", "`keelson doctor`")
+          .doesNotContain("may have been applied");
     }
   }
 

@@ -1,0 +1,27 @@
+package dev.keelson.cli.ctl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.embedded.EmbeddedCluster;
+import dev.keelson.machine.net.ReservedPort;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("full")
+class RefusedChangeTest {
+  @Test
+  void refusedMemberAddIsNotReportedAsUncertain() {
+    try (var cluster = EmbeddedCluster.builder().members(2).start();
+        var peer = ReservedPort.any()) {
+      cluster.stop(1);
+
+      Run refused =
+          Run.of(
+              "member add third --command-timeout=60s --peer-urls=" + peer.url(),
+              Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(0), "ETCDCTL_DIAL_TIMEOUT", "60s"));
+
+      assertThat(refused).isEqualTo(new Run(1, "Error: etcdserver: unhealthy cluster\n"));
+    }
+  }
+}
