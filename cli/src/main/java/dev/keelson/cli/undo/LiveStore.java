@@ -90,6 +90,16 @@ final class LiveStore {
     return read(KVGrpc.getRangeMethod(), request).getHeader().getRevision();
   }
 
+  /**
+   * Fails unless the cluster has RangeStream. Older etcd versions report a watch's progress before
+   * they have sent its history, so their history would seem empty.
+   */
+  void requireSupport(Scope scope) throws CtlException {
+    // The read renews the token, and fails quickly if no member can be reached.
+    long revision = revision(scope);
+    var _ = range(Span.of(scope.watched().getFirst().key()), revision, _ -> {});
+  }
+
   /** A key at a revision, or now for 0. */
   Version get(ByteString key, long revision) throws CtlException {
     var request = RangeRequest.newBuilder().setKey(key).setRevision(revision).build();

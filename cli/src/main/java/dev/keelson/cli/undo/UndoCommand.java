@@ -131,6 +131,7 @@ public final class UndoCommand implements CtlCommand {
   private int run(Request request, Mode mode, Session session) throws CtlException {
     var store = new LiveStore(session, tuning.outageLimit());
     Goal goal = request.goal(store);
+    store.requireSupport(goal.scope());
     String title = request.title(goal, store);
     var options =
         new BackupReader.Options(
