@@ -146,8 +146,9 @@ class UndoBackupsTest {
       store.put("/app/a", "v");
       store.put("/read/a", "v");
       long deleted = store.delete("/");
+      // A user can match the backups to the cluster only by keys under the prefix.
       store.put("/app/later", "v");
-      compactAndAwaitSaved(store, "own", deleted + 1);
+      compactAndAwaitSaved(store, "own", store.put("/read/later", "v"));
       for (String line :
           new String[] {
             "user add root:pw",
