@@ -9,7 +9,7 @@ commit_shards=(quick full-1 full-2 console compose)
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}"
   seq -f 'extended-%g' "${extended_shards:?}"
-  printf '%s\n' console-extended older-java libraries containers packages debian-12 debian-13 helm \
+  printf '%s\n' console-extended newest-etcd older-java libraries containers packages debian-12 debian-13 helm \
     native-build native-commands native-members native-deployments
 )
 
@@ -35,6 +35,7 @@ shard() {
         "$(extended_classes | every_nth "$extended_shards" "${1#*-}" | as_test_list)"
       ;;
     console-extended) step 'console: all browser tests' common/console/check.sh test --all ;;
+    newest-etcd) step 'comparisons with the newest etcd' newest_etcd ;;
     older-java) step 'the client on an older JVM' older_java ;;
     libraries) step 'all projects that use the libraries' "$scripts/outside-projects.sh" --all "$PWD" ;;
     containers)
@@ -132,6 +133,20 @@ testing_all_modules() {
 java_tests() {
   testing_all_modules maven test -T 2 -Dbuilt -Dsystem.tests.phase=test "-Dkeelson.tier=$1" "-Dtest.groups=$2" \
     "-Dtest=$3" -Dsurefire.failIfNoSpecifiedTests=false "-Dsurefire.reportNameSuffix=$1" -Dkeelson.strict=true "${@:4}"
+}
+
+# Every commit is compared with Debian's etcd, which is older than the version that Keelson implements.
+newest_etcd() {
+  local place=$PWD/.keelson/etcd-3.7 module=go.etcd.io/etcd
+  rm -rf "$place" && mkdir -p "$place" || return
+  (
+    cd "$place" && go mod init newest &&
+      go get "$module/server/v3@v3.7" "$module/etcdctl/v3@v3.7" "$module/etcdutl/v3@v3.7" &&
+      go build -o etcd "$module/server/v3" && go build -o etcdctl "$module/etcdctl/v3" &&
+      go build -o etcdutl "$module/etcdutl/v3" && ./etcd --version
+  ) || return
+  java_tests full safety '*ComparedTest,KeelsonComparisonTest,SpellingDifferentialTest,TakeoverOracleTest' \
+    "-Dkeelson.etcd=$place/etcd" "-Dkeelson.etcdctl=$place/etcdctl" "-Dkeelson.etcdutl=$place/etcdutl"
 }
 
 # Debian's Maven package installs the default JVM, which is older than 25.

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /** Debian's etcd, or the one that {@code -Dkeelson.etcd=FILE} names. */
 final class RealEtcd {
   private static final Path BINARY =
-      Path.of(System.getProperty("keelson.etcd", External.ETCD.toString()));
+      External.REFERENCE_ETCD;
   private static final String READY = "ready to serve client requests";
 
   private RealEtcd() {}

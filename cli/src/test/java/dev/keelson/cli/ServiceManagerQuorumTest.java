@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What systemd is told of a member that is started before the others of its cluster. */
 @Timeout(120)
+@Tag("full")
 class ServiceManagerQuorumTest {
   @TempDir private Path directory;
   private final LinkedBlockingQueue<String> told = new LinkedBlockingQueue<>();

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
 @Tag("OP30")
+@Tag("full")
 class MetricsScenarioTest {
   @TempDir Path directory;
 

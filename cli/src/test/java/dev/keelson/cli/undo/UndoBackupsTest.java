@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which backups {@code undo} accepts, and what users without the root role can undo. */
 @Tag("safety")
+@Tag("full")
 class UndoBackupsTest {
   @TempDir private Path directory;
 
@@ -63,7 +64,6 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("full")
   void onlyBackupsOfThisClusterAreUsed() throws IOException {
     try (var store = start("own");
         var other = start("other")) {
@@ -95,7 +95,6 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("full")
   void backupsThatEndEarlyGiveAnErrorOrAWarning() throws IOException {
     try (var store = start("own")) {
       store.put("/a", "v");
@@ -116,7 +115,6 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("full")
   void encryptedBackupsNeedTheIdentity() throws IOException {
     var key = AgeKey.generate(directory.resolve("key"));
     var wrong = AgeKey.generate(directory.resolve("wrong"));
@@ -140,7 +138,6 @@ class UndoBackupsTest {
   }
 
   @Test
-  @Tag("full")
   void userUndoesOnlyWithinItsPermissions() {
     try (var store = start("own")) {
       store.put("/app/a", "v");

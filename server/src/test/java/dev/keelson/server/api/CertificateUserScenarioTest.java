@@ -39,6 +39,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A whole member, which serves plain clients beside those that a certificate names. */
 @Timeout(180)
+@Tag("full")
+@Tag("safety")
 class CertificateUserScenarioTest {
   @TempDir Path directory;
 

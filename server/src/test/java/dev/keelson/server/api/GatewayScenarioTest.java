@@ -59,6 +59,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The gateway on one whole member: every route, and streams of the real services. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
+@Tag("safety")
 class GatewayScenarioTest {
   /** Has keys, and lives as long as the tests. */
   private static final long LEASE = 7;

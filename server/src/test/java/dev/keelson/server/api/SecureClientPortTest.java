@@ -37,6 +37,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose clients come over TLS. */
 @Timeout(300)
+@Tag("full")
+@Tag("safety")
 class SecureClientPortTest {
   private static final Duration YEAR = Duration.ofDays(365);
 

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Calls of one whole member over WebSockets, as pages make them. */
 @Tag("GW12")
 @Timeout(180)
+@Tag("full")
+@Tag("safety")
 class WebSocketScenarioTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

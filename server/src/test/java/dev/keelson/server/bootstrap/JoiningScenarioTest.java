@@ -30,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that joins has an empty store: nobody is answered from it. */
 @Timeout(300)
+@Tag("full")
+@Tag("safety")
 class JoiningScenarioTest {
   private static final int KEYS = 8;
   private static final String ALL =

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A member whose log is on a disk of its own loses one of its disks. */
+@Tag("full")
+@Tag("safety")
 class SeparateLogScenarioTest {
   @TempDir private Path directory;
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The version of a cluster goes back only with all members, and comes again. */
 @Tag("UP-mixed")
 @Timeout(300)
+@Tag("full")
+@Tag("safety")
 class DowngradeScenarioTest {
   @TempDir private Path directory;
 

@@ -23,6 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster that runs full, goes on as far as it may, and recovers. */
+@Tag("full")
+@Tag("safety")
 class QuotaScenarioTest {
   private static final String LARGE = "x".repeat(100_000);
 

@@ -21,13 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A member one of whose threads hangs says so wherever somebody looks, and goes on after it. */
 @Tag("OV-oom")
+@Tag("full")
+@Tag("safety")
 class StallScenarioTest {
   @TempDir private Path directory;
 
   private final HangingDisk disk = new HangingDisk();
 
   @Test
-  @Tag("full")
   void aMemberWhoseLogHangsIsNotReadyUntilItGoesOn() throws Exception {
     try (var cluster = new TestCluster(directory, 1, "--election-timeout=1000")) {
       cluster.start(0, machine(cluster));

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** A leader whose disk hangs must not stay in office by heartbeats alone (DK-hang). */
 @Tag("DK-hang")
 @Timeout(300)
+@Tag("full")
+@Tag("safety")
 class SlowDiskScenarioTest {
   @TempDir private Path directory;
 

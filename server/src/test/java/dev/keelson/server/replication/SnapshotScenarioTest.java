@@ -31,6 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A client saves a snapshot of a member. */
 @Timeout(300)
+@Tag("full")
+@Tag("safety")
 class SnapshotScenarioTest {
   private static final int BLOB_BYTES = 32 << 10;
   private static final int DIGEST_BYTES = 32;

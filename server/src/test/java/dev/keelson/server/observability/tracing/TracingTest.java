@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Tag("OP42")
 @Timeout(120)
+@Tag("full")
 class TracingTest {
   private static final String TRACE = "4bf92f3577b34da6a3ce929d0e0e4736";
   private static final String CALLER = "00f067aa0ba902b7";

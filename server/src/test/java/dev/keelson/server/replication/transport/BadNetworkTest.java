@@ -16,6 +16,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Links that break, freeze, or are slow. */
+@Tag("full")
+@Tag("safety")
 class BadNetworkTest {
   private final TestCluster cluster = new TestCluster();
   private final LogLines log = new LogLines();

@@ -51,6 +51,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may do what, on whole members. */
+@Tag("full")
+@Tag("safety")
 class AuthScenarioTest {
   private static final String NOBODY = "INVALID_ARGUMENT etcdserver: user name is empty";
   private static final String DENIED = "PERMISSION_DENIED etcdserver: permission denied";
@@ -315,7 +317,6 @@ class AuthScenarioTest {
    */
   @Test
   @Tag("I21")
-  @Tag("full")
   void noAnswerShowsWhatItsUserCouldNotReadAtThatMoment() throws Exception {
     int rounds = 60;
     try (var cluster = new TestCluster(directory, 3, "--bcrypt-cost=4").startAll()) {

@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A right to one key, and the ways by which etcd once gave more for it. */
 @Timeout(180)
+@Tag("full")
+@Tag("safety")
 class KeyRightsScenarioTest {
   private static final String END = "\0";
 

@@ -42,7 +42,7 @@ class KeelsonComparisonTest {
     List<EmbeddedCluster> keelsons = new ArrayList<>();
     try {
       for (int lane = 0; lane < LANES; lane++) {
-        etcds.add(ProcessCluster.start(Program.Etcd.debian(), 1, List.of()));
+        etcds.add(ProcessCluster.start(new Program.Etcd(External.REFERENCE_ETCD), 1, List.of()));
         keelsons.add(new EmbeddedMembers(directory).start(1, List.of()));
       }
       long start = System.nanoTime();

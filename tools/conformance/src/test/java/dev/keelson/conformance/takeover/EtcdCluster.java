@@ -27,7 +27,7 @@ import org.awaitility.core.ConditionFactory;
 
 /** The processes of an etcd cluster whose members change. Not thread-safe. */
 final class EtcdCluster implements AutoCloseable {
-  static final Path BINARY = Path.of(System.getProperty("keelson.etcd", External.ETCD.toString()));
+  static final Path BINARY = External.REFERENCE_ETCD;
 
   /** Not the members that were removed. */
   final List<MemberProcess> members = new ArrayList<>();

@@ -17,6 +17,10 @@ public final class External {
   public static final Path ETCDCTL = Path.of("/usr/bin/etcdctl");
   public static final Path PYTHON = Path.of("/usr/bin/python3");
 
+  /** The etcd that oracles compare with: Debian's, unless {@code -Dkeelson.etcd} names another. */
+  public static final Path REFERENCE_ETCD =
+      Path.of(System.getProperty("keelson.etcd", ETCD.toString()));
+
   private External() {}
 
   public static void needsEtcd() {
