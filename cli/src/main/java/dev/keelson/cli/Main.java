@@ -12,6 +12,7 @@ import dev.keelson.cli.up.UpCommand;
 import dev.keelson.conformance.ConformanceCommand;
 import dev.keelson.server.config.FlagSuggestion;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -34,9 +35,10 @@ public final class Main {
               PodCommand.run(
                   List.of(rest),
                   MemberCommand::runAsEtcd,
-                  line -> client(Program.KEELSON, line, System.getenv())));
+                  line -> client(Program.KEELSON, line, withoutProxy(System.getenv()))));
       case "reconcile" ->
-          leave(client(Program.KEELSON, List.of(args), ReconcileCommand.environment()));
+          leave(
+              client(Program.KEELSON, List.of(args), withoutProxy(ReconcileCommand.environment())));
       case "up" -> leave(UpCommand.run(List.of(rest), AotCache::makeInBackground));
       case "certificates" -> leave(CertificatesCommand.run(List.of(rest), System.out, System.err));
       case "bench" -> dev.keelson.bench.Main.main(rest);
@@ -51,6 +53,13 @@ public final class Main {
           Runtime.getRuntime().halt(client(Program.ETCDCTL, List.of(rest), System.getenv()));
       default -> Runtime.getRuntime().halt(client(Program.KEELSON, List.of(args), System.getenv()));
     }
+  }
+
+  /** A pod's proxy is meant for its backups, and cannot reach the other pods. */
+  private static Map<String, String> withoutProxy(Map<String, String> environment) {
+    var direct = new HashMap<>(environment);
+    direct.put("NO_PROXY", "*");
+    return direct;
   }
 
   /** These apply to the whole JVM, so a member that is embedded in another program leaves them. */

@@ -1,5 +1,6 @@
 package dev.keelson.client;
 
+import dev.keelson.api.net.Hosts;
 import dev.keelson.client.Transport.KeepAlive;
 import io.grpc.ManagedChannel;
 import java.lang.System.Logger;
@@ -207,7 +208,8 @@ final class EndpointPool implements AutoCloseable {
       if (colon < 1 || port.isEmpty() || !port.chars().allMatch(Character::isDigit)) {
         throw new IllegalArgumentException(invalid(text));
       }
-      return new Address(authority, secure);
+      // Only a URL escapes the zone of an IPv6 address.
+      return new Address(from > 0 ? Hosts.decodeZone(authority) : authority, secure);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.keelson.client;
 
+import dev.keelson.api.net.Hosts;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoop;
@@ -50,7 +51,7 @@ final class NettyTransport implements Transport {
   @Override
   public ManagedChannel connect(String authority, KeepAlive keepAlive) {
     var builder =
-        NettyChannelBuilder.forTarget(target(authority))
+        NettyChannelBuilder.forTarget(Hosts.grpcTarget(authority))
             .eventLoopGroup(group)
             .channelType(NioSocketChannel.class)
             .directExecutor()
@@ -68,11 +69,6 @@ final class NettyTransport implements Transport {
       builder.overrideAuthority(serverName);
     }
     return builder.sslContext(context).build();
-  }
-
-  /** gRPC's form of the target: a URI's path cannot have the brackets of an IPv6 address. */
-  private static String target(String authority) {
-    return "dns:///" + authority.replace("[", "%5B").replace("]", "%5D");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.api.net.Hosts;
 import dev.keelson.cli.ctl.print.RawText;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -30,7 +31,7 @@ record Address(String scheme, String authority, Optional<Path> socket) {
       to++;
     }
     from = Math.max(from, endpoint.lastIndexOf('@', to - 1) + 1);
-    String authority = endpoint.substring(from, to).replace("%25", "%");
+    String authority = Hosts.decodeZone(endpoint.substring(from, to));
     return new Address(
         scheme, authority.startsWith(":") ? "localhost" + authority : authority, Optional.empty());
   }

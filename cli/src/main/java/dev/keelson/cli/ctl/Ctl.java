@@ -87,7 +87,7 @@ public final class Ctl {
       Variables.fill(arguments, command, call, terminal);
       askForPassword(arguments, call, terminal);
     }
-    var settings = Settings.read(arguments);
+    var settings = Settings.read(arguments, call.environment());
     if (!command.formats().contains(settings.format())) {
       throw new CtlException(
           CtlException.BAD_FEATURE, settings.format().text() + " not supported as output format");

@@ -53,6 +53,7 @@ public final class Destination {
         user.isEmpty()
             ? usual
             : Optional.of(
-                Settings.login(user, arguments, "dest-password", "Destination Password: ")));
+                Settings.login(user, arguments, "dest-password", "Destination Password: ")),
+        own.proxy());
   }
 }

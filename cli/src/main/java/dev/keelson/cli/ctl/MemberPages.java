@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.ProtocolException;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.Optional;
@@ -104,13 +105,21 @@ public record MemberPages(Settings settings) {
     InetSocketAddress address;
     try {
       int port = Integer.parseInt(authority.substring(authority.lastIndexOf(':') + 1));
-      address = new InetSocketAddress(hostOf(authority), port);
+      address = InetSocketAddress.createUnresolved(hostOf(authority), port);
     } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
       throw new ConnectException("not host:port");
     }
-    var socket = new Socket();
+    String host = address.getHostString();
+    int timeout = Math.clamp(settings.dialTimeout().toMillis(), 1, Integer.MAX_VALUE);
+    var socket =
+        settings
+            .proxy()
+            .tunnel(host, address.getPort(), timeout)
+            .orElseGet(() -> new Socket(Proxy.NO_PROXY));
     try {
-      socket.connect(address, Math.clamp(settings.dialTimeout().toMillis(), 1, Integer.MAX_VALUE));
+      if (!socket.isConnected()) {
+        socket.connect(new InetSocketAddress(host, address.getPort()), timeout);
+      }
       socket.setSoTimeout(Math.clamp(settings.commandTimeout().toMillis(), 1, Integer.MAX_VALUE));
       return socket;
     } catch (IOException e) {

@@ -56,7 +56,7 @@ public final class Session implements AutoCloseable {
       address.socket().ifPresent(file -> files.put(address.authority(), file));
     }
     SecureSockets security = tls.isPresent() ? tls.get()::over : (plain, _, _) -> plain;
-    var transport = new SocketTransport(settings.dialTimeout(), security, files);
+    var transport = new SocketTransport(settings.dialTimeout(), security, files, settings.proxy());
     var builder =
         KeelsonClient.builder()
             .endpoints(settings.endpoints().stream().map(Security::bare).toList())

@@ -1,9 +1,11 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.api.net.HttpsProxy;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.client.Transport.KeepAlive;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -21,7 +23,8 @@ public record Settings(
     Duration commandTimeout,
     KeepAlive keepAlive,
     Security security,
-    Optional<Login> login) {
+    Optional<Login> login,
+    HttpsProxy proxy) {
 
   /** The user and password, or a token in place of both. */
   record Login(String user, String password, String token) {}
@@ -29,7 +32,7 @@ public record Settings(
   /** Members refuse more frequent probes, so that gRPC's own clients send none either. */
   private static final Duration LEAST_SILENCE = Duration.ofSeconds(10);
 
-  static Settings read(Arguments arguments) throws CtlException {
+  static Settings read(Arguments arguments, Map<String, String> environment) throws CtlException {
     List<String> endpoints = endpoints(arguments);
     boolean verifies = !arguments.isOn("insecure-skip-tls-verify");
     return new Settings(
@@ -40,18 +43,20 @@ public record Settings(
         arguments.timeout("command-timeout"),
         keepAlive(arguments),
         Security.read(arguments, Security.Names.OWN, verifies, endpoints),
-        login(arguments));
+        login(arguments),
+        HttpsProxy.of(environment));
   }
 
   /** The same settings for other members. */
   public Settings at(List<String> others) {
     return new Settings(
-        others, format, hex, dialTimeout, commandTimeout, keepAlive, security, login);
+        others, format, hex, dialTimeout, commandTimeout, keepAlive, security, login, proxy);
   }
 
   /** The same settings with another limit for a call. */
   Settings within(Duration limit) {
-    return new Settings(endpoints, format, hex, dialTimeout, limit, keepAlive, security, login);
+    return new Settings(
+        endpoints, format, hex, dialTimeout, limit, keepAlive, security, login, proxy);
   }
 
   private static Format format(String name) throws CtlException {

@@ -1,5 +1,6 @@
 package dev.keelson.cli.pod;
 
+import dev.keelson.api.net.Hosts;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.MemberQuery;
@@ -85,7 +86,7 @@ public final class PodCommand {
     Optional<TlsContexts> tls =
         peers.isOn() ? Optional.of(TlsContexts.open(peers, List.of())) : Optional.empty();
     var metrics = config.listeners().listenMetricsUrls().getFirst();
-    var address = new InetSocketAddress(metrics.host(), metrics.port());
+    var address = new InetSocketAddress(Hosts.decodeZone(metrics.host()), metrics.port());
     try (var status = new StatusPort(address, flags.pods().peerUrl(flags.ordinal()))) {
       String logged = "";
       while (true) {

@@ -30,7 +30,7 @@ class CheckCommandsTest {
             said,
             new PrintStream(said, true, StandardCharsets.UTF_8));
     var call = Run.call(Program.ETCDCTL, List.of(), Map.of());
-    var settings = Settings.read(Arguments.parse(List.of(), GlobalFlags.ALL));
+    var settings = Settings.read(Arguments.parse(List.of(), GlobalFlags.ALL), Map.of());
     try (terminal;
         var session = new Session(call, settings, terminal)) {
       assertThat(CheckCommands.judge(result, 150, session)).isEqualTo(good);

@@ -95,7 +95,7 @@ class CtlTest {
     var arguments = Arguments.parse(List.of(line), GlobalFlags.ALL);
     var call = Run.call(Program.KEELSON, List.of(line), environment);
     Variables.fill(arguments, new GetCommand(), call, Terminal.ofProcess());
-    return Settings.read(arguments).endpoints();
+    return Settings.read(arguments, Map.of()).endpoints();
   }
 
   @Test

@@ -97,27 +97,41 @@ final class ConnectionSocket {
       socket = local;
       return target.security().over(local, target.host(), target.port());
     }
+    int timeout = (int) Math.min(target.connectTimeout().toMillis(), Integer.MAX_VALUE);
+    var tunnel = target.proxy().tunnel(target.host(), target.port(), timeout);
+    if (tunnel.isPresent()) {
+      return secure(tunnel.get());
+    }
     IOException failure = new IOException("no address");
     for (InetAddress address : addresses()) {
-      // Looking for a proxy would take as long as the call, and gRPC uses none for plain text.
+      // Looking for the JVM's SOCKS proxy would take as long as the call.
       var candidate = new Socket(Proxy.NO_PROXY);
       try {
         candidate.setTcpNoDelay(true);
         var where = new InetSocketAddress(address, target.port());
-        int timeout = (int) Math.min(target.connectTimeout().toMillis(), Integer.MAX_VALUE);
         candidate.connect(where, timeout);
         candidate.setSoTimeout(timeout);
-        Socket secured = target.security().over(candidate, target.host(), target.port());
-        candidate.setSoTimeout(0);
-        // Closing a TLS socket would wait for a blocked write.
-        socket = candidate;
-        return secured;
+        return secure(candidate);
       } catch (IOException e) {
         closeQuietly(candidate);
         failure = e;
       }
     }
     throw failure;
+  }
+
+  /** Performs the handshake within the socket's timeout, and closes the socket if that fails. */
+  private Socket secure(Socket plain) throws IOException {
+    try {
+      Socket secured = target.security().over(plain, target.host(), target.port());
+      plain.setSoTimeout(0);
+      // Closing a TLS socket would wait for a blocked write.
+      socket = plain;
+      return secured;
+    } catch (IOException e) {
+      closeQuietly(plain);
+      throw e;
+    }
   }
 
   private InetAddress[] addresses() throws IOException {

@@ -1,5 +1,6 @@
 package dev.keelson.client.socket;
 
+import dev.keelson.api.net.HttpsProxy;
 import dev.keelson.client.Transport;
 import io.grpc.ManagedChannel;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ public final class SocketTransport implements Transport {
   private final Duration connectTimeout;
   private final SecureSockets security;
   private final Map<String, Path> unixSockets;
+  private final HttpsProxy proxy;
   private final Reach reach = new Reach();
 
   /**
@@ -50,6 +52,20 @@ public final class SocketTransport implements Transport {
    */
   public SocketTransport(
       Duration connectTimeout, SecureSockets security, Map<String, Path> unixSockets) {
+    this(connectTimeout, security, unixSockets, HttpsProxy.NONE);
+  }
+
+  /**
+   * Creates a transport that reaches some endpoints through an HTTP proxy.
+   *
+   * @param proxy for example {@code HttpsProxy.of(System.getenv())}
+   */
+  public SocketTransport(
+      Duration connectTimeout,
+      SecureSockets security,
+      Map<String, Path> unixSockets,
+      HttpsProxy proxy) {
+    this.proxy = proxy;
     this.unixSockets = Map.copyOf(unixSockets);
     this.connectTimeout = connectTimeout;
     this.security = security;
@@ -70,7 +86,13 @@ public final class SocketTransport implements Transport {
     return new MemberChannel(
         loop,
         new Target(
-            authority, unixSockets.get(authority), connectTimeout, keepAlive, security, reach));
+            authority,
+            unixSockets.get(authority),
+            connectTimeout,
+            keepAlive,
+            security,
+            proxy,
+            reach));
   }
 
   /**
@@ -105,6 +127,7 @@ public final class SocketTransport implements Transport {
       Duration connectTimeout,
       KeepAlive keepAlive,
       SecureSockets security,
+      HttpsProxy proxy,
       Reach reach) {
     String host() {
       String host = authority.substring(0, authority.lastIndexOf(':'));

@@ -1,5 +1,6 @@
 package dev.keelson.server.cluster;
 
+import dev.keelson.api.net.Hosts;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -8,8 +9,8 @@ import java.util.regex.Pattern;
  * Where a member's peer port is.
  *
  * @param isSecure whether it speaks TLS
- * @param host a name, an IPv4 address, or an IPv6 address without its brackets; or the path of a
- *     Unix socket
+ * @param host a name, an IPv4 address, or an IPv6 address without its brackets and with its zone
+ *     decoded; or the path of a Unix socket
  * @param port {@link #NO_PORT} for a Unix socket
  */
 public record PeerUrl(boolean isSecure, String host, int port) {
@@ -22,7 +23,7 @@ public record PeerUrl(boolean isSecure, String host, int port) {
   /** Not by {@link java.net.URI}: it knows no host with an underscore, and containers have them. */
   private static final Pattern FORM =
       Pattern.compile(
-          "(?i)http(s)?://(?:\\[([0-9a-f:.]+(?:%\\w+)?)]|([a-z0-9_][a-z0-9_.-]*)):(\\d{1,5})");
+          "(?i)http(s)?://(?:\\[([0-9a-f:.]+(?:%[\\w.~-]+)?)]|([a-z0-9_][a-z0-9_.-]*)):(\\d{1,5})");
 
   /** Empty if the text is not {@code http://host:port}, https, or {@code unix://path}. */
   public static Optional<PeerUrl> parse(String text) {
@@ -34,7 +35,7 @@ public record PeerUrl(boolean isSecure, String host, int port) {
     if (!matcher.matches()) {
       return Optional.empty();
     }
-    String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);
+    String host = matcher.group(2) == null ? matcher.group(3) : Hosts.decodeZone(matcher.group(2));
     int port = Integer.parseInt(matcher.group(4));
     return port > MAX_PORT
         ? Optional.empty()

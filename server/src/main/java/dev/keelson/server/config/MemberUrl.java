@@ -1,5 +1,6 @@
 package dev.keelson.server.config;
 
+import dev.keelson.api.net.Hosts;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -14,7 +15,8 @@ import java.util.regex.Pattern;
  * unix:///path} for a socket that is a file.
  *
  * @param scheme http or unix, https or unixs with TLS
- * @param host a name, an IPv4 address, an IPv6 address without its brackets, or the socket's path
+ * @param host a name, an IPv4 address, an IPv6 address without its brackets and with its zone as it
+ *     was written, or the socket's path
  * @param port 0 only for a listener that may choose its port, and for a socket that is a file
  */
 public record MemberUrl(String scheme, String host, int port) {
@@ -26,7 +28,7 @@ public record MemberUrl(String scheme, String host, int port) {
   private static final String EVERY_IPV6 = "0:0:0:0:0:0:0:0";
   private static final Pattern IPV4 =
       Pattern.compile("(?:(?:25[0-5]|2[0-4]\\d|1?\\d?\\d)(?:\\.(?!$)|$)){4}");
-  private static final Pattern IPV6 = Pattern.compile("(?=.*:.*:)[0-9a-fA-F:.]+(?:%\\w+)?");
+  private static final Pattern IPV6 = Pattern.compile("(?=.*:.*:)[0-9a-fA-F:.]+(?:%[\\w.~-]+)?");
   private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9_.-]*)");
 
   /**
@@ -149,7 +151,9 @@ public record MemberUrl(String scheme, String host, int port) {
 
   /** The address for binding or connecting; a name is looked up now. */
   public SocketAddress socketAddress() {
-    return isSocketFile() ? UnixDomainSocketAddress.of(host) : new InetSocketAddress(host, port);
+    return isSocketFile()
+        ? UnixDomainSocketAddress.of(host)
+        : new InetSocketAddress(Hosts.decodeZone(host), port);
   }
 
   /** The same address in the form used for comparisons: localhost becomes 127.0.0.1. */
@@ -157,11 +161,14 @@ public record MemberUrl(String scheme, String host, int port) {
     if (isSocketFile()) {
       return this;
     }
+    if (host.contains(":")) {
+      // The zone names an interface, which may exist only on another machine.
+      int zone = host.contains("%") ? host.indexOf('%') : host.length();
+      String address = spelledOut(host.substring(0, zone).toLowerCase(Locale.ROOT));
+      return new MemberUrl(scheme, address + Hosts.decodeZone(host.substring(zone)), port);
+    }
     String lower = host.toLowerCase(Locale.ROOT);
-    return new MemberUrl(
-        scheme,
-        lower.equals("localhost") ? "127.0.0.1" : lower.contains(":") ? spelledOut(lower) : lower,
-        port);
+    return new MemberUrl(scheme, lower.equals("localhost") ? "127.0.0.1" : lower, port);
   }
 
   /** Expands an IPv6 address: {@code ::1} becomes {@code 0:0:0:0:0:0:0:1}. */
@@ -170,7 +177,7 @@ public record MemberUrl(String scheme, String host, int port) {
       // The brackets rule out a DNS lookup.
       return InetAddress.getAllByName("[" + ipv6 + "]")[0].getHostAddress();
     } catch (UnknownHostException e) {
-      return ipv6; // with the scope of another machine
+      return ipv6;
     }
   }
 

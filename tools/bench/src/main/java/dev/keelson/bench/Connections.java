@@ -3,6 +3,8 @@ package dev.keelson.bench;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.net.Hosts;
+import dev.keelson.api.net.HttpsProxy;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
 import io.grpc.Channel;
@@ -119,19 +121,27 @@ final class Connections implements AutoCloseable {
     throw new BenchException("none of " + endpoints + " is the leader");
   }
 
-  private void connect(Endpoint endpoint) throws BenchException {
+  private static NettyChannelBuilder channelTo(Endpoint endpoint) throws BenchException {
+    var proxy = HttpsProxy.of(System.getenv());
+    if (proxy.appliesTo(endpoint.host(), endpoint.port())) {
+      return NettyChannelBuilder.forTarget(Hosts.grpcTarget(endpoint.toString()))
+          .proxyDetector(proxy);
+    }
     var address = new InetSocketAddress(endpoint.host(), endpoint.port());
     if (address.isUnresolved()) {
       throw new BenchException("cannot resolve host " + endpoint.host());
     }
+    return NettyChannelBuilder.forAddress(address);
+  }
+
+  private void connect(Endpoint endpoint) throws BenchException {
     var builder =
-        NettyChannelBuilder.forAddress(address)
+        channelTo(endpoint)
             .eventLoopGroup(loops.get(channels.size() % loops.size()))
             .channelType(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
             .directExecutor()
             .disableRetry()
             .disableServiceConfigLookUp()
-            .proxyDetector(_ -> null)
             .maxTraceEvents(0)
             .maxInboundMessageSize(MAX_ANSWER_BYTES)
             .flowControlWindow(FLOW_CONTROL_WINDOW_BYTES);

@@ -1,5 +1,6 @@
 package dev.keelson.bench;
 
+import dev.keelson.api.net.Hosts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,7 @@ record Endpoint(String host, int port) {
     int colon = rest.lastIndexOf(':');
     String host = colon < 0 ? rest : rest.substring(0, colon);
     if (host.startsWith("[") && host.endsWith("]")) {
-      host = host.substring(1, host.length() - 1);
+      host = Hosts.decodeZone(host.substring(1, host.length() - 1));
     } else if (host.contains(":")) {
       throw new IllegalArgumentException(
           "endpoint '" + text + "': an IPv6 address needs brackets, as in [::1]:2379");

@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.AuthGrpc;
 import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.KVGrpc.KVBlockingStub;
+import dev.keelson.api.net.Hosts;
 import dev.keelson.server.config.Discovery;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
@@ -60,7 +61,7 @@ final class RegistryConnection implements AutoCloseable {
   }
 
   private Open connect() {
-    var builder = NettyChannelBuilder.forTarget("dns:///" + endpoint());
+    var builder = NettyChannelBuilder.forTarget(Hosts.grpcTarget(Hosts.decodeZone(endpoint())));
     var channel =
         tls.isPresent() ? builder.sslContext(tls.get()).build() : builder.usePlaintext().build();
     var connected = new Open(channel, new Metadata());

@@ -1,5 +1,6 @@
 package dev.keelson.server.observability.tracing;
 
+import dev.keelson.api.net.Hosts;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
@@ -37,7 +38,8 @@ final class CollectorConnection implements GrpcSender {
 
   private CollectorConnection(GrpcSenderConfig config) {
     this.channel =
-        NettyChannelBuilder.forTarget("dns:///" + config.getEndpoint().getAuthority())
+        NettyChannelBuilder.forTarget(
+                Hosts.grpcTarget(Hosts.decodeZone(config.getEndpoint().getAuthority())))
             .usePlaintext()
             .directExecutor()
             .build();

@@ -62,7 +62,8 @@ final class Dialler {
     }
     int round = Math.floorDiv(attempt, urls.size());
     var literal = NetUtil.createByteArrayFromIpAddressString(url.get().host());
-    if (literal != null) {
+    // The bytes lack the zone of a link-local address, which the lookup keeps.
+    if (literal != null && !url.get().host().contains("%")) {
       connect(
           new InetSocketAddress(address(literal), url.get().port()), url.get(), handler, failed);
     } else {

@@ -13,6 +13,7 @@ import io.netty.buffer.Unpooled;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -82,7 +83,8 @@ public final class MemberQuery {
 
   private static MembersAnswer overTcp(
       PeerUrl url, byte[] request, Duration timeout, Optional<TlsContexts> tls) throws IOException {
-    try (var plain = new Socket()) {
+    // The search for a SOCKS proxy fails for a zone with a hyphen.
+    try (var plain = new Socket(Proxy.NO_PROXY)) {
       int millis = Math.toIntExact(timeout.toMillis());
       plain.connect(new InetSocketAddress(url.host(), url.port()), millis);
       plain.setSoTimeout(millis);

@@ -33,6 +33,8 @@ import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.net.Hosts;
+import dev.keelson.api.net.HttpsProxy;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
@@ -89,8 +91,11 @@ public final class Store implements AutoCloseable {
    * @param tls empty for a connection without TLS
    */
   public static Store connect(String endpoint, Optional<SslContext> tls) {
+    String target = endpoint.replaceFirst("^https?://", "");
     var builder =
-        NettyChannelBuilder.forTarget(endpoint.replaceFirst("^https?://", ""))
+        NettyChannelBuilder.forTarget(
+                target.startsWith("[") ? Hosts.grpcTarget(Hosts.decodeZone(target)) : target)
+            .proxyDetector(HttpsProxy.of(System.getenv()))
             .maxInboundMessageSize(Integer.MAX_VALUE);
     tls.ifPresentOrElse(builder::sslContext, builder::usePlaintext);
     ManagedChannel connection = builder.build();
