@@ -140,7 +140,7 @@ newest_etcd() {
   local place=$PWD/.keelson/etcd-3.7 module=go.etcd.io/etcd
   rm -rf "$place" && mkdir -p "$place" || return
   (
-    cd "$place" && go mod init newest &&
+    cd "$place" && export CGO_ENABLED=0 GOFLAGS=-mod=mod && go mod init newest &&
       go get "$module/server/v3@v3.7" "$module/etcdctl/v3@v3.7" "$module/etcdutl/v3@v3.7" &&
       go build -o etcd "$module/server/v3" && go build -o etcdctl "$module/etcdctl/v3" &&
       go build -o etcdutl "$module/etcdutl/v3" && ./etcd --version

@@ -114,7 +114,8 @@ class FairQueueTest {
       var totals = LongStream.of(served).summaryStatistics();
       assertThat(totals.getMax() - totals.getMin()).isLessThanOrEqualTo(2 * MAX_COST);
       // A round gives each client the largest cost, in up to four of the smallest items.
-      assertThat(lightWaited).isLessThanOrEqualTo(4 * (clients - 1));
+      // The client that has been charged most ties with the newcomer, and may pass with one item.
+      assertThat(lightWaited).isLessThanOrEqualTo(4 * (clients - 1) + 1);
     }
   }
 

@@ -87,6 +87,7 @@ class RateLimitsTest {
     set(perSecond, perSecond, false);
     long[] tokens = new long[3];
     Arrays.fill(tokens, 1_000 * perSecond);
+    long delayed = 0;
     for (int step = 0; step < 1_000; step++) {
       long millis = random.nextInt(50) == 0 ? 3_000 : random.nextLong(600 / perSecond);
       clock.advance(millis * MILLI);
@@ -101,13 +102,14 @@ class RateLimitsTest {
 
       long each = rate == Rate.WRITE ? 1 : random.nextInt(4);
       if (wait <= SECOND) {
+        delayed += wait > 0 ? 1 : 0;
         Arrays.stream(used).forEach(i -> tokens[i] -= 1_000 * each);
         if (rate == Rate.READ) {
           rates.chargeRead(limits(rate, keys), each * used.length);
         }
       }
     }
-    assertThat(measures.calls(rate, Action.DELAYED)).isPositive();
+    assertThat(measures.calls(rate, Action.DELAYED)).isEqualTo(delayed);
   }
 
   @Test
