@@ -82,10 +82,11 @@ final class EndpointCommands {
 
   /** Reads any key: that needs a leader and a majority. */
   private static Health check(String endpoint, Session session) throws CtlException {
-    var calls = session.client().raw();
     long start = System.nanoTime();
     String error = "";
     try {
+      var calls = session.client().raw();
+      start = System.nanoTime(); // without the client's start and the check of the cluster ID
       var any = RangeRequest.newBuilder().setKey(HEALTH_KEY).build();
       var _ = session.await(calls.read(KVGrpc.getRangeMethod(), any));
     } catch (AccessDeniedException e) {

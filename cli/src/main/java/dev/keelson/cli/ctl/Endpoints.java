@@ -1,9 +1,9 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
-import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.client.KeelsonException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,43 +29,50 @@ public final class Endpoints {
    */
   public record Asked<T>(String endpoint, Optional<T> answer, String failure) {}
 
-  /** The endpoints as they were given, or as the members advertise them. */
-  static List<String> of(Arguments arguments, Session session) throws CtlException {
+  /** An unopened session for each endpoint, as it was given or as a member advertises it. */
+  static List<Session> of(Arguments arguments, Session session, Duration timeout)
+      throws CtlException {
+    var base = session.with(session.settings().within(timeout));
     if (!arguments.isOn(CLUSTER.name())) {
-      return session.settings().endpoints();
+      return each(session.settings().endpoints(), base);
     }
     var request = MemberListRequest.newBuilder().setLinearizable(true).build();
     var list = session.client().raw().read(ClusterGrpc.getMemberListMethod(), request);
-    var urls = new ArrayList<String>();
-    for (Member member : session.await(list).getMembersList()) {
-      urls.addAll(member.getClientURLsList());
-    }
-    return urls;
+    return Advertised.in(session.await(list)).stream().map(base::at).toList();
+  }
+
+  private static List<Session> each(List<String> endpoints, Session session) {
+    return endpoints.stream().map(endpoint -> session.at(List.of(endpoint))).toList();
   }
 
   /** Asks all at the same time. */
   static <T> List<Asked<T>> ask(Arguments arguments, Session session, Question<T> question)
       throws CtlException {
-    return askAll(of(arguments, session), session, question);
+    return askAll(of(arguments, session, session.settings().commandTimeout()), question);
   }
 
-  /** Asks these endpoints at the same time. */
+  /** Asks these endpoints at the same time, whichever cluster they belong to. */
   public static <T> List<Asked<T>> askAll(
       List<String> endpoints, Session session, Question<T> question) {
+    return askAll(each(endpoints, session), question);
+  }
+
+  private static <T> List<Asked<T>> askAll(List<Session> sessions, Question<T> question) {
     var all = new ArrayList<CompletableFuture<Asked<T>>>();
-    for (String endpoint : endpoints) {
+    for (Session session : sessions) {
+      String name = "ask-" + session.settings().endpoints().getFirst();
       all.add(
           CompletableFuture.supplyAsync(
-              () -> ask(endpoint, session, question),
-              task -> new Thread(task, "ask-" + endpoint).start()));
+              () -> ask(session, question), task -> new Thread(task, name).start()));
     }
     return all.stream().map(CompletableFuture::join).toList();
   }
 
-  /** Asks one. */
-  static <T> Asked<T> ask(String endpoint, Session session, Question<T> question) {
-    try (var own = session.at(List.of(endpoint))) {
-      return new Asked<>(endpoint, Optional.of(question.of(endpoint, own)), "");
+  /** Asks the one endpoint of a session, and closes the session. */
+  static <T> Asked<T> ask(Session session, Question<T> question) {
+    String endpoint = session.settings().endpoints().getFirst();
+    try (session) {
+      return new Asked<>(endpoint, Optional.of(question.of(endpoint, session)), "");
     } catch (CtlException e) {
       return new Asked<>(endpoint, Optional.empty(), e.line());
     } catch (KeelsonException e) {

@@ -110,17 +110,16 @@ final class MaintenanceCommands {
   /** One after the other: a member may answer slowly meanwhile. */
   private static int defragment(Arguments arguments, Session session) throws CtlException {
     // A large store takes longer than the default timeout.
-    var unhurried =
+    var timeout =
         arguments.isGiven("command-timeout")
-            ? session
-            : session.with(session.settings().within(Duration.ofHours(1)));
+            ? session.settings().commandTimeout()
+            : Duration.ofHours(1);
     int exitCode = 0;
-    for (String endpoint : Endpoints.of(arguments, session)) {
+    for (Session member : Endpoints.of(arguments, session, timeout)) {
       long start = System.nanoTime();
       var done =
           Endpoints.ask(
-              endpoint,
-              unhurried,
+              member,
               (_, one) ->
                   one.await(
                       one.client()
@@ -129,7 +128,7 @@ final class MaintenanceCommands {
                               MaintenanceGrpc.getDefragmentMethod(),
                               DefragmentRequest.getDefaultInstance())));
       String took = "took " + GoDuration.text(Duration.ofNanos(System.nanoTime() - start));
-      String whose = " etcd member[" + endpoint + "]. " + took;
+      String whose = " etcd member[" + done.endpoint() + "]. " + took;
       if (done.answer().isPresent()) {
         session.out().line("Finished defragmenting" + whose);
       } else {

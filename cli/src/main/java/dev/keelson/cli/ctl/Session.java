@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.cli.ctl.print.Printer;
 import dev.keelson.client.KeelsonClient;
@@ -9,6 +10,7 @@ import dev.keelson.client.socket.SecureSockets;
 import dev.keelson.client.socket.SocketTransport;
 import dev.keelson.tls.TlsSockets;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -27,6 +29,15 @@ public final class Session implements AutoCloseable {
   private final Terminal terminal;
   private final Printer printer;
   private @Nullable Connected connected;
+
+  /** The required cluster; 0 for any. */
+  private long clusterId;
+
+  /** The session's endpoint, if it is an advertised one whose cluster is not checked yet. */
+  private @Nullable Advertised unchecked;
+
+  /** Set after that check, which only holds for the connection on which it was made. */
+  private volatile boolean lastConnection;
 
   /** The client, which a few commands do not need. */
   private record Connected(SocketTransport transport, KeelsonClient client) {}
@@ -47,6 +58,19 @@ public final class Session implements AutoCloseable {
     return known;
   }
 
+  /**
+   * Lets only members of this cluster execute the session's further calls.
+   *
+   * @throws CtlException if another cluster was required before
+   */
+  public void requireCluster(long id) throws CtlException {
+    if (clusterId != 0 && clusterId != id) {
+      throw new CtlException(CtlException.FAILED, EtcdError.OTHER_CLUSTER.message());
+    }
+    clusterId = id;
+    connected().transport().requireCluster(id);
+  }
+
   private Connected connect() throws CtlException {
     // As in etcd's clients, the first endpoint decides for all.
     Optional<TlsSockets> tls = settings.security().of(settings.endpoints().getFirst());
@@ -55,7 +79,13 @@ public final class Session implements AutoCloseable {
       Address address = Address.of(endpoint);
       address.socket().ifPresent(file -> files.put(address.authority(), file));
     }
-    SecureSockets security = tls.isPresent() ? tls.get()::over : (plain, _, _) -> plain;
+    SecureSockets security =
+        (plain, host, port) -> {
+          if (lastConnection) {
+            throw new IOException("the connection was lost after the cluster ID was checked");
+          }
+          return tls.isPresent() ? tls.get().over(plain, host, port) : plain;
+        };
     var transport = new SocketTransport(settings.dialTimeout(), security, files, settings.proxy());
     var builder =
         KeelsonClient.builder()
@@ -84,6 +114,13 @@ public final class Session implements AutoCloseable {
     return with(settings.at(endpoints));
   }
 
+  /** The same session with an advertised endpoint, whose cluster is checked before any call. */
+  Session at(Advertised endpoint) {
+    var session = at(List.of(endpoint.url()));
+    session.unchecked = endpoint;
+    return session;
+  }
+
   public Session with(Settings others) {
     return new Session(call, others, terminal);
   }
@@ -97,7 +134,16 @@ public final class Session implements AutoCloseable {
   }
 
   public KeelsonClient client() throws CtlException {
-    return connected().client();
+    var client = connected().client();
+    Advertised endpoint = unchecked;
+    if (endpoint != null) {
+      requireCluster(endpoint.clusterId());
+      // etcd and older members ignore the requirement, so compare the ID that they report too.
+      requireCluster(await(endpoint.header(client.raw())).getClusterId());
+      lastConnection = true;
+      unchecked = null;
+    }
+    return client;
   }
 
   public Terminal terminal() {

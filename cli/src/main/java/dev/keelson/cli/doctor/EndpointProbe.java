@@ -5,6 +5,7 @@ import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
+import dev.keelson.api.etcdserverpb.MemberListResponse;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.usage.Forecast;
@@ -59,8 +60,34 @@ final class EndpointProbe {
             .flatMap(member -> member.getClientURLsList().stream())
             .filter(url -> probes.stream().noneMatch(probe -> probe.isAt(url)))
             .toList();
-    probes.addAll(ofAll(others, session));
+    var given = List.copyOf(probes);
+    for (var probe : ofAll(others, session)) {
+      probes.add(
+          isOfOtherCluster(probe, given)
+              ? Probe.failed(probe.endpoint(), new Failure(Kind.OTHER_CLUSTER, ""))
+              : probe);
+    }
     return probes;
+  }
+
+  /**
+   * Whether an advertised address leads to none of the given clusters. A process that refuses the
+   * user only reveals its member ID, and one that waits to join may have new IDs.
+   */
+  private static boolean isOfOtherCluster(Probe probe, List<Probe> given) {
+    if (Waiting.isReason(probe.pages().unhealthy())) {
+      return false;
+    }
+    if (probe.status().isPresent()) {
+      long id = probe.status().get().getHeader().getClusterId();
+      return given.stream()
+          .flatMap(one -> one.status().stream())
+          .noneMatch(status -> status.getHeader().getClusterId() == id);
+    }
+    return probe.memberId().isPresent()
+        && given.stream()
+            .flatMap(one -> one.members().stream())
+            .noneMatch(member -> probe.memberId().equals(OptionalLong.of(member.getID())));
   }
 
   private static boolean isStatusOf(Probe probe, Member member) {
@@ -155,7 +182,7 @@ final class EndpointProbe {
       return new Probe(
           endpoint,
           Optional.of(status),
-          status.getIsLearner() ? List.of() : members(session),
+          status.getIsLearner() ? List.of() : members(session).getMembersList(),
           pages,
           Optional.empty(),
           forecast());
@@ -181,9 +208,9 @@ final class EndpointProbe {
   }
 
   /** The member list as any endpoint of the session knows it; needs no leader. */
-  static List<Member> members(Session session) throws CtlException {
+  static MemberListResponse members(Session session) throws CtlException {
     var request = MemberListRequest.getDefaultInstance();
     var list = session.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request);
-    return session.await(list).getMembersList();
+    return session.await(list);
   }
 }

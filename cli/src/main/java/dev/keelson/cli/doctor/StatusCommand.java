@@ -2,8 +2,10 @@ package dev.keelson.cli.doctor;
 
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.etcdserverpb.MemberListResponse;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
@@ -55,8 +57,9 @@ public final class StatusCommand implements CtlCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    var asked = new Asked();
-    List<Member> members = members(session);
+    MemberListResponse list = members(session);
+    List<Member> members = list.getMembersList();
+    var asked = new Asked(list.getHeader().getClusterId());
     // The user's endpoints are known to work from here; those that the members advertise may not.
     asked.ask(session, session.settings().endpoints());
     List<String> others = new ArrayList<>();
@@ -82,7 +85,7 @@ public final class StatusCommand implements CtlCommand {
   }
 
   /** A process that has not joined holds calls until they time out, so the others are asked too. */
-  private static List<Member> members(Session session) throws CtlException {
+  private static MemberListResponse members(Session session) throws CtlException {
     try {
       return EndpointProbe.members(session);
     } catch (CtlException | KeelsonException e) {
@@ -180,6 +183,11 @@ public final class StatusCommand implements CtlCommand {
   private static final class Asked {
     private final Map<Long, EndpointStatus> answers = new HashMap<>();
     private final Map<String, String> failures = new HashMap<>();
+    private final long clusterId;
+
+    Asked(long clusterId) {
+      this.clusterId = clusterId;
+    }
 
     /** Asks all endpoints at the same time, once each. */
     void ask(Session session, List<String> endpoints) throws CtlException {
@@ -201,15 +209,20 @@ public final class StatusCommand implements CtlCommand {
       }
     }
 
+    private void accept(String endpoint, StatusResponse status) {
+      if (status.getHeader().getClusterId() == clusterId) {
+        answers.put(status.getHeader().getMemberId(), new EndpointStatus(bare(endpoint), status));
+      } else {
+        failures.put(bare(endpoint), EtcdError.OTHER_CLUSTER.message());
+      }
+    }
+
     private void take(String endpoint, Stream<StatusRequest, StatusResponse> call, Duration timeout)
         throws InterruptedException {
       try {
         call.next(timeout)
             .ifPresentOrElse(
-                status ->
-                    answers.put(
-                        status.getHeader().getMemberId(),
-                        new EndpointStatus(bare(endpoint), status)),
+                status -> accept(endpoint, status),
                 () -> failures.put(endpoint, "request timed out"));
       } catch (Stream.Ended e) {
         failures.put(endpoint, String.valueOf(e.status().getDescription()));

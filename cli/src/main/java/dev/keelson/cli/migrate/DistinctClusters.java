@@ -31,6 +31,10 @@ public final class DistinctClusters {
     }
   }
 
+  static long idOf(Cluster cluster) throws InterruptedException {
+    return status(cluster).getHeader().getClusterId();
+  }
+
   private static boolean precedes(StatusResponse first, StatusResponse second) {
     return first.getRaftTerm() <= second.getRaftTerm()
         && first.getRaftAppliedIndex() <= second.getRaftIndex();

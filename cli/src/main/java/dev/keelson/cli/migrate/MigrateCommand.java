@@ -124,6 +124,9 @@ public final class MigrateCommand implements CtlCommand {
         report.print("paused", "stopped before the new members were restored");
         return 0;
       }
+      // A migration runs for long, and its endpoints may be pointed elsewhere in that time.
+      session.requireCluster(DistinctClusters.idOf(source));
+      destination.requireCluster(DistinctClusters.idOf(target));
       DistinctClusters.require(source, target);
       var note = new CutOverNote(Path.of(arguments.text("snapshot")));
       boolean halts = arguments.isOn("cut-over") && !arguments.isOn("writers-stopped");

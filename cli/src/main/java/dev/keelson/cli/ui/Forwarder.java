@@ -5,12 +5,15 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.MemberPages;
 import dev.keelson.cli.ctl.Security;
+import dev.keelson.cli.ctl.print.RawText;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
- * Forwards calls to one member, and changes to the next when that member fails. A write that may
- * have reached a member is never sent again. Thread-safe.
+ * Forwards calls to one member, and changes to the next member of the same cluster when it fails. A
+ * write that may have reached a member is never sent again. Thread-safe.
  */
 final class Forwarder {
   /** Without Origin, which would make the member ignore the certificate, and without cookies. */
@@ -36,11 +39,20 @@ final class Forwarder {
 
   private final MemberPages members;
   private final List<String> endpoints;
+  private final ClusterCheck cluster;
+  private final List<String> tlsFlags;
   private final Consumer<String> log;
   private final AtomicInteger current = new AtomicInteger();
   private final AtomicInteger announced = new AtomicInteger();
 
-  Forwarder(MemberPages members, List<String> endpoints, Consumer<String> log) {
+  Forwarder(
+      MemberPages members,
+      List<String> endpoints,
+      ClusterCheck cluster,
+      List<String> tlsFlags,
+      Consumer<String> log) {
+    this.cluster = cluster;
+    this.tlsFlags = List.copyOf(tlsFlags);
     this.members = members;
     this.endpoints = List.copyOf(endpoints);
     this.log = log;
@@ -62,11 +74,18 @@ final class Forwarder {
       boolean sent = false;
       boolean relayed = false;
       try (var member = members.open(endpoint)) {
-        sent = true;
-        member.getOutputStream().write(head(request, endpoint, body.length));
-        member.getOutputStream().write(body);
-        var response = new BufferedInputStream(member.getInputStream());
-        String head = Request.head(response);
+        InputStream response = new BufferedInputStream(member.getInputStream());
+        var refusal = cluster.check(request, endpoint, member.getOutputStream(), response);
+        String head;
+        if (refusal.isPresent()) {
+          head = refusal.get().head() + "\r\nConnection: close";
+          response = new ByteArrayInputStream(refusal.get().body().getBytes(ISO_8859_1));
+        } else {
+          sent = true;
+          member.getOutputStream().write(head(request, endpoint, body.length));
+          member.getOutputStream().write(body);
+          head = Request.head(response) + commandFlags(endpoint);
+        }
         responded(index, head);
         relayed = true;
         relay(head, response, member, rest, browser);
@@ -99,9 +118,18 @@ final class Forwarder {
     current.compareAndSet(index, (index + 1) % endpoints.size());
   }
 
-  private static byte[] head(Request request, String endpoint, int bodyBytes) {
+  /** A header with the flags for the commands that the page offers: base64, separated by NUL. */
+  private String commandFlags(String endpoint) {
+    var flags = new ArrayList<>(tlsFlags);
+    flags.addFirst("--endpoints=" + endpoint);
+    byte[] bytes = RawText.array(String.join("\0", flags));
+    return "\r\nKeelson-Ui-Flags: " + Base64.getEncoder().encodeToString(bytes);
+  }
+
+  private byte[] head(Request request, String endpoint, int bodyBytes) {
     var head = new StringBuilder(request.method() + " " + request.path() + " HTTP/1.1\r\n");
     head.append("Host: ").append(Security.bare(endpoint)).append("\r\n");
+    head.append(cluster.header());
     for (String name : HEADERS) {
       if (request.headers().containsKey(name)) {
         head.append(name).append(": ").append(request.header(name)).append("\r\n");

@@ -2,6 +2,8 @@ package dev.keelson.cli.ui;
 
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
+import dev.keelson.api.etcdserverpb.MemberListResponse;
+import dev.keelson.cli.ctl.Advertised;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
@@ -9,10 +11,13 @@ import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.MemberPages;
 import dev.keelson.cli.ctl.Security;
 import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.Settings;
 import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.KeelsonException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 
@@ -59,9 +64,15 @@ public final class UiCommand implements CtlCommand {
     if (session.settings().endpoints().stream().anyMatch(one -> one.matches("unixs?:.*"))) {
       throw new CtlException(CtlException.BAD_ARGS, "ui does not support Unix socket endpoints");
     }
-    var endpoints = endpoints(session);
+    var members = members(session);
+    var endpoints = endpoints(session.settings(), members);
     var forwarder =
-        new Forwarder(new MemberPages(session.settings()), endpoints, session.terminal()::say);
+        new Forwarder(
+            new MemberPages(session.settings()),
+            endpoints,
+            new ClusterCheck(members.getHeader().getClusterId()),
+            tlsFlags(arguments),
+            session.terminal()::say);
     try (var server = new UiServer((int) port, forwarder)) {
       session.out().line("Console: " + server.address());
       session
@@ -80,31 +91,52 @@ public final class UiCommand implements CtlCommand {
     return 0;
   }
 
-  /** The given endpoints, then those that the members advertise. Fails if none can be reached. */
-  private static List<String> endpoints(Session session) throws CtlException {
-    var given = session.settings().endpoints();
-    var byAddress = new LinkedHashMap<String, String>();
-    given.forEach(endpoint -> byAddress.putIfAbsent(Security.bare(endpoint), endpoint));
-    // Never from TLS to plaintext: the calls carry passwords.
-    String scheme =
-        session.settings().security().of(given.getFirst()).isPresent() ? "https://" : "http://";
-    try (var own = session.at(given)) {
+  /** The flags with which a command that the page offers connects in the same way as this one. */
+  private static List<String> tlsFlags(Arguments arguments) {
+    var flags = new ArrayList<String>();
+    for (String name : List.of("cacert", "cert", "key")) {
+      if (!arguments.text(name).isEmpty()) {
+        flags.add("--" + name + "=" + RawText.path(arguments.text(name)).toAbsolutePath());
+      }
+    }
+    if (arguments.isOn("insecure-skip-tls-verify")) {
+      flags.add("--insecure-skip-tls-verify");
+    }
+    if (!arguments.isOn("insecure-transport")) {
+      flags.add("--insecure-transport=false");
+    }
+    return flags;
+  }
+
+  /** Empty if the cluster refuses the call. Fails if no endpoint can be reached. */
+  private static MemberListResponse members(Session session) throws CtlException {
+    try (var own = session.with(session.settings())) {
       var request = MemberListRequest.getDefaultInstance();
-      own
-          .await(own.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request))
-          .getMembersList()
-          .stream()
-          .filter(member -> !member.getIsLearner())
-          .flatMap(member -> member.getClientURLsList().stream())
-          .filter(url -> url.startsWith(scheme))
-          .forEach(url -> byAddress.putIfAbsent(Security.bare(url), url));
+      return own.await(own.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request));
     } catch (KeelsonException e) {
       session
           .terminal()
           .say(
               "Using only --endpoints, because the members could not be listed: "
                   + session.line(e));
+      return MemberListResponse.getDefaultInstance();
     }
+  }
+
+  /** The given endpoints, then those that the other voters advertise. */
+  private static List<String> endpoints(Settings settings, MemberListResponse members)
+      throws CtlException {
+    var given = settings.endpoints();
+    var byAddress = new LinkedHashMap<String, String>();
+    given.forEach(endpoint -> byAddress.putIfAbsent(Security.bare(endpoint), endpoint));
+    // Never from TLS to plaintext: the calls carry passwords.
+    String scheme = settings.security().of(given.getFirst()).isPresent() ? "https://" : "http://";
+    Advertised.in(members).stream()
+        // That member is reached already. Members with default settings all have the same cluster
+        // ID, so no check could tell it from a local one at the address that it advertises.
+        .filter(one -> one.member().getID() != members.getHeader().getMemberId())
+        .filter(one -> !one.member().getIsLearner() && one.url().startsWith(scheme))
+        .forEach(one -> byAddress.putIfAbsent(Security.bare(one.url()), one.url()));
     return List.copyOf(byAddress.values());
   }
 }

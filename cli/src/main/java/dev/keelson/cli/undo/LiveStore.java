@@ -87,7 +87,10 @@ final class LiveStore {
 
   private long revision(Span span) throws CtlException {
     var request = RangeRequest.newBuilder().setKey(span.key()).setCountOnly(true).build();
-    return read(KVGrpc.getRangeMethod(), request).getHeader().getRevision();
+    var header = read(KVGrpc.getRangeMethod(), request).getHeader();
+    // A plan only fits the cluster from which it was read, and may wait long for confirmation.
+    session.requireCluster(header.getClusterId());
+    return header.getRevision();
   }
 
   /**

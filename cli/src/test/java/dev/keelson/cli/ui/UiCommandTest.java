@@ -16,6 +16,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.WebSocket;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -117,9 +118,26 @@ class UiCommandTest {
       assertThat(ui.call("keelson/inspect/rights", "{}"))
           .startsWith("HTTP/1.1 200 ")
           .contains("\"by_certificate\":true");
+      assertThat(commandFlags(ui.call("keelson/inspect/rights", "{}")))
+          .containsExactly(
+              "--endpoints=" + environment.get("ETCDCTL_ENDPOINTS"),
+              "--cacert=" + environment.get("ETCDCTL_CACERT"),
+              "--cert=" + environment.get("ETCDCTL_CERT"),
+              "--key=" + environment.get("ETCDCTL_KEY"));
+      assertThat(
+              ui.send(
+                  "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nAuthorization: expired.1\r\n"
+                      + ("Keelson-Ui-Token: " + ui.token() + "\r\n\r\n")))
+          .startsWith("HTTP/1.1 401 ")
+          .contains("invalid auth token");
     } finally {
       assertThat(Run.of("auth disable --user=root:r", environment).exitCode()).isZero();
     }
+  }
+
+  private static String[] commandFlags(String response) {
+    String encoded = response.replaceFirst("(?s).*Keelson-Ui-Flags: (\\S+).*", "$1");
+    return new String(Base64.getDecoder().decode(encoded), UTF_8).split("\0", -1);
   }
 
   @ParameterizedTest
@@ -209,7 +227,14 @@ class UiCommandTest {
   private static void dropEveryRequest(ServerSocket server) {
     for (int i = 0; i < 1_000 && !server.isClosed(); i++) {
       try (var connection = server.accept()) {
-        int _ = connection.getInputStream().read();
+        var in = connection.getInputStream();
+        if (in.read() == 'P' && in.read() == 'O') { // the check of the cluster ID, and not HTTP/2
+          String _ = Request.head(in);
+          in.skipNBytes("{}".length());
+          String rights = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
+          connection.getOutputStream().write(rights.getBytes(UTF_8));
+          int _ = in.read();
+        }
       } catch (IOException e) {
         // The test is over, or the client has given up.
       }

@@ -1,5 +1,6 @@
 package dev.keelson.client.socket;
 
+import java.util.function.LongSupplier;
 import dev.keelson.client.socket.SocketTransport.Target;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberChannel extends ManagedChannel {
   private final Loop loop;
   private final Target target;
+  private final LongSupplier clusterId;
   private final CountDownLatch terminated = new CountDownLatch(1);
   private volatile boolean shutdown;
 
@@ -24,7 +26,8 @@ final class MemberChannel extends ManagedChannel {
   private final Set<Http2Connection> open = new LinkedHashSet<>();
   private @Nullable Http2Connection current;
 
-  MemberChannel(Loop loop, Target target) {
+  MemberChannel(Loop loop, Target target, LongSupplier clusterId) {
+    this.clusterId = clusterId;
     this.loop = loop;
     this.target = target;
   }
@@ -32,6 +35,11 @@ final class MemberChannel extends ManagedChannel {
   @Override
   public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
     return new Http2Call<>(loop, this, method, options);
+  }
+
+  /** The cluster that calls require; 0 for any. */
+  long clusterId() {
+    return clusterId.getAsLong();
   }
 
   /** Assigns the call to a connection, or ends it. Runs on the loop. */

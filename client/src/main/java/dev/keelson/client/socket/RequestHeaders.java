@@ -16,7 +16,7 @@ final class RequestHeaders {
   private RequestHeaders() {}
 
   static ByteBuffer of(
-      MethodDescriptor<?, ?> method, String authority, @Nullable Deadline deadline, Metadata own) {
+      MethodDescriptor<?, ?> method, String authority, long clusterId, @Nullable Deadline deadline, Metadata own) {
     var headers =
         new HeaderWriter()
             .add(":method", "POST")
@@ -29,6 +29,9 @@ final class RequestHeaders {
       headers.add("grpc-timeout", Math.min(millis, MAX_MILLIS) + "m");
     }
     headers.add("content-type", "application/grpc").add("user-agent", "keelson-java-client");
+    if (clusterId != 0) {
+      headers.add("keelson-cluster-id", Long.toHexString(clusterId));
+    }
     for (String name : own.keys()) {
       add(headers, own, name);
     }

@@ -24,6 +24,7 @@ public final class SocketTransport implements Transport {
   private final Map<String, Path> unixSockets;
   private final HttpsProxy proxy;
   private final Reach reach = new Reach();
+  private volatile long clusterId;
 
   /**
    * Creates a transport without TLS.
@@ -92,7 +93,18 @@ public final class SocketTransport implements Transport {
             keepAlive,
             security,
             proxy,
-            reach));
+            reach),
+        () -> clusterId);
+  }
+
+  /**
+   * Makes members of any other cluster refuse all further calls. etcd and older versions of Keelson
+   * ignore this setting.
+   *
+   * @param id the cluster ID from a response header, or 0 for any cluster
+   */
+  public void requireCluster(long id) {
+    clusterId = id;
   }
 
   /**

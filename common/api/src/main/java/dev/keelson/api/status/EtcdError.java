@@ -84,6 +84,8 @@ public enum EtcdError {
       StatusCode.UNKNOWN, "auth: authentication failed, password was given for no password user"),
   PASSWORD_TOO_LONG(StatusCode.UNKNOWN, "bcrypt: password length exceeds 72 bytes"),
   VERIFY_ONLY(StatusCode.UNKNOWN, "auth: token signing attempted with verify-only key"),
+  /** Keelson extension: the call's {@code keelson-cluster-id} header names another cluster. */
+  OTHER_CLUSTER(StatusCode.FAILED_PRECONDITION, "keelson: the endpoint belongs to another cluster"),
   NO_LEADER(StatusCode.UNAVAILABLE, "etcdserver: no leader"),
   NOT_LEADER(StatusCode.FAILED_PRECONDITION, "etcdserver: not leader"),
   LEADER_CHANGED(StatusCode.UNAVAILABLE, "etcdserver: leader changed"),

@@ -17,15 +17,23 @@ public final class CallGate {
       InternalMetadata.keyOf("hasleader", asciiFlag(CallGate::isTrue));
   private static final Metadata.Key<Boolean> CLIENT_API_VERSION =
       InternalMetadata.keyOf("client-api-version", asciiFlag(CallGate::isUtf8));
+  private static final Metadata.Key<String> CLUSTER_ID =
+      Metadata.Key.of("keelson-cluster-id", Metadata.ASCII_STRING_MARSHALLER);
 
   private final Supplier<RaftStatus> status;
+  private final String clusterId;
 
-  public CallGate(Supplier<RaftStatus> status) {
+  public CallGate(Supplier<RaftStatus> status, long clusterId) {
     this.status = status;
+    this.clusterId = Long.toHexString(clusterId);
   }
 
   /** Why this call is refused, in the order of P2; empty if it is not. */
   Optional<EtcdError> refuse(Metadata headers, boolean allowedOnLearner) {
+    String expected = headers.get(CLUSTER_ID);
+    if (expected != null && !expected.equals(clusterId)) {
+      return Optional.of(EtcdError.OTHER_CLUSTER);
+    }
     var now = status.get();
     if (now.role() == Role.LEARNER && !allowedOnLearner) {
       return Optional.of(EtcdError.NOT_SUPPORTED_FOR_LEARNER);

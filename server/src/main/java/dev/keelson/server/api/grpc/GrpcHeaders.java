@@ -35,14 +35,16 @@ final class GrpcHeaders {
       ReadOnlyHttp2Headers.trailers(false, STATUS, AsciiString.cached("0"));
 
   /**
-   * The metadata that some call asks for: its caller, whether it needs a leader, and the trace that
-   * it is a part of. To look for these costs less than to copy all that clients send.
+   * The metadata that some call asks for: its caller, its cluster, whether it needs a leader, and
+   * the trace that it is a part of. To look for these costs less than to copy all that clients
+   * send.
    */
   private static final AsciiString[] ASKED_FOR = {
     AsciiString.cached("token"),
     AsciiString.cached("authorization"),
     AsciiString.cached("grpcgateway-accept"),
     AsciiString.cached("hasleader"),
+    AsciiString.cached("keelson-cluster-id"),
     AsciiString.cached("client-api-version"),
     AsciiString.cached("traceparent"),
     AsciiString.cached("tracestate"),

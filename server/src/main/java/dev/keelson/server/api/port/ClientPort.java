@@ -70,7 +70,7 @@ public final class ClientPort implements AutoCloseable {
             dependencies.replica()::status, dependencies.clock(), electionTimeoutMillis);
     var environment =
         new CallEnvironment(
-            new CallGate(dependencies.replica()::status),
+            new CallGate(dependencies.replica()::status, dependencies.identity().clusterId()),
             new Admission(budget),
             readPool,
             new FailureLog(dependencies.clock(), failure),

@@ -35,6 +35,11 @@ public record Failure(Kind kind, String detail) {
     OLDER_RELEASE(
         "runs an older release, which cannot report to the console",
         "Finish the upgrade. Until then, check the member with `keelson doctor`."),
+    OTHER_CLUSTER(
+        "leads to a member of another cluster",
+        "If that process should be this member, it was started empty or restored with other flags:"
+            + " stop it, and keep its data. Otherwise add an address that reaches this member to"
+            + " --endpoints, or correct its --advertise-client-urls."),
     NO_REPORT("is starting or too busy to report", "If this lasts, check its server log."),
     ERROR("returns an error", "Check its server log, and that this is a member's client port.");
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Reports a store that will soon reach its quota, and the prefix that causes the growth. */
 public final class Growth {
@@ -28,11 +29,15 @@ public final class Growth {
         .filter(forecast -> forecast.getSecondsUntilFull() > 0)
         .min(Comparator.comparingLong(Forecast::getSecondsUntilFull))
         .filter(forecast -> forecast.getSecondsUntilFull() < WEEK)
-        .map(Growth::finding);
+        .map(forecast -> finding(forecast, cluster::command));
   }
 
-  /** The finding for a forecast. */
+  /** The finding for a forecast, with commands that name no endpoints. */
   public static Finding finding(Forecast forecast) {
+    return finding(forecast, words -> "`keelson " + words + "`");
+  }
+
+  private static Finding finding(Forecast forecast, UnaryOperator<String> command) {
     long seconds = forecast.getSecondsUntilFull();
     String prefix = TextFormat.escapeBytes(forecast.getPrefix());
     String problem =
@@ -42,7 +47,7 @@ public final class Growth {
       problem += ", %s of it under %s".formatted(size(forecast.getPrefixBytesPerHour()), prefix);
     }
     boolean typable = !prefix.isEmpty() && prefix.matches("[^-\\\\`][^\\\\`]*");
-    String du = typable ? "keelson du " + Words.forShell(prefix) : "keelson du";
+    String du = typable ? "du " + Words.forShell(prefix) : "du";
     String remedy =
         forecast.getHistoryShare() > MOSTLY
             ? "Most of the growth is history: compact, or set --auto-compaction-retention."
@@ -51,8 +56,8 @@ public final class Growth {
         seconds < HOUR ? Level.ACT_NOW : seconds < DAY ? Level.WARNING : Level.NOTE,
         Finding.CLUSTER,
         problem,
-        "Run `%s` to see what grows, and `keelson top` to find the writer. %s"
-            .formatted(du, remedy));
+        "Run %s to see what grows, and %s to find the writer. %s"
+            .formatted(command.apply(du), command.apply("top"), remedy));
   }
 
   /** Such as {@code 5.2 hours}, or {@code 0.4 hours (24 minutes)}. */

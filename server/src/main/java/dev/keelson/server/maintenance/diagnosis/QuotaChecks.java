@@ -18,11 +18,11 @@ final class QuotaChecks {
         .stream()
         .flatMap(probe -> probe.metrics().named("keelson_quota_usage_ratio").stream())
         .filter(sample -> sample.value() >= NEARLY_FULL)
-        .map(QuotaChecks::finding)
+        .map(sample -> finding(sample, cluster))
         .toList();
   }
 
-  private static Finding finding(MetricsPage.Sample sample) {
+  private static Finding finding(MetricsPage.Sample sample, ClusterView cluster) {
     boolean enforced = sample.label("mode").equals("enforce");
     return new Finding(
         enforced ? Finding.Level.WARNING : Finding.Level.NOTE,
@@ -30,7 +30,9 @@ final class QuotaChecks {
         "has a prefix at %d%% of its limit of %s"
             .formatted((long) (sample.value() * 100), sample.label("resource")),
         (enforced ? "New keys in that prefix are rejected at 100%." : "The quota only warns.")
-            + " Run `keelson quota list` to see the prefix. Delete keys there, or raise the limit"
-            + " with `keelson quota set`.");
+            + " Run "
+            + cluster.command("quota list")
+            + " to see the prefix. Delete keys there, or raise the limit with `keelson quota"
+            + " set`.");
   }
 }

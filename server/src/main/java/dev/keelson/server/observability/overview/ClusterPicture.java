@@ -203,7 +203,10 @@ final class ClusterPicture {
         probes.stream()
             .flatMap(probe -> probe.forecast().stream())
             .collect(
-                Collectors.toMap(Growth::finding, Forecast::getPrefix, (first, unused) -> first));
+                Collectors.toMap(
+                    forecast -> Growth.finding(forecast).problem(),
+                    Forecast::getPrefix,
+                    (first, unused) -> first));
     return Diagnosis.of(probes).stream()
         .map(
             found ->
@@ -212,7 +215,7 @@ final class ClusterPicture {
                     .setAbout(found.about())
                     .setProblem(found.problem())
                     .setAdvice(found.advice())
-                    .setPrefix(prefixes.getOrDefault(found, ByteString.EMPTY))
+                    .setPrefix(prefixes.getOrDefault(found.problem(), ByteString.EMPTY))
                     .addAllCommands(
                         COMMAND.matcher(found.advice()).results().map(one -> one.group(1)).toList())
                     .build())

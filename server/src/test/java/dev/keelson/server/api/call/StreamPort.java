@@ -64,7 +64,7 @@ public final class StreamPort implements AutoCloseable {
     readPool = new ReadPool(1, 1, store::openView, TestAccess.NO_BUGS);
     var environment =
         new CallEnvironment(
-            new CallGate(statusNow),
+            new CallGate(statusNow, 1),
             new Admission(budget),
             readPool,
             new FailureLog(new SystemClock(), (thread, cause) -> {}),

@@ -114,7 +114,7 @@ class DiagnosisTest {
                   .isEqualTo(
                       "will reach its storage quota in about 5.5 hours: it grows by 2.0 GB per"
                           + " hour, 1.9 GB of it under /registry/events/");
-              assertThat(one.advice()).contains("`keelson du /registry/events/`");
+              assertThat(one.advice()).contains("`keelson du /registry/events/ --endpoints=");
             });
     assertThat(growing(600, "/\033[2J/"))
         .singleElement()
@@ -122,7 +122,7 @@ class DiagnosisTest {
             one -> {
               assertThat(one.level()).isEqualTo(Level.ACT_NOW);
               assertThat(one.problem()).endsWith("under /\\033[2J/");
-              assertThat(one.advice()).contains("`keelson du`");
+              assertThat(one.advice()).contains("`keelson du --endpoints=");
             });
     assertThat(growing(10_000_000, "/slow/")).isEmpty();
   }
