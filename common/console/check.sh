@@ -3,7 +3,7 @@
 #   check.sh               Biome and TypeScript, and that the libraries are those of package.json
 #   check.sh fix           format, and apply Biome's safe fixes
 #   check.sh test [--all]  unit and browser tests against cli/target/dist; --all adds the extended
-#                          scenarios and the screenshots
+#                          scenarios and the screenshots. KEELSON_SEED repeats the random tests
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")"
 

@@ -1,11 +1,13 @@
-// Random keys survive the console's escapes and shell quoting unchanged. SEED repeats a run.
+// Random keys and values survive the console's escapes, editor and shell quoting unchanged.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { escaped, fromText, parentOf, prefixEnd, unescaped } from '../../main/resources/dev/keelson/console/js/core/bytes.js';
 import { command, quote } from '../../main/resources/dev/keelson/console/js/core/shell.js';
+import { bytesOf, draftText } from '../../main/resources/dev/keelson/console/js/keys/draft-text.js';
+import { textEdit } from './support/edits.js';
+import { seeded, volume } from './support/random.js';
 
-const seed = Number(process.env.SEED ?? 1 + (Date.now() % 2147483646));
 const PARTS = [
   '\\',
   'x41',
@@ -29,28 +31,34 @@ const PARTS = [
   '\u{e0041}',
 ].map(fromText);
 
-function randomKeys(count) {
-  let state = seed;
-  const below = (limit) => {
-    state = (state * 48271) % 2147483647;
-    return state % limit;
-  };
-  const part = () => (below(3) ? PARTS[below(PARTS.length)] : String.fromCharCode(below(256)));
-  return Array.from({ length: count }, () => Array.from({ length: below(8) }, part).join(''));
+function randomKeys(random, count) {
+  const part = () => (random.below(3) ? random.pick(PARTS) : String.fromCharCode(random.below(256)));
+  return Array.from({ length: count }, () => random.some(8, part).join(''));
 }
 
+const itSeeded = (name, test) => it(name, () => seeded(name, test));
+
 describe('console.BytesTest', () => {
-  it('escaped text has no hidden characters, and converts back to the same bytes', () => {
-    for (const key of randomKeys(5000)) {
-      assert.equal(unescaped(escaped(key)), key, `SEED=${seed}`);
-      assert.doesNotMatch(escaped(key), /[\p{Cc}\p{Cf}]/u, `SEED=${seed}`);
+  itSeeded('escaped text has no hidden characters, and converts back to the same bytes', (random) => {
+    for (const key of randomKeys(random, 5000)) {
+      assert.equal(unescaped(escaped(key)), key);
+      assert.doesNotMatch(escaped(key), /[\p{Cc}\p{Cf}]/u);
     }
   });
 
-  it('a shell passes a quoted key on unchanged', () => {
-    const keys = randomKeys(500).filter((key) => !key.includes('\0'));
+  itSeeded('a shell passes a quoted key on unchanged', (random) => {
+    const keys = randomKeys(random, 500).filter((key) => !key.includes('\0'));
     const printed = execFileSync('bash', { input: `printf '%s\\0' ${keys.map(quote).join(' ')}` });
-    assert.deepEqual(printed.toString('latin1').split('\0').slice(0, -1), keys, `SEED=${seed}`);
+    assert.deepEqual(printed.toString('latin1').split('\0').slice(0, -1), keys);
+  });
+
+  itSeeded('an edit stores the typed text, and keeps the line breaks', (random) => {
+    for (let round = 0; round < volume(2000, 50_000); round++) {
+      const { stored, typed, expected } = textEdit(random);
+      const source = stored.toString('latin1');
+      assert.equal(bytesOf({ ...draftText(source, false), text: typed }), expected.toString('latin1'));
+      for (const escapes of [false, true]) assert.equal(bytesOf(draftText(source, escapes)), source);
+    }
   });
 
   it('a key cannot become an option or be cut off', () => {

@@ -1,11 +1,13 @@
 // The browser tests. They share one cluster and one browser, and run in order. EXTENDED=true adds the
-// scenarios that do not run on every commit.
+// scenarios that do not run on every commit. A scenario that guards data or access is never one of those.
 import { after, before, describe, it } from 'node:test';
 import * as access from './scenarios/access.js';
+import * as commands from './scenarios/commands.js';
 import * as editing from './scenarios/editing.js';
 import * as failures from './scenarios/failures.js';
 import * as hostile from './scenarios/hostile.js';
 import * as keys from './scenarios/keys.js';
+import * as previews from './scenarios/previews.js';
 import * as views from './scenarios/views.js';
 import { launchBrowser, Tab } from './support/browser.js';
 import { Cluster, MODULE } from './support/cluster.js';
@@ -29,7 +31,7 @@ describe('console.BrowserTest', () => {
   });
 
   // The failures come last, because they stop the members.
-  for (const { scenarios, extended } of [keys, editing, hostile, views, access, failures]) {
+  for (const { scenarios, extended } of [keys, editing, previews, hostile, views, commands, access, failures]) {
     for (const [name, scenario] of Object.entries({ ...scenarios, ...(process.env.EXTENDED && extended) })) {
       it(name, async () => {
         try {

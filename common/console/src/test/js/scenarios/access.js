@@ -84,9 +84,7 @@ export const scenarios = {
     }
     tab.assertNoErrors(/status of 40[01] /);
   },
-};
 
-export const extended = {
   async 'a draft survives when authentication is disabled or enabled'({ tab, root }) {
     await root.put('/edit/switch', 'stored');
     await tab.go('#keys?root=/edit/&key=/edit/switch');

@@ -9,6 +9,22 @@ async function save(tab) {
 const saved = (tab) => tab.field('Draft').waitFor({ state: 'detached' });
 
 export const scenarios = {
+  async 'escapes are read only while they are switched on'({ tab, root }) {
+    await root.put('/edit/escapes', 'a\r\n');
+    await tab.go('#keys?root=/edit/&key=/edit/escapes');
+    await tab.button('Edit').click();
+    await tab.field('Draft').fill('a\n\\x41');
+    await tab.role('switch', 'Escapes').click();
+    assert.equal(await tab.field('Draft').inputValue(), 'a\\x0d\n\\x5cx41');
+    await tab.field('Draft').fill('\\x5cx41\\xff');
+    await tab.role('switch', 'Escapes').click();
+    await tab.sees('Escapes stay on');
+    assert.ok(await tab.role('switch', 'Escapes').isChecked());
+    await save(tab);
+    await saved(tab);
+    assert.equal((await root.get('/edit/escapes')).value.toString('latin1'), '\\x41\xff');
+  },
+
   async 'a conflict shows both versions and keeps the draft and the lease'({ tab, root }) {
     const { ID } = await root.call('lease/grant', { TTL: 3600, ID: '9007199254740993' });
     await root.put('/edit/config', 'original', ID);
@@ -48,9 +64,7 @@ export const scenarios = {
       assert.deepEqual((await root.get(`/edit/bytes${index}`)).value, Buffer.concat([value, Buffer.from('!')]));
     }
   },
-};
 
-export const extended = {
   async 'a new key never replaces an existing one'({ tab, root }) {
     await root.put('/edit/taken', 'kept');
     await tab.go('#keys?root=/edit/');
@@ -90,19 +104,20 @@ export const extended = {
   },
 
   async 'deleting a prefix needs its name and a current count'({ tab, root }) {
-    await root.put('/many0', 'just after the prefix');
-    await tab.go('#keys?root=/edit/&prefix=/many/');
+    await root.putAll(['a', 'b'].map((name) => [`/doomed/${name}`, '']));
+    await root.put('/doomed0', 'just after the prefix');
+    await tab.go('#keys?root=/edit/&prefix=/doomed/');
     await tab.button('Delete prefix').click();
-    await tab.sees('201 keys', 'dialog');
-    await tab.field('Type the prefix to confirm').fill('/many');
+    await tab.sees('2 keys', 'dialog');
+    await tab.field('Type the prefix to confirm').fill('/doomed');
     assert.ok(await tab.button('Delete keys').isDisabled());
-    await tab.field('Type the prefix to confirm').fill('/many/');
-    await root.put('/many/late', '');
+    await tab.field('Type the prefix to confirm').fill('/doomed/');
+    await root.put('/doomed/late', '');
     await tab.button('Delete keys').click();
-    await tab.sees('202 keys', 'dialog');
+    await tab.sees('3 keys', 'dialog');
     await tab.button('Delete keys').click();
     await tab.dialogClosed();
-    assert.equal(await root.get('/many/late'), undefined);
-    assert.ok(await root.get('/many0'));
+    assert.equal(await root.get('/doomed/late'), undefined);
+    assert.ok(await root.get('/doomed0'));
   },
 };

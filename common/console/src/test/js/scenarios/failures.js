@@ -52,7 +52,10 @@ export const scenarios = {
     await tab.sees('does not respond. You are seeing data from', '.banner');
     await tab.sees('1 of 3 voters respond');
     const other = cluster.members.find((member) => member.url !== tab.url);
-    assert.equal(await tab.role('link', `Open on ${other.name}`).getAttribute('href'), `${other.url}/ui/#overview`);
+    assert.match(
+      await tab.role('link', `Open on ${other.name}`).getAttribute('href'),
+      new RegExp(`^${other.url}/ui/\\?cluster=[0-9a-f]+#overview$`),
+    );
     await tab.page.goto('about:blank');
     tab.assertNoErrors(/net::ERR_/);
   },

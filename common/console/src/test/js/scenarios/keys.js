@@ -59,6 +59,25 @@ export const scenarios = {
     await tab.dialogClosed();
     assert.deepEqual((await apiserver.get(SECRET)).value, secret(SECRET_TEXT));
   },
+
+  async 'a search without matches says what it has skipped'({ tab }) {
+    await tab.go(`#keys?search=${SECRET_TEXT}`);
+    await tab.sees(/No matches.*Masked values were not searched/, '.listing');
+  },
+
+  async 'the past is read-only'({ tab, root }) {
+    const revision = await root.put('/past/key', 'before');
+    await root.put('/past/key', 'after');
+    await root.put('/past/later', '');
+    await tab.go('#keys?root=/past/&key=/past/key');
+    await item(tab, 'later').waitFor();
+    await tab.button('As of now').click();
+    await tab.field('Revision').fill(revision);
+    await tab.button('Show').click();
+    await tab.sees('before', '.code');
+    await item(tab, 'later').waitFor({ state: 'detached' });
+    assert.equal(await tab.button(/^(Edit|New key|Delete key)$/).count(), 0);
+  },
 };
 
 export const extended = {
@@ -92,11 +111,6 @@ export const extended = {
     await tab.sees('reason: Pulled', '.code');
   },
 
-  async 'a search without matches says what it has skipped'({ tab }) {
-    await tab.go(`#keys?search=${SECRET_TEXT}`);
-    await tab.sees(/No matches.*Masked values were not searched/, '.listing');
-  },
-
   async 'the last data stays until the first refresh after an outage'({ tab }) {
     await tab.go(`#keys?key=${CHECKOUT}`);
     await tab.sees('name: checkout', '.code');
@@ -122,19 +136,5 @@ export const extended = {
     await item(tab, 'Show more').click();
     await item(tab, '1200').click();
     await tab.sees('The value is empty');
-  },
-
-  async 'the past is read-only'({ tab, root }) {
-    const revision = await root.put('/past/key', 'before');
-    await root.put('/past/key', 'after');
-    await root.put('/past/later', '');
-    await tab.go('#keys?root=/past/&key=/past/key');
-    await item(tab, 'later').waitFor();
-    await tab.button('As of now').click();
-    await tab.field('Revision').fill(revision);
-    await tab.button('Show').click();
-    await tab.sees('before', '.code');
-    await item(tab, 'later').waitFor({ state: 'detached' });
-    assert.equal(await tab.button(/^(Edit|New key|Delete key)$/).count(), 0);
   },
 };

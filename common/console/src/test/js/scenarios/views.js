@@ -27,6 +27,22 @@ export const scenarios = {
       await tab.assertAccessible();
     }
   },
+
+  async 'usage leads to a prefix and sets its quota'({ tab, root }) {
+    await tab.go('#usage');
+    await tab.role('region', 'Space by prefix').getByRole('link', { name: '/registry/' }).click();
+    await tab.sees(/^events\/240/, 'tr');
+    await tab.button('Set a quota…').click();
+    await tab.field('Size').fill('1 lot');
+    await tab.sees('Size must be a whole number', 'dialog');
+    await tab.field('Size').fill('64MiB');
+    await tab.button('Set quota').click();
+    await tab.sees('64 MiB', 'tr');
+    assert.deepEqual((await root.call('keelson/quota/list')).quotas[0].rule, { pattern: '/registry/', max_bytes: String(64 << 20) });
+    await tab.button('Remove quota').click();
+    await tab.button('Remove').click();
+    await tab.sees('No quotas');
+  },
 };
 
 export const extended = {
@@ -70,7 +86,7 @@ export const extended = {
     await tab.sees(`keelson undo ${revision}`, 'dialog');
     await tab.button('Copy command').last().click();
     const copied = await eventually(() => tab.page.evaluate(() => navigator.clipboard.readText()));
-    assert.equal(copied, `keelson undo '/registry/it'\\''s/' --to=${revision - 1}`);
+    assert.equal(copied, `keelson undo '/registry/it'\\''s/' --to=${revision - 1} --prune --endpoints=${tab.url} --user=root`);
     await tab.button('Close').click();
     assert.equal(await tab.page.locator('tbody tr').count(), 1);
     await tab.button('Resume').click();
@@ -83,23 +99,6 @@ export const extended = {
     await tab.page.locator('.queue', { hasText: '/locks/migration' }).getByRole('link').first().click();
     await tab.page.locator('dialog').getByRole('link', { name: '/services/billing/10.0.4.1' }).click();
     await tab.sees('"weight": 1', '.code');
-  },
-
-  async 'usage leads to a prefix and sets its quota'({ tab, root }) {
-    await tab.go('#usage');
-    await tab.role('region', 'Space by prefix').getByRole('link', { name: '/registry/' }).click();
-    await tab.sees(/^events\/240/, 'tr');
-    await tab.button('Set a quota…').click();
-    await tab.field('Size').fill('1 lot');
-    await tab.button('Set quota').click();
-    await tab.sees('Size must be a whole number', 'dialog');
-    await tab.field('Size').fill('64MiB');
-    await tab.button('Set quota').click();
-    await tab.sees('64 MiB', 'tr');
-    assert.deepEqual((await root.call('keelson/quota/list')).quotas[0].rule, { pattern: '/registry/', max_bytes: String(64 << 20) });
-    await tab.button('Remove quota').click();
-    await tab.button('Remove').click();
-    await tab.sees('No quotas');
   },
 
   async 'a failed call can be retried, and compacted history is named'({ tab, root }) {

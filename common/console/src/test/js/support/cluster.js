@@ -12,7 +12,7 @@ export const MODULE = resolve(import.meta.dirname, '../../../..');
 export const PASSWORD = 'correct horse';
 export const TIMEOUT_MILLIS = 1000 * Number(process.env.TIMEOUT_SECONDS ?? 90);
 
-const LAUNCHER = process.env.NATIVE_PROGRAM || resolve(MODULE, '../../cli/target/dist/bin/keelson');
+export const LAUNCHER = process.env.NATIVE_PROGRAM || resolve(MODULE, '../../cli/target/dist/bin/keelson');
 
 export const base64 = (data) => Buffer.from(data).toString('base64');
 

@@ -16,7 +16,9 @@ final class Ids {
 
   private static long parse(String what, String text) throws CtlException {
     try {
-      return Long.parseUnsignedLong(text, HEX);
+      // A client may choose a negative lease ID, which is printed with its sign.
+      boolean signed = what.equals("lease") && text.startsWith("-");
+      return signed ? Long.parseLong(text, HEX) : Long.parseUnsignedLong(text, HEX);
     } catch (NumberFormatException e) {
       throw new CtlException(
           CtlException.BAD_ARGS, "bad " + what + " ID '" + text + "', expecting ID in Hex");

@@ -53,6 +53,9 @@ export function bytePieces(bytes, kept) {
   );
 }
 
+/** @param {Bytes} bytes */
+export const isUtf8 = (bytes) => [...bytes.matchAll(UTF8)].every(([, valid]) => valid);
+
 /** Whether the bytes are text that needs no escapes. @param {Bytes} bytes @param {string} [kept] */
 export const isPlain = (bytes, kept) => bytePieces(bytes, kept).every((piece) => !piece.escaped);
 

@@ -1,9 +1,12 @@
 // Calls the JSON gateway of the member that served the page, and holds the tab's credentials.
+import { fromBase64 } from './bytes.js';
+import { hexId } from './format.js';
 import { createStore } from './store.js';
 
 const TIMEOUT_MILLIS = 20_000;
 const UNAUTHENTICATED = 16;
 const OLD_AUTH_REVISION = /"etcdserver: revision of auth store is old"/;
+const OTHER_CLUSTER = 'keelson: the endpoint belongs to another cluster';
 
 /** When the member last responded, if it is unreachable now; otherwise 0. */
 export const disconnectedSince = createStore(0);
@@ -13,11 +16,30 @@ export const signInNeeded = createStore(false);
 
 let lastResponse = Date.now();
 
+/** Whether the page's address now leads to another cluster than the one that the page shows. */
+export const otherCluster = createStore(false);
+
+const port = location.port || (location.protocol === 'https:' ? '443' : '80');
+
+/** The flags with which a command reaches this cluster, `--endpoints` first. `keelson ui` reports its own. */
+export const connectionFlags = createStore([`--endpoints=${location.protocol}//${location.hostname}:${port}`]);
+
+const query = new URLSearchParams(location.search);
+
+// The page stays with the cluster that responds first, or with the one from which a link has led here.
+let clusterId = /^[0-9a-f]{1,16}$/.exec(query.get('cluster') ?? '')?.[0];
+
 // `keelson ui` prints an address with a token. It must not stay in an address that may be shared.
-const proxyToken = new URLSearchParams(location.search).get('token');
-if (proxyToken) {
-  sessionStorage.setItem('proxy-token', proxyToken);
-  history.replaceState(null, '', location.pathname + location.hash);
+const proxyToken = query.get('token');
+if (proxyToken) sessionStorage.setItem('proxy-token', proxyToken);
+if (proxyToken || clusterId) history.replaceState(null, '', location.pathname + location.hash);
+
+/** Members refuse a call for another cluster. Older ones only reveal it in their response. @param {boolean} ok @param {string} text */
+function isOfOtherCluster(ok, text) {
+  if (!ok) return text.includes(`"${OTHER_CLUSTER}"`);
+  const id = /^\{"header":\{"cluster_id":"(\d+)"/.exec(text)?.[1];
+  if (id) clusterId ??= hexId(id);
+  return id !== undefined && hexId(id) !== clusterId;
 }
 
 export class CallError extends Error {
@@ -37,7 +59,9 @@ async function post(path, request, token, signal) {
   const proxy = sessionStorage.getItem('proxy-token');
   if (token) headers.set('Authorization', token);
   if (proxy) headers.set('Keelson-Ui-Token', proxy);
+  if (clusterId) headers.set('Grpc-Metadata-Keelson-Cluster-Id', clusterId);
   const timeout = AbortSignal.timeout(TIMEOUT_MILLIS);
+  let foreign = false;
   try {
     const response = await fetch(`../v3/${path}`, {
       method: 'POST',
@@ -47,13 +71,21 @@ async function post(path, request, token, signal) {
     });
     const text = await response.text();
     if (response.status === 502 || (response.status > 502 && !text.startsWith('{'))) throw new Error(text);
+    foreign = isOfOtherCluster(response.ok, text);
+    if (foreign) throw new Error(text);
+    const flags = response.headers.get('Keelson-Ui-Flags');
+    if (flags) connectionFlags.set(fromBase64(flags).split('\0'));
     lastResponse = Date.now();
     disconnectedSince.set(0);
     return { ok: response.ok, text };
   } catch (error) {
     if (signal?.aborted) throw error;
     disconnectedSince.set(lastResponse);
-    throw new CallError('The member does not respond.', 0);
+    otherCluster.set(foreign);
+    throw new CallError(
+      foreign ? 'This address leads to another cluster. Reload the page to open that cluster.' : 'The member does not respond.',
+      0,
+    );
   }
 }
 

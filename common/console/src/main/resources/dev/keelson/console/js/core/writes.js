@@ -1,5 +1,5 @@
 // Changes to keys, through etcd's API. They use the stored bytes, never a decoded or masked text.
-import { prefixEnd, toBase64 } from './bytes.js';
+import { fromBase64, prefixEnd, toBase64 } from './bytes.js';
 import { big } from './format.js';
 import { CallError, call } from './gateway.js';
 
@@ -26,12 +26,42 @@ async function ifUnchanged(key, revision, operation) {
 }
 
 /**
- * Writes a value if the key still has the given revision, and keeps the key's lease.
- * @param {Bytes} key @param {Bytes} value @param {string} revision
- * @returns the new revision, or null after a conflict
+ * A write as it is sent. Dialogs show this object, so that a preview cannot differ from the write.
+ * @typedef {object} Put
+ * @property {{key: Api.Base64, value: Api.Base64, lease?: Api.Int64, ignore_lease?: boolean}} request
+ * @property {Api.Version} [replaces] the version that the key must still have; without it, the key must not exist
  */
-export const putIfUnchanged = (key, value, revision) =>
-  ifUnchanged(key, revision, { request_put: { key: toBase64(key), value: toBase64(value), ignore_lease: revision !== '0' } });
+
+/** @param {Api.Value} content */
+export const liveVersion = ({ version }) => (version?.deleted ? undefined : version);
+
+/**
+ * @param {Bytes} key @param {Bytes} value
+ * @param {Api.Version} [replaces]
+ * @param {Api.Int64} [lease] the lease that the key should have. One that has ended is left out.
+ * @returns {Promise<Put>}
+ */
+export async function preparePut(key, value, replaces, lease) {
+  const request = { key: toBase64(key), value: toBase64(value) };
+  if (!lease) return { request, replaces };
+  // Naming a lease requires permission for all its keys, and keeping it does not.
+  if (lease === replaces?.lease) return { request: { ...request, ignore_lease: true }, replaces };
+  const { grantedTTL } = await call('lease/timetolive', { ID: lease });
+  return { request: grantedTTL ? { ...request, lease } : request, replaces };
+}
+
+/** The lease that the key has after the write. @param {Put} put */
+export const leaseAfter = ({ request, replaces }) => (request.ignore_lease ? replaces?.lease : request.lease);
+
+/** @param {Put} put @returns the new revision, or null if the key has changed or its lease has ended */
+export async function sendPut({ request, replaces }) {
+  try {
+    return await ifUnchanged(fromBase64(request.key), replaces?.revision ?? '0', { request_put: request });
+  } catch (error) {
+    if (error instanceof CallError && error.message === 'requested lease not found') return null;
+    throw error;
+  }
+}
 
 /** @param {Bytes} key @param {string} revision */
 export const deleteIfUnchanged = (key, revision) => ifUnchanged(key, revision, { request_delete_range: { key: toBase64(key) } });

@@ -1,8 +1,8 @@
 // Puts the frame around the view that the address names.
 import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { address } from '../core/address.js';
-import { clock } from '../core/format.js';
-import { disconnectedSince, signInNeeded } from '../core/gateway.js';
+import { clock, hexId } from '../core/format.js';
+import { disconnectedSince, otherCluster, signInNeeded } from '../core/gateway.js';
 import { rights } from '../core/inspect.js';
 import { asError, useLoad } from '../core/loading.js';
 import { Session, useSession } from '../core/session.js';
@@ -68,13 +68,16 @@ function View() {
 function Banner({ since }) {
   const session = useSession();
   const member = safe(session.member_name);
+  const problem = useStore(otherCluster) ? 'This address now leads to another cluster.' : html`${member} does not respond.`;
   if (since) {
     const others = (session.members ?? []).flatMap(({ name, clientURLs }) => {
       const url = clientURLs?.find((each) => /^https?:\/\//.test(each));
       if (!url || name === session.member_name) return [];
-      return [html`<a class="button compact" href="${url}/ui/${location.hash}">Open on ${safe(name)}</a>`];
+      return [
+        html`<a class="button compact" href="${url}/ui/?cluster=${hexId(session.header.cluster_id)}${location.hash}">Open on ${safe(name)}</a>`,
+      ];
     });
-    return html`<${Notice} tone="bad" actions=${others}><b>${member} does not respond.</b> You are seeing data from ${clock(since)}. Retrying automatically.<//>`;
+    return html`<${Notice} tone="bad" actions=${others}><b>${problem}</b> You are seeing data from ${clock(since)}. Retrying automatically.<//>`;
   }
   return (
     session.no_leader &&

@@ -1,6 +1,6 @@
 // Shows lines with numbers, change marks and syntax colours.
 import { useMemo, useState } from 'preact/hooks';
-import { textPieces } from '../core/bytes.js';
+import { bytePieces, textPieces } from '../core/bytes.js';
 import { plural } from '../core/format.js';
 import { classes, html } from '../parts/html.js';
 import { pieces } from '../parts/text.js';
@@ -14,6 +14,9 @@ const FIELD = /^([\s-]*(?:"(?:[^"\\]|\\.)*"|[^\s"]+):(?: |$)|[\s-]*)(.*?)(,?)$/s
 
 /** @param {string} text */
 const plain = (text) => pieces(textPieces(text, '\t'));
+
+/** @param {import('../core/bytes.js').Bytes} bytes */
+const rawLine = (bytes) => pieces(bytePieces(bytes, '\t'));
 
 /** @param {string} text a line of YAML or JSON */
 function coloured(text) {
@@ -40,14 +43,15 @@ function foldsOf(lines) {
   return folds;
 }
 
-/** @param {{lines: Line[], structured?: boolean, label: string}} props */
-export function Code({ lines, structured = false, label }) {
+/** With `raw`, the lines are stored bytes instead of text. @param {{lines: Line[], structured?: boolean, raw?: boolean, label: string}} props */
+export function Code({ lines, structured = false, raw = false, label }) {
   const [unfolded, setUnfolded] = useState(/** @type {number[]} */ ([]));
   const [limit, setLimit] = useState(PAGE);
   const rows = useMemo(() => {
     const folds = foldsOf(lines);
     const gap = (/** @type {string} */ text, /** @type {() => void} */ show) =>
       html`<div class="gap"><button type="button" onClick=${show}>${text}</button></div>`;
+    const content = raw ? rawLine : structured ? coloured : plain;
     const list = [];
     let index = 0;
     for (let line = lines[0]; line && list.length < limit; line = lines[index]) {
@@ -56,13 +60,13 @@ export function Code({ lines, structured = false, label }) {
       list.push(
         hidden
           ? gap(`Show ${plural(hidden, 'line')}`, () => setUnfolded([...unfolded, start]))
-          : html`<div class=${classes('line', line.change)}><i data-number=${line.number} /><span class="stored">${structured ? coloured(line.text) : plain(line.text)}</span></div>`,
+          : html`<div class=${classes('line', line.change)}><i data-number=${line.number} /><span class="stored">${content(line.text)}</span></div>`,
       );
       index += hidden || 1;
     }
     if (index < lines.length)
       list.push(gap(`Show more of the remaining ${plural(lines.length - index, 'line')}`, () => setLimit(limit + PAGE)));
     return list;
-  }, [lines, structured, unfolded, limit]);
+  }, [lines, structured, raw, unfolded, limit]);
   return html`<div class="code" role="group" aria-label=${label} tabindex="0">${rows}</div>`;
 }

@@ -1,32 +1,25 @@
 // Unsaved edits. They stay in memory while you look at other keys or sign in again.
-import { escaped, fromText, isPlain, toText, unescaped } from '../core/bytes.js';
+import { isUtf8 } from '../core/bytes.js';
 import { value } from '../core/inspect.js';
 import { useSession } from '../core/session.js';
 import { createStore, useStore } from '../core/store.js';
+import { bytesOf, draftText } from './draft-text.js';
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 
 /**
- * @typedef {object} Draft
- * @property {string} text
- * @property {boolean} escapes whether the text uses escapes, for bytes that a text field would change or hide
+ * @typedef {object} DraftOrigin
  * @property {import('../core/inspect.js').Content} base the stored value from which the edit started
  * @property {boolean} reveal
  * @property {string} [user] the author, unless authentication was off
  */
+/** @typedef {import('./draft-text.js').DraftText & DraftOrigin} Draft */
 
-const KEPT = '\n\t';
 const drafts = createStore(/** @type {Map<Bytes, Draft>} */ (new Map()));
 
 addEventListener('beforeunload', (event) => {
   if ([...drafts.get().values()].some((draft) => bytesOf(draft) !== draft.base.bytes)) event.preventDefault();
 });
-
-/** @param {Draft} draft */
-export const bytesOf = ({ text, escapes }) => (escapes ? unescaped(text) : fromText(text));
-
-/** Stored bytes as text that can be compared with a draft. @param {Bytes} bytes @param {boolean} escapes */
-export const textOf = (bytes, escapes) => (escapes || !isPlain(bytes, KEPT) ? escaped(bytes, KEPT) : toText(bytes));
 
 /** @param {Bytes} key @param {Draft | undefined} draft */
 export function setDraft(key, draft) {
@@ -49,6 +42,5 @@ export async function startDraft(key, reveal, user) {
   const base = await value(key, { rendering: 'RAW', reveal, linearizable: true });
   if (!base.version || base.version.deleted) throw new Error('The key has been deleted.');
   if (base.masked) throw new Error('Reveal the value before you edit it.');
-  const escapes = !isPlain(base.bytes, KEPT);
-  setDraft(key, { text: textOf(base.bytes, escapes), escapes, base, reveal, user });
+  setDraft(key, { ...draftText(base.bytes, !isUtf8(base.bytes)), base, reveal, user });
 }

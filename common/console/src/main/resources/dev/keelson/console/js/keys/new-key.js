@@ -5,10 +5,11 @@ import { escaped, fromText, unescaped } from '../core/bytes.js';
 import { count } from '../core/format.js';
 import { useAction } from '../core/loading.js';
 import { mayWrite, useSession } from '../core/session.js';
-import { putIfUnchanged } from '../core/writes.js';
+import { preparePut, sendPut } from '../core/writes.js';
 import { Input, onValue } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
+import { keyText } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
 import { selection } from './selection.js';
 
@@ -22,13 +23,17 @@ export function NewKeyDialog({ prefix, onClose }) {
   const allowed = key !== '' && mayWrite(session, key);
   const run = () =>
     action.run(async () => {
-      const revision = await putIfUnchanged(key, fromText(text), '0');
+      const revision = await sendPut(await preparePut(key, fromText(text)));
       if (!revision) throw new Error('A key with this name already exists.');
       toast(`Created at revision ${count(revision)}`);
       go(selection({ key }));
       onClose();
     });
-  const hint = key && !allowed ? 'Your roles do not allow you to write this key.' : 'Write \\xNN for a byte that you cannot type.';
+  const escapes =
+    key === fromText(name)
+      ? 'Write \\xNN for a byte that you cannot type.'
+      : html`The key is ${keyText(key)}. Write \\x5c for a backslash.`;
+  const hint = key && !allowed ? 'Your roles do not allow you to write this key.' : escapes;
   return html`
     <${Dialog} title="New key" onClose=${onClose} action=${action} submit=${{ label: 'Create', run, disabled: !allowed }}>
       <${Input} label="Key" class="key" autofocus hint=${hint} value=${name} onChange=${setName} />

@@ -6,8 +6,8 @@ import { count, size } from '../core/format.js';
 import { disconnectedSince } from '../core/gateway.js';
 import { children, usage } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
-import { command } from '../core/shell.js';
-import { Command, tag } from '../parts/controls.js';
+import { Command } from '../parts/command.js';
+import { tag } from '../parts/controls.js';
 import { classes, html } from '../parts/html.js';
 import { icon } from '../parts/icon.js';
 import { Empty, Failed, skeleton } from '../parts/states.js';
@@ -127,7 +127,7 @@ function Root(options) {
         ${
           onCreate &&
           html`
-          <${Command} line=${command('put', [`${root}greeting`, 'hello'])} />
+          <${Command} name="put" operands=${[`${root}greeting`, 'hello']} />
           <button type="button" class="primary" onClick=${onCreate}>New key</button>`
         }
       <//>`;

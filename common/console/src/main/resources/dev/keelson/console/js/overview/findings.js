@@ -3,13 +3,21 @@ import { useState } from 'preact/hooks';
 import { link } from '../core/address.js';
 import { fromBase64 } from '../core/bytes.js';
 import { plural } from '../core/format.js';
-import { Command } from '../parts/controls.js';
+import { quote } from '../core/shell.js';
+import { CommandLine, useConnectionFlags } from '../parts/command.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { Notice } from '../parts/states.js';
 import { safe } from '../parts/text.js';
 
 const SHOWN_AT_FIRST = 2;
+
+// The others read files on a member's machine, or name two clusters.
+const CALLS_THIS_CLUSTER = /^keelson (?!doctor [^-]|migrate|recover|snapshot (verify|restore))/;
+
+/** The member's advice names advertised addresses, which may lead elsewhere from here. @param {string} line @param {string[]} flags */
+const addressed = (line, flags) =>
+  CALLS_THIS_CLUSTER.test(line) ? [line.replace(/ --endpoints=('[^']*'|\S+)$/, ''), ...flags.map(quote)].join(' ') : line;
 
 /** @param {Api.Level | undefined} level */
 export const toneOf = (level) => (level === 'ACT_NOW' ? 'bad' : level === 'WARNING' ? 'warn' : 'quiet');
@@ -21,6 +29,7 @@ const sentence = ({ about, problem }) => html`<b>${about === 'cluster' ? 'The cl
 export function Findings({ findings }) {
   const [all, setAll] = useState(false);
   const [opened, open] = useState(/** @type {Api.Finding | null} */ (null));
+  const flags = useConnectionFlags();
   const shown = all ? findings : findings.slice(0, SHOWN_AT_FIRST);
   const actions = (/** @type {Api.Finding} */ finding) => html`
     ${finding.prefix && html`<a class="button" href=${link('usage', { prefix: fromBase64(finding.prefix) })}>Show usage</a>`}
@@ -43,8 +52,8 @@ export function Findings({ findings }) {
       html`
       <${Dialog} title="What to do" onClose=${() => open(null)}>
         <${Notice} tone=${toneOf(opened.level)}>${sentence(opened)}<//>
-        <p>${(opened.advice ?? '').split('`').map((part, index) => (index % 2 ? html`<code class="key">${safe(part)}</code>` : safe(part)))}</p>
-        ${opened.commands?.map((line) => html`<${Command} line=${line} />`)}
+        <p>${(opened.advice ?? '').split('`').map((part, index) => (index % 2 ? html`<code class="key">${safe(addressed(part, flags))}</code>` : safe(part)))}</p>
+        ${opened.commands?.map((line) => html`<${CommandLine} line=${addressed(line, flags)} />`)}
       <//>`
     }`;
 }

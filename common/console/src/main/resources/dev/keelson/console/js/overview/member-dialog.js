@@ -1,7 +1,8 @@
 // The details of one member: its version, certificates and recent events.
 import { ago, clock, count, duration, hexId, num, size } from '../core/format.js';
-import { command } from '../core/shell.js';
-import { Command, facts, tag } from '../parts/controls.js';
+import { useSession } from '../core/session.js';
+import { Command } from '../parts/command.js';
+import { facts, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { table } from '../parts/layout.js';
@@ -20,10 +21,15 @@ function validity({ problem, expires_millis }) {
 /** @param {string[]} urls */
 const addresses = (urls = []) => urls.map((url) => html`<p class="key">${safe(url)}</p>`);
 
-/** @param {{member: Api.Member, onClose: () => void}} props */
-export function MemberDialog({ member, onClose }) {
+/** @param {{member: Api.Member, members: Api.Member[], onClose: () => void}} props */
+export function MemberDialog({ member, members, onClose }) {
+  const { header } = useSession();
   const { certificates = [], events = [], status } = member;
   const id = hexId(member.id);
+  // Only the leader transfers leadership, and a learner changes no members. Another cluster would not know the ID.
+  const serving = members.find((each) => each.id === header.member_id);
+  const leader = serving?.role === 'LEADER' ? [] : members.find((each) => each.role === 'LEADER')?.client_urls?.slice(0, 1);
+  const voter = serving?.role === 'LEARNER' ? leader : [];
   return html`
     <${Dialog} wide title=${html`<span class="row">${memberName(member)}${roleTag(member)}</span>`} onClose=${onClose}>
       ${facts([
@@ -61,8 +67,8 @@ export function MemberDialog({ member, onClose }) {
           ],
         ])
       }
-      ${member.role === 'FOLLOWER' && html`<div class="labelled"><span>Make this member the leader</span><${Command} line=${command('move-leader', [id])} /></div>`}
-      ${member.role === 'LEARNER' && html`<div class="labelled"><span>Promote this learner to a voter</span><${Command} line=${command('member promote', [id])} /></div>`}
-      <div class="labelled"><span>Remove this member permanently</span><${Command} line=${command('member remove', [id])} /></div>
+      ${member.role === 'FOLLOWER' && html`<div class="labelled"><span>Make this member the leader</span><${Command} name="move-leader" operands=${[id]} endpoints=${leader} /></div>`}
+      ${member.role === 'LEARNER' && html`<div class="labelled"><span>Promote this learner to a voter</span><${Command} name="member promote" operands=${[id]} endpoints=${voter} /></div>`}
+      <div class="labelled"><span>Remove this member permanently</span><${Command} name="member remove" operands=${[id]} endpoints=${voter} /></div>
     <//>`;
 }

@@ -46,7 +46,7 @@ function ClusterOverview({ params }) {
       <${Findings} findings=${state.findings ?? []} />
       <div class="pair"><${Members} state=${state} /><${Charts} series=${state.series} /></div>
       <div class="pair"><${LargestPrefixes} /><${BusiestClients} /></div>
-      ${selected && html`<${MemberDialog} member=${selected} onClose=${() => change({ member: '' })} />`}`;
+      ${selected && html`<${MemberDialog} member=${selected} members=${members} onClose=${() => change({ member: '' })} />`}`;
   };
   return whenLoaded(loaded, render, 12);
 }

@@ -78,16 +78,6 @@ export async function copy(text) {
   }
 }
 
-/** @param {{line: string | null}} props */
-export const Command = ({ line }) =>
-  line === null
-    ? html`<p class="dim">No command is available, because a shell cannot pass a key that contains a zero byte.</p>`
-    : html`
-      <div class="command">
-        <code class="key stored">${line}</code>
-        <${IconButton} name="copy" label="Copy command" class="plain" onClick=${() => copy(line)} />
-      </div>`;
-
 /** Labelled values in a row. Entries that are false are left out. @param {([string, Children] | false | undefined)[]} entries */
 export const facts = (entries) =>
   html`<dl class="facts">${entries.map((entry) => entry && html`<div><dt>${entry[0]}</dt><dd>${entry[1]}</dd></div>`)}</dl>`;

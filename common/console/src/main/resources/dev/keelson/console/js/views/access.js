@@ -6,8 +6,8 @@ import { plural } from '../core/format.js';
 import { rights } from '../core/inspect.js';
 import { useLoad } from '../core/loading.js';
 import { useSession } from '../core/session.js';
-import { command } from '../core/shell.js';
-import { Command, Input, onSubmit, onValue, tag } from '../parts/controls.js';
+import { Command } from '../parts/command.js';
+import { Input, onSubmit, onValue, tag } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { Card, Heading, table } from '../parts/layout.js';
 import { rangeName } from '../parts/names.js';
@@ -73,7 +73,7 @@ function Check({ users, params }) {
 /** @param {Api.User[]} users */
 const userTable = (users) =>
   users.length === 0
-    ? html`<${Empty} name="access" title="No users"><${Command} line=${command('user add', ['root'])} /><//>`
+    ? html`<${Empty} name="access" title="No users"><${Command} name="user add" operands=${['root']} /><//>`
     : table(users, [
         ['User', (user) => safe(user.name)],
         ['Roles', ({ roles }) => roles?.map((role) => html`${tag(safe(role))} `) ?? html`<span class="dim">None</span>`, 'wide'],

@@ -5,7 +5,8 @@ import { ago, clock, count, duration, num, size } from '../core/format.js';
 import { cluster } from '../core/inspect.js';
 import { useLoad } from '../core/loading.js';
 import { command } from '../core/shell.js';
-import { Command, onValue, tag } from '../parts/controls.js';
+import { Command, CommandLine } from '../parts/command.js';
+import { onValue, tag } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { Card, figures, Heading, table } from '../parts/layout.js';
 import { Empty, Notice, skeleton, whenLoaded } from '../parts/states.js';
@@ -58,7 +59,7 @@ function TimeLine({ periods, chosen }) {
           ? html`
           <div class="labelled">
             <span>${moment < end ? `Restore the state of ${clock(moment * 1000)}` : 'Restore the newest state'}</span>
-            <${Command} line=${command('snapshot restore', [fromText(period.state.location ?? '')], flags)} />
+            <${CommandLine} line=${command('snapshot restore', [fromText(period.state.location ?? '')], flags)} />
             <span class="dim small">Run it on a machine that can read this location, such as ${safe(period.state.member)}. It creates the data directory of a new cluster, and does not change this cluster.</span>
           </div>`
           : html`<${Notice} tone="warn">${clock(moment * 1000)} is in a gap between backups, and cannot be restored.<//>`
@@ -132,7 +133,7 @@ function backups(states, chosen) {
 const NOT_CONFIGURED = html`
   <div class="card">
     <${Empty} name="backups" title="Continuous backups are off" text="Start every member with --backup-dir=DIR to be able to restore any revision. To save one snapshot now, run this command.">
-      <${Command} line=${command('snapshot save', ['backup.db'])} />
+      <${Command} name="snapshot save" operands=${['backup.db']} />
     <//>
   </div>`;
 

@@ -1,12 +1,12 @@
 // The Changes view: who changed what, newest first.
 import { useLayoutEffect, useState } from 'preact/hooks';
 import { change, linkWith, revisionIn } from '../core/address.js';
-import { fromBase64 } from '../core/bytes.js';
+import { fromBase64, isUtf8 } from '../core/bytes.js';
 import { big, clock, count, num, plural, size } from '../core/format.js';
 import { useLoad } from '../core/loading.js';
-import { mayWriteAnything, useSession } from '../core/session.js';
-import { command } from '../core/shell.js';
-import { Command, facts, moreLink, PrefixField, tag } from '../parts/controls.js';
+import { mayUndoPrefix, mayWrite, mayWriteAnything, undoPrefixOf, useSession } from '../core/session.js';
+import { Command } from '../parts/command.js';
+import { facts, moreLink, PrefixField, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { icon } from '../parts/icon.js';
@@ -20,6 +20,8 @@ import { advanceFeed, readChanges } from './change-feed.js';
 
 const PAGE = 100;
 const MOST_ROWS = 1000;
+const LISTED_KEYS = 10;
+const EXAMINED_KEYS = 1000;
 
 /** @param {Api.RevisionChanges} row */
 const timeOf = ({ origin }) => (origin?.time_millis ? clock(origin.time_millis) : '–');
@@ -36,34 +38,53 @@ function changedKeys({ revision, keys = [], puts, deletes }) {
   return html`<ul class="changed">${keys.map(line)}${unlisted > 0 && html`<li class="dim small">and ${plural(unlisted, 'more key')}</li>`}</ul>`;
 }
 
+/** Whether `undo --to` reads the bytes as they are. An asterisk would match other keys too. @param {Bytes} pattern */
+const isLiteral = (pattern) => isUtf8(pattern) && !pattern.includes('*');
+
+/** @param {import('../parts/html.js').Children} label @param {Bytes} operand @param {Bytes[]} [flags] */
+const undoCommand = (label, operand, flags) =>
+  html`<div class="labelled"><span>${label}</span><${Command} name="undo" operands=${[operand]} flags=${flags} /></div>`;
+
+/** Undoing a whole revision reads all keys, so other users get a command for each part that they may change. @param {Api.Rights} session @param {Api.RevisionChanges} row */
+function revisionCommands(session, { revision, keys = [] }) {
+  if (mayUndoPrefix(session, '')) return undoCommand('Undo this revision', revision);
+  const writable = keys.map(({ key }) => fromBase64(key)).filter((key) => mayWrite(session, key));
+  const prefixes = new Set(writable.flatMap((key) => undoPrefixOf(session, key) ?? []));
+  const single = writable.filter((key) => undoPrefixOf(session, key) === undefined && isLiteral(key) && !key.endsWith('/'));
+  const onlyThis = [`--to=${big(revision) - 1n}`, `--keep-after=${revision}`, '--prune'];
+  return [
+    ...[...prefixes].map((prefix) => undoCommand(html`Undo this revision below ${keyText(prefix)}`, revision, [`--prefix=${prefix}`])),
+    ...single.map((key) => undoCommand(html`Undo this revision for ${keyText(key)}`, key, onlyThis)),
+  ].slice(0, LISTED_KEYS);
+}
+
 /** @param {{revision: string, prefix: Bytes}} props */
 function UndoDialog({ revision, prefix }) {
-  const request = { min_revision: revision, max_revision: revision, keys_per_revision: 10 };
+  const session = useSession();
+  const request = { min_revision: revision, max_revision: revision, keys_per_revision: session.root ? LISTED_KEYS : EXAMINED_KEYS };
   const loaded = useLoad((signal) => readChanges(request, 1, signal), [revision], 0);
-  const render = (/** @type {import('./change-feed.js').Feed} */ { rows: [row] }) =>
-    row
-      ? html`${facts([
-          ['Time', timeOf(row)],
-          ['Client', writerName(row.origin)],
-          ['Puts', count(row.puts)],
-          ['Deletes', count(row.deletes)],
-        ])}${changedKeys(row)}`
-      : html`<p class="dim">This revision is compacted, or changed no key that you can read.</p>`;
-  // In a pattern, an asterisk would match other prefixes too.
-  const wholePrefix = prefix.endsWith('/') && !prefix.includes('*');
+  const later =
+    prefix.endsWith('/') &&
+    isLiteral(prefix) &&
+    mayUndoPrefix(session, prefix) &&
+    undoCommand(html`Undo this and all later changes below ${keyText(prefix)}`, prefix, [`--to=${big(revision) - 1n}`, '--prune']);
+  const render = (/** @type {import('./change-feed.js').Feed} */ { rows: [row] }) => html`
+    ${
+      row
+        ? html`${facts([
+            ['Time', timeOf(row)],
+            ['Client', writerName(row.origin)],
+            ['Puts', count(row.puts)],
+            ['Deletes', count(row.deletes)],
+          ])}${changedKeys({ ...row, keys: row.keys?.slice(0, LISTED_KEYS) })}`
+        : html`<p class="dim">This revision is compacted, or changed no key that you can read.</p>`
+    }
+    ${revisionCommands(session, row ?? { revision })}
+    ${later}`;
   return html`
     <${Dialog} title="Undo revision ${count(revision)}" onClose=${() => change({ undo: '' })}>
       ${whenLoaded(loaded, render, 2)}
-      <div class="labelled"><span>Undo this revision</span><${Command} line=${command('undo', [revision])} /></div>
-      ${
-        wholePrefix &&
-        html`
-        <div class="labelled">
-          <span>Undo this and all later changes below ${keyText(prefix)}</span>
-          <${Command} line=${command('undo', [prefix], [`--to=${big(revision) - 1n}`])} />
-        </div>`
-      }
-      <p class="dim">The command prints its plan and asks before it writes. To restore one key here, open the key and choose a version.</p>
+      ${mayWriteAnything(session) && html`<p class="dim">The command prints its plan and asks before it writes. To restore one key here, open the key and choose a version.</p>`}
     <//>`;
 }
 

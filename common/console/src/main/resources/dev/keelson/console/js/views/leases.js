@@ -5,9 +5,9 @@ import { fromBase64 } from '../core/bytes.js';
 import { count, duration, leaseId, num, plural } from '../core/format.js';
 import { leases } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
-import { useSession } from '../core/session.js';
-import { command } from '../core/shell.js';
-import { Command, facts, meter, tag } from '../parts/controls.js';
+import { mayWrite, useSession } from '../core/session.js';
+import { Command } from '../parts/command.js';
+import { facts, meter, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { Card, Heading, table } from '../parts/layout.js';
@@ -61,6 +61,7 @@ function queueCard({ name, election, entries = [], length = 0 }) {
 
 /** @param {{id: string}} props in hexadecimal */
 function LeaseDialog({ id }) {
+  const session = useSession();
   const decimal = String(id.startsWith('-') ? -BigInt(`0x${id.slice(1)}`) : BigInt(`0x${id}`));
   const loaded = useLoad((signal) => leases({ id: decimal }, signal), [id]);
   const render = (/** @type {Api.Leases} */ { leases: [lease] = [] }) =>
@@ -72,7 +73,10 @@ function LeaseDialog({ id }) {
           ['Keys', keyCount(lease)],
         ])}
         ${lease.keys && html`<div class="bounded">${table(lease.keys, [['Attached keys', (key) => keyLink(fromBase64(key)), 'wide']])}</div>`}
-        <div class="labelled"><span>Revoke this lease and delete its keys</span><${Command} line=${command('lease revoke', [id])} /></div>`
+        ${
+          (lease.keys ?? []).every((key) => mayWrite(session, fromBase64(key))) &&
+          html`<div class="labelled"><span>Revoke this lease and delete its keys</span><${Command} name="lease revoke" operands=${[id]} /></div>`
+        }`
       : html`<${Empty} name="leases" title="Lease not found" text="It has expired or was revoked, or it has keys that you cannot read." />`;
   return html`<${Dialog} title="Lease ${id}" onClose=${() => change({ id: '' })}>${whenLoaded(loaded, render, 3)}<//>`;
 }
@@ -87,7 +91,7 @@ export function Leases({ params: { id = '' } }) {
     <${Card} title=${root ? 'All leases' : 'Leases whose keys you can read'} note=${more && total ? `${count(list.length)} of ${count(total)}` : plural(list.length, 'lease')}>
       ${
         list.length === 0
-          ? html`<${Empty} name="leases" title="No leases" text="A lease deletes its keys when its owner stops renewing it."><${Command} line=${command('lease grant', ['60'])} /><//>`
+          ? html`<${Empty} name="leases" title="No leases" text="A lease deletes its keys when its owner stops renewing it."><${Command} name="lease grant" operands=${['60']} /><//>`
           : table(list, [
               ['Lease', (lease) => leaseLink(lease.id)],
               ['First key', ({ keys }) => (keys ? keyLink(fromBase64(keys[0])) : html`<span class="dim">No keys</span>`), 'wide optional'],

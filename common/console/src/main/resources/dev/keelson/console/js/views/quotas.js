@@ -1,9 +1,9 @@
 // The quotas by prefix, and the dialog that sets one.
 import { useState } from 'preact/hooks';
-import { fromBase64, toText } from '../core/bytes.js';
+import { fromBase64, isUtf8, toText } from '../core/bytes.js';
 import { count, num, plural, size } from '../core/format.js';
 import { call } from '../core/gateway.js';
-import { useAction, useLoad } from '../core/loading.js';
+import { asError, useAction, useLoad } from '../core/loading.js';
 import { useSession } from '../core/session.js';
 import { IconButton, Input, meter, Switch, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
@@ -30,37 +30,90 @@ function limitText(limit, bytes) {
   return `${BigInt(limit) / 1024n ** BigInt(unit)}${UNITS[unit]}`;
 }
 
-/** @param {string} text @param {(typeof LIMITS)[number]} limit */
+/** @param {string} text @param {(typeof LIMITS)[number]} limit @returns {Api.Int64 | undefined} */
 function parseLimit(text, { label, bytes }) {
-  const [, digits, unit = ''] = /^(\d+) ?([KMGT]iB)?$/.exec(text.trim() || '0') ?? [];
+  if (!text.trim()) return undefined;
+  const [, digits, unit = ''] = /^(\d+) ?([KMGT]iB)?$/.exec(text.trim()) ?? [];
   if (!digits || (unit && !bytes))
     throw new Error(`${label} must be a whole number${bytes ? ', optionally with KiB, MiB, GiB or TiB' : ''}.`);
-  return String(BigInt(digits) * 1024n ** BigInt(UNITS.indexOf(unit)));
+  const limit = BigInt(digits) * 1024n ** BigInt(UNITS.indexOf(unit));
+  if (limit === 0n) throw new Error(`${label} must be at least 1. Leave the field empty for no limit.`);
+  if (limit >= 2n ** 63n) throw new Error(`${label} must be less than ${count(2n ** 63n)}.`);
+  return String(limit);
 }
 
-/** @param {{rule: Api.QuotaRule, onClose: () => void}} props */
-function SetDialog({ rule, onClose }) {
-  const [pattern, setPattern] = useState(rule.pattern ?? '');
-  const [texts, setTexts] = useState(LIMITS.map(({ field, bytes }) => limitText(rule[field], bytes)));
-  const [warnOnly, setWarnOnly] = useState(Boolean(rule.warn_only));
+/** @param {string} pattern @param {string[]} texts in the order of LIMITS @param {boolean} warn_only @returns {{rule?: Api.QuotaRule, error?: Error}} */
+function parseRule(pattern, texts, warn_only) {
+  try {
+    const limits = LIMITS.map((limit, index) => [limit.field, parseLimit(texts[index] ?? '', limit)]);
+    return limits.some(([, limit]) => limit) ? { rule: { pattern, warn_only, ...Object.fromEntries(limits) } } : {};
+  } catch (error) {
+    return { error: asError(error) };
+  }
+}
+
+/** @param {AbortSignal} [signal] @returns {Promise<Api.Quotas>} */
+const listQuotas = (signal) => call('keelson/quota/list', { max_prefixes: 1 }, signal);
+
+/** @param {Api.Quotas | undefined} list @param {string} pattern */
+const ruleOf = (list, pattern) => list?.quotas?.find(({ rule }) => rule?.pattern === pattern)?.rule;
+
+/** Compares the rule that is sent with the rule that it replaces. @param {Api.QuotaRule} rule @param {Api.QuotaRule | undefined} stored */
+function rulePreview(rule, stored) {
+  const rows = LIMITS.filter(({ field }) => rule[field] || stored?.[field]);
+  const cell = (/** @type {Api.QuotaRule | undefined} */ of, /** @type {(typeof LIMITS)[number]} */ { field, bytes }) =>
+    limitText(of?.[field], bytes) || 'No limit';
+  return html`
+    <div class="labelled" role="group" aria-label="Preview">
+      <span>${stored ? 'Changes the' : 'Creates a'} quota for <span class="key">${safe(rule.pattern)}</span>, which ${rule.warn_only ? 'only warns' : 'is enforced'}</span>
+      ${table(rows, [
+        ['Limit', (limit) => html`${limit.label} ${!rule[limit.field] && tag('Removed', 'bad')}`, 'wide'],
+        ['Now', (limit) => cell(stored, limit), 'n dim'],
+        ['New', (limit) => cell(rule, limit), 'n'],
+      ])}
+    </div>`;
+}
+
+/** A quota is replaced as a whole, so fields that you do not edit show the stored quota of the prefix. @param {{initial: Api.QuotaRule, onClose: () => void}} props */
+function SetDialog({ initial, onClose }) {
+  const [pattern, setPattern] = useState(initial.pattern ?? '');
+  const [edited, setEdited] = useState(/** @type {Partial<Record<string, string>>} */ ({}));
+  const [switched, setSwitched] = useState(/** @type {boolean | undefined} */ (undefined));
+  const [attempt, setAttempt] = useState(0);
+  const list = useLoad(listQuotas, [attempt], 0);
   const action = useAction();
+  const stored = ruleOf(list.data, pattern);
+  const base = stored ?? initial;
+  const texts = LIMITS.map(({ field, bytes }) => edited[field] ?? limitText(base[field], bytes));
+  const warnOnly = switched ?? Boolean(base.warn_only);
+  const { rule, error } = parseRule(pattern, texts, warnOnly);
   const run = () =>
     action.run(async () => {
-      const limits = Object.fromEntries(LIMITS.map((limit, index) => [limit.field, parseLimit(texts[index] ?? '', limit)]));
-      await call('keelson/quota/set', { rule: { pattern, warn_only: warnOnly, ...limits } });
+      if (JSON.stringify(ruleOf(await listQuotas(), pattern)) !== JSON.stringify(stored)) {
+        setAttempt(attempt + 1);
+        throw new Error('Nothing was saved, because the quota has changed. Check the new limits and try again.');
+      }
+      await call('keelson/quota/set', { rule });
       toast('Quota set');
       onClose();
     });
+  const preview = () =>
+    error
+      ? html`<p class="bad toned" role="status">${error.message}</p>`
+      : rule && pattern
+        ? rulePreview(rule, stored)
+        : html`<p class="dim">Enter a prefix and at least one limit.</p>`;
   return html`
-    <${Dialog} title="Set a quota" onClose=${onClose} action=${action} submit=${{ label: 'Set quota', run, disabled: !pattern }}>
+    <${Dialog} title="Set a quota" onClose=${onClose} action=${action} submit=${{ label: 'Set quota', run, disabled: !pattern || !rule || !list.data }}>
       <${Input} label="Prefix" class="key" autofocus hint="With * for one segment, each matching prefix gets its own quota." value=${pattern} onChange=${setPattern} />
       <div class="pair even">
         ${LIMITS.map(
-          ({ label, bytes }, index) => html`
-            <${Input} label=${label} placeholder=${bytes ? 'No limit, or such as 512MiB' : 'No limit'} value=${texts[index]} onChange=${(/** @type {string} */ text) => setTexts(texts.with(index, text))} />`,
+          ({ field, label, bytes }, index) => html`
+            <${Input} label=${label} placeholder=${bytes ? 'No limit, or such as 512MiB' : 'No limit'} value=${texts[index]} onChange=${(/** @type {string} */ text) => setEdited({ ...edited, [field]: text })} />`,
         )}
       </div>
-      <${Switch} label="Only warn, and reject nothing" checked=${warnOnly} onChange=${setWarnOnly} />
+      <${Switch} label="Only warn, and reject nothing" checked=${warnOnly} onChange=${setSwitched} />
+      ${whenLoaded(list, preview, 1)}
     <//>`;
 }
 
@@ -88,11 +141,7 @@ function fullness({ rule = {}, prefixes: [fullest] = [], counting }) {
 /** @param {{prefix: import('../core/bytes.js').Bytes}} props */
 function QuotaList({ prefix }) {
   const [{ edit, remove }, setDialog] = useState(/** @type {{edit?: Api.QuotaRule, remove?: Api.QuotaRule}} */ ({}));
-  const loaded = useLoad(
-    (signal) => /** @type {Promise<Api.Quotas>} */ (call('keelson/quota/list', { max_prefixes: 1 }, signal)),
-    [],
-    5000,
-  );
+  const loaded = useLoad(listQuotas, [], 5000);
   const close = () => setDialog({});
   const buttons = (/** @type {Api.Quota} */ { rule }) => html`
     <span class="row">
@@ -109,10 +158,10 @@ function QuotaList({ prefix }) {
           [html`<span class="unseen">Actions</span>`, buttons],
         ])
       : html`<${Empty} name="usage" title="No quotas" text="A quota keeps one prefix from filling or overloading the whole store." />`;
-  const set = html`<button type="button" class="compact" onClick=${() => setDialog({ edit: { pattern: toText(prefix) } })}>Set a quota…</button>`;
+  const set = html`<button type="button" class="compact" onClick=${() => setDialog({ edit: { pattern: isUtf8(prefix) ? toText(prefix) : '' } })}>Set a quota…</button>`;
   return html`
     <${Card} title="Quotas" action=${set}>${whenLoaded(loaded, render, 2)}<//>
-    ${edit && html`<${SetDialog} rule=${edit} onClose=${close} />`}
+    ${edit && html`<${SetDialog} initial=${edit} onClose=${close} />`}
     ${remove && html`<${RemoveDialog} rule=${remove} onClose=${close} />`}`;
 }
 

@@ -1,0 +1,69 @@
+// Offered commands do what their label says, in a shell whose default endpoint is not the page's cluster.
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { Tab } from '../support/browser.js';
+import { base64, Client, LAUNCHER, PASSWORD } from '../support/cluster.js';
+
+async function run({ cluster }, tab, label, more = '') {
+  const line = await tab.page.locator('.labelled', { hasText: label }).locator('code').textContent();
+  const env = {
+    ...process.env,
+    LAUNCHER,
+    KEELSON_ENDPOINTS: cluster.members[0].peer,
+    ETCDCTL_PASSWORD: PASSWORD,
+    ETCDCTL_COMMAND_TIMEOUT: '60s',
+    ETCDCTL_DIAL_TIMEOUT: '30s',
+  };
+  await promisify(execFile)('bash', ['-c', `keelson() { "$LAUNCHER" "$@"; }; ${line} ${more}`], { env });
+}
+
+const text = async (client, key) => (await client.get(key))?.value.toString();
+
+export const scenarios = {
+  async 'undoing all later changes also deletes the keys that they created'(world) {
+    const { tab, root } = world;
+    await root.put("/it's/old", 'good');
+    const revision = await root.put("/it's/new", 'bad');
+    await root.put("/it's/old", 'bad');
+    await tab.go(`#changes?prefix=/it's/&undo=${revision}`);
+    await run(world, tab, 'Undo this and all later changes', '--yes');
+    assert.deepEqual([await text(root, "/it's/old"), await text(root, "/it's/new")], ['good', undefined]);
+  },
+
+  async 'a restricted user can run the undo commands for their prefix and for a single key'(world) {
+    const { browser, root } = world;
+    await root.call('auth/role/grant', { name: 'dns-sync', perm: { permType: 'READWRITE', key: base64('/single') } });
+    Object.assign(root, await Client.signIn(root.url, 'root'));
+    const keys = ['/dns/undone', '/single', '/services/read-only'];
+    await root.putAll(keys.map((key) => [key, 'good']));
+    await root.putAll(keys.map((key) => [key, 'bad']));
+    const tab = await Tab.open(browser, root.url, 'dns-sync');
+    await tab.go(`#changes?prefix=/services/&undo=${(await root.get('/single')).mod_revision}`);
+    await run(world, tab, 'Undo this revision below /dns/', '--yes');
+    await run(world, tab, 'Undo this revision for /single', '--yes');
+    assert.equal(await tab.page.locator('dialog .command').count(), 2);
+    assert.deepEqual(await Promise.all(keys.map((key) => text(root, key))), ['good', 'good', 'bad']);
+    await tab.page.close();
+    // The change of the role may have failed a call in progress.
+    world.tab.assertNoErrors(/status of 400 /);
+  },
+
+  async 'a lease with a negative ID is revoked'(world) {
+    const { tab, root } = world;
+    await root.put('/revoked', '', (await root.call('lease/grant', { TTL: 3600, ID: '-26' })).ID);
+    await tab.go('#leases?id=-00000000000001a');
+    await run(world, tab, 'Revoke this lease');
+    assert.equal(await root.get('/revoked'), undefined);
+  },
+
+  async 'leadership is transferred from the page of a follower'(world) {
+    const { tab, root, cluster } = world;
+    const [, ...followers] = await cluster.byRole(root.token);
+    const target = followers.find((member) => member.url !== tab.url);
+    const { ID } = (await root.call('cluster/member/list')).members.find((member) => member.name === target.name);
+    await tab.go(`#overview?member=${ID}`);
+    await run(world, tab, 'Make this member the leader');
+    assert.equal((await cluster.byRole(root.token))[0], target);
+  },
+};
