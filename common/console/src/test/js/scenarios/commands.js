@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Tab } from '../support/browser.js';
-import { base64, Client, LAUNCHER, PASSWORD } from '../support/cluster.js';
+import { base64, Client, eventually, LAUNCHER, PASSWORD } from '../support/cluster.js';
 
 async function run({ cluster }, tab, label, more = '') {
   const line = await tab.page.locator('.labelled', { hasText: label }).locator('code').textContent();
@@ -55,6 +55,22 @@ export const scenarios = {
     await tab.go('#leases?id=-00000000000001a');
     await run(world, tab, 'Revoke this lease');
     assert.equal(await root.get('/revoked'), undefined);
+  },
+
+  async 'the commands of a finding address the page, not the advertised URLs'({ tab, root }) {
+    await root.put('/full/key', '');
+    await root.call('keelson/quota/set', { rule: { pattern: '/full/', max_keys: 1 } });
+    await tab.go('#overview');
+    const finding = tab.page.locator('.notice', { hasText: 'quota /full/' });
+    const more = tab.button(/more finding/);
+    await eventually(async () => {
+      if (await more.count()) await more.click({ timeout: 1000 });
+      return finding.count();
+    });
+    await finding.getByRole('button').click();
+    const line = await tab.page.locator('dialog .command code').first().textContent();
+    assert.equal(line, `keelson quota list --endpoints=${tab.url} --user=root`);
+    await root.call('keelson/quota/delete', { pattern: '/full/' });
   },
 
   async 'leadership is transferred from the page of a follower'(world) {

@@ -52,7 +52,7 @@ export function Findings({ findings }) {
       html`
       <${Dialog} title="What to do" onClose=${() => open(null)}>
         <${Notice} tone=${toneOf(opened.level)}>${sentence(opened)}<//>
-        <p>${(opened.advice ?? '').split('`').map((part, index) => (index % 2 ? html`<code class="key">${safe(addressed(part, flags))}</code>` : safe(part)))}</p>
+        <p>${(opened.advice ?? '').split('`').map((part, index) => (index % 2 ? html`<code class="key">${safe(addressed(part, []))}</code>` : safe(part)))}</p>
         ${opened.commands?.map((line) => html`<${CommandLine} line=${addressed(line, flags)} />`)}
       <//>`
     }`;

@@ -18,13 +18,16 @@ export function useConnectionFlags(further = []) {
   return [[endpoints, ...further.map(fromText)].join(','), ...tls, ...login];
 }
 
+/** Keeps the browser from breaking a line after the dashes of a flag. @param {string} line */
+const words = (line) => line.split(/( )/).map((word) => (word.startsWith('-') ? html`<span class="flag">${word}</span>` : word));
+
 /** A command that needs no cluster, or already names it. @param {{line: string | null}} props */
 export const CommandLine = ({ line }) =>
   line === null
     ? html`<p class="dim">No command is available, because a shell cannot pass a key that contains a zero byte.</p>`
     : html`
       <div class="command">
-        <code class="key stored">${line}</code>
+        <code class="key stored">${words(line)}</code>
         <${IconButton} name="copy" label="Copy command" class="plain" onClick=${() => copy(line)} />
       </div>`;
 
