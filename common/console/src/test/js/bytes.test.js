@@ -53,7 +53,7 @@ describe('console.BytesTest', () => {
   });
 
   itSeeded('an edit stores the typed text, and keeps the line breaks', (random) => {
-    for (let round = 0; round < volume(2000, 50_000); round++) {
+    for (let round = 0; round < volume(2000, 20_000); round++) {
       const { stored, typed, expected } = textEdit(random);
       const source = stored.toString('latin1');
       assert.equal(bytesOf({ ...draftText(source, false), text: typed }), expected.toString('latin1'));

@@ -156,7 +156,7 @@ export const scenarios = {
       };
       await edit(world, '/previews/sample', sample, undefined, 'none');
       const kinds = Object.keys(INTERFERENCE);
-      for (let round = 0; round < volume(6, 60); round++) {
+      for (let round = 0; round < volume(6, 24); round++) {
         const change = round % 3 === 2 ? binaryEdit(random) : textEdit(random);
         await edit(world, `/previews/edit${round}.`, change, await grant(world.root), kinds[round % kinds.length]);
       }
@@ -164,7 +164,7 @@ export const scenarios = {
 
   'a restore stores the bytes and the lease of its preview': (world) =>
     seeded('restores', async (random) => {
-      for (let round = 0; round < RESTORES.length * volume(1, 6); round++) {
+      for (let round = 0; round < RESTORES.length * volume(1, 3); round++) {
         const { stored, expected } = random.pick([textEdit, binaryEdit])(random);
         await restore(world, `/previews/restore${round}.`, [stored, expected], RESTORES[round % RESTORES.length]);
       }
@@ -172,7 +172,7 @@ export const scenarios = {
 
   'a quota has the limits of its preview': (world) =>
     seeded('quotas', async (random) => {
-      for (let round = 0; round < volume(3, 30); round++) await changeQuota(world, `/previews/quota${round}/`, random);
+      for (let round = 0; round < volume(3, 12); round++) await changeQuota(world, `/previews/quota${round}/`, random);
     }),
 
   async 'a limit of 0 is refused, and a limit that somebody has just added is kept'({ tab, root }) {

@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs';
+import { request as httpRequest } from 'node:http';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -94,8 +95,10 @@ export class Client {
   /** Opens a watch on a prefix, which lasts until the member stops. */
   async watch(prefix) {
     const body = JSON.stringify({ create_request: { key: base64(prefix), range_end: base64(`${prefix.slice(0, -1)}0`) } });
-    const response = await fetch(`${this.url}/v3/watch`, { method: 'POST', headers: { Authorization: this.token }, body });
-    response.body.pipeTo(new WritableStream()).catch(() => {});
+    // fetch would close a response that is silent for five minutes.
+    const watch = httpRequest(`${this.url}/v3/watch`, { method: 'POST', headers: { Authorization: this.token }, agent: false });
+    const [response] = await once(watch.on('error', () => {}).end(body), 'response');
+    response.on('error', () => {}).resume();
   }
 }
 
