@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The user names m1, and the address that m2 advertises leads to another cluster. */
 @Tag("full")
 @Tag("safety")
+@Tag("P2")
 @Timeout(300)
 class OtherClusterTest {
   private static final String REFUSAL = "belongs to another cluster";

@@ -148,7 +148,8 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
         method.getResponseMarshaller() instanceof IncrementalResponses
             ? null
             : options.getDeadline();
-    ByteBuffer block = RequestHeaders.of(method, on.authority(), channel.clusterId(), limit, headers);
+    ByteBuffer block =
+        RequestHeaders.of(method, on.authority(), channel.clusterId(), limit, headers);
     if (block.remaining() > Frame.MAX_PAYLOAD_BYTES) {
       end(
           Status.INTERNAL.withDescription(

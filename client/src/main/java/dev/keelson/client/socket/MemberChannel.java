@@ -1,6 +1,5 @@
 package dev.keelson.client.socket;
 
-import java.util.function.LongSupplier;
 import dev.keelson.client.socket.SocketTransport.Target;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The channel to one member: connects for the first call, and again after the connection broke. */

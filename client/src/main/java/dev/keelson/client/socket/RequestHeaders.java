@@ -16,7 +16,11 @@ final class RequestHeaders {
   private RequestHeaders() {}
 
   static ByteBuffer of(
-      MethodDescriptor<?, ?> method, String authority, long clusterId, @Nullable Deadline deadline, Metadata own) {
+      MethodDescriptor<?, ?> method,
+      String authority,
+      long clusterId,
+      @Nullable Deadline deadline,
+      Metadata own) {
     var headers =
         new HeaderWriter()
             .add(":method", "POST")
