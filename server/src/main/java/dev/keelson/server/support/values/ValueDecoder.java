@@ -1,5 +1,6 @@
 package dev.keelson.server.support.values;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
@@ -16,10 +17,6 @@ import java.util.regex.Pattern;
 public final class ValueDecoder {
   private static final int MAX_STRUCTURED_BYTES = 4 << 20;
   private static final int MAX_HEX_BYTES = 256 << 10;
-  private static final String MASK = "<masked>";
-
-  /** kubectl apply repeats the whole object in this annotation. */
-  private static final String LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
   /** Of Kubernetes and of OpenShift. */
   private static final List<ByteString> SECRET_PREFIXES =
@@ -28,7 +25,7 @@ public final class ValueDecoder {
           ByteString.copyFromUtf8("/kubernetes.io/secrets/"));
 
   private static final Pattern ENCRYPTED = Pattern.compile("k8s:enc:(\\w+):(v\\d+):([ -9;-~]*):");
-  private static final Pattern SECRET_KIND = Pattern.compile("Secret(?![A-Za-z])");
+  private static final Pattern SECRET_KIND = Pattern.compile("Secret(List)?(?![A-Za-z])");
   private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a\\x1c-\\x1f]");
 
   private final List<ByteString> maskedPrefixes;
@@ -40,8 +37,12 @@ public final class ValueDecoder {
 
   /** Whether the stored bytes may be shown or searched only on a request to reveal them. */
   public boolean isMasked(ByteString key, ByteString value) {
+    // JSON can spell the kind with escapes.
     boolean candidate =
-        isUnder(key, maskedPrefixes) || isUnder(key, SECRET_PREFIXES) || mentionsSecret(value);
+        isUnder(key, maskedPrefixes)
+            || isUnder(key, SECRET_PREFIXES)
+            || mentionsSecret(value)
+            || (JsonValues.resembles(value) && latin1(value).contains("\\u00"));
     return candidate && decode(key, value, false).masked();
   }
 
@@ -82,6 +83,12 @@ public final class ValueDecoder {
     try {
       if (format != Format.BINARY) {
         var tree = parse(format, value);
+        if (!reveal
+            && !isSecret(tree)
+            && format != Format.KUBERNETES_PROTOBUF
+            && containsSecret(tree)) {
+          return hidden("It is masked as a whole, because it contains a Kubernetes Secret.");
+        }
         if (reveal || isSecret(tree) || !isUnder(key, SECRET_PREFIXES)) {
           return structured(format, tree, !reveal && isSecret(tree), syntax);
         }
@@ -129,9 +136,7 @@ public final class ValueDecoder {
       return new DecodedValue(format, format.name(), text, false, "");
     }
     var metadata = child(tree, "metadata");
-    if (mask) {
-      maskSecret(tree.getAsJsonObject());
-    }
+
     String note = "";
     if (protobuf && !KubernetesSchema.knows(KubernetesSchema.typeOf(apiVersion, kind))) {
       note = "This version of Keelson does not know the type, so fields are shown by number.";
@@ -139,7 +144,8 @@ public final class ValueDecoder {
       note = "managedFields is omitted, as in kubectl.";
     }
     String description = "%s %s (%s)".formatted(apiVersion, kind, protobuf ? "protobuf" : format);
-    String text = syntax == Syntax.JSON ? Rendering.json(tree) : Rendering.yaml(tree);
+    var shown = mask ? SecretMask.apply(tree) : tree;
+    String text = syntax == Syntax.JSON ? Rendering.json(shown) : Rendering.yaml(shown);
     return new DecodedValue(format, description, text, mask, note);
   }
 
@@ -147,16 +153,15 @@ public final class ValueDecoder {
     return string(tree, "kind").equals("Secret") && string(tree, "apiVersion").equals("v1");
   }
 
-  private static void maskSecret(JsonObject secret) {
-    var mask = new JsonPrimitive(MASK);
-    for (String name : List.of("data", "stringData")) {
-      if (secret.get(name) instanceof JsonObject entries) {
-        entries.asMap().replaceAll((entry, value) -> mask);
-      } else {
-        secret.asMap().replace(name, mask);
-      }
+  /** Whether a list or another object has a Secret's data within it. A reference has no data. */
+  private static boolean containsSecret(JsonElement tree) {
+    if (tree instanceof JsonObject object) {
+      return (isSecret(object) && (object.has("data") || object.has("stringData")))
+          || (string(object, "kind").equals("SecretList") && object.has("items"))
+          || object.asMap().values().stream().anyMatch(ValueDecoder::containsSecret);
     }
-    child(child(secret, "metadata"), "annotations").asMap().replace(LAST_APPLIED, mask);
+    return tree instanceof JsonArray list
+        && list.asList().stream().anyMatch(ValueDecoder::containsSecret);
   }
 
   private static DecodedValue unstructured(ByteString value, String note) {
@@ -177,7 +182,7 @@ public final class ValueDecoder {
   }
 
   private static DecodedValue hidden(String note) {
-    return new DecodedValue(Format.HIDDEN, "masked", MASK + "\n", true, note);
+    return new DecodedValue(Format.HIDDEN, "masked", SecretMask.TEXT + "\n", true, note);
   }
 
   /** True for every Secret, and for few other values. */

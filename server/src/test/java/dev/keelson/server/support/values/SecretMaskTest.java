@@ -1,0 +1,87 @@
+package dev.keelson.server.support.values;
+
+import static com.google.protobuf.ByteString.copyFromUtf8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("safety")
+class SecretMaskTest {
+  private static final ByteString KEY = copyFromUtf8("/key");
+  private static final String SECRET = "'apiVersion':'v1','kind':'Secret'";
+
+  private final ValueDecoder decoder = new ValueDecoder(List.of());
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{" + SECRET + ",'metadata':{'annotations':{'kapp.k14s.io/original':'hunter2'}}}",
+        "{" + SECRET + ",'metadata':{'labels':{'a':'hunter2'}}}",
+        "{" + SECRET + ",'metadata':{'name':{'a':'hunter2'},'other':'hunter2'}}",
+        "{" + SECRET + ",'metadata':{'ownerReferences':[{'note':'hunter2'}]}}",
+        "{" + SECRET + ",'metadata':'hunter2','spec':{'name':'hunter2'},'Data':['hunter2']}",
+        "{" + SECRET + ",'metadata/name':'hunter2','data':['hunter2']}",
+        "{'apiVersion':'v1','kind':'\\u0053ecret','stringData':{'p':'hunter2'}}",
+        "{'apiVersion':'v1','kind':'List','items':[{" + SECRET + ",'data':{'p':'hunter2'}}]}",
+        "{'apiVersion':'v1','kind':'SecretList','items':[{'data':{'p':'hunter2'}}]}",
+        "[{" + SECRET + ",'stringData':{'p':'hunter2'}}]"
+      })
+  void passwordIsMaskedAnywhereInJson(String json) {
+    assertMasked(copyFromUtf8(json.replace('\'', '"')));
+  }
+
+  @Test
+  void passwordIsMaskedInAnnotationsAndUnknownFieldsOfProtobuf() {
+    var annotation = text(1, "kapp.k14s.io/original").concat(text(2, "hunter2"));
+    var metadata = text(1, "db").concat(field(12, annotation)).concat(text(99, "hunter2"));
+    var value =
+        copyFromUtf8("k8s\0")
+            .concat(field(1, text(1, "v1").concat(text(2, "Secret"))))
+            .concat(field(2, field(1, metadata).concat(text(99, "hunter2"))));
+
+    assertMasked(value);
+    assertThat(decoder.decode(KEY, value, false).text())
+        .contains("name: db", "kapp.k14s.io/original: <masked>");
+  }
+
+  @Test
+  void identityAndFieldNamesRemain() {
+    String json =
+        "{%s,'type':'Opaque','data':{'p':'eA=='},'metadata':{'namespace':'a','finalizers':['f'],"
+            + "'ownerReferences':[{'kind':'Job'}]}}";
+    var value = copyFromUtf8(json.replace("%s", SECRET).replace('\'', '"'));
+
+    assertThat(decoder.decode(KEY, value, false).text())
+        .contains("type: Opaque", "p: <masked>", "namespace: a", "- f", "- kind: Job");
+  }
+
+  @Test
+  void referenceToASecretIsNotMasked() {
+    var value = copyFromUtf8(("{'ref':{" + SECRET + ",'name':'db'}}").replace('\'', '"'));
+
+    assertThat(decoder.isMasked(KEY, value)).isFalse();
+  }
+
+  private void assertMasked(ByteString value) {
+    for (var syntax : ValueDecoder.Syntax.values()) {
+      assertThat(decoder.decode(KEY, value, false, syntax).toString()).doesNotContain("hunter2");
+    }
+    assertThat(decoder.isMasked(KEY, value)).isTrue();
+    assertThat(decoder.decode(KEY, value, true).text()).contains("hunter2");
+  }
+
+  private static ByteString text(int number, String text) {
+    return field(number, copyFromUtf8(text));
+  }
+
+  private static ByteString field(int number, ByteString content) {
+    var field = UnknownFieldSet.Field.newBuilder().addLengthDelimited(content).build();
+    return UnknownFieldSet.newBuilder().addField(number, field).build().toByteString();
+  }
+}
