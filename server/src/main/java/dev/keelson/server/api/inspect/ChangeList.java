@@ -95,8 +95,11 @@ final class ChangeList {
       listed.setDeleted(false).setVersion(put.kv().version());
       listed.setValueBytes(put.kv().value().length());
     }
+    if (!readable.contains(change.key())) {
+      return true; // counts only as time: otherwise the cursor would disclose its size
+    }
     on.budget().spend(key.size() + listed.getValueBytes());
-    if (key.startsWith(request.getPrefix()) && readable.contains(change.key())) {
+    if (key.startsWith(request.getPrefix())) {
       if (isNewRow) {
         rows.add(RevisionChanges.newBuilder().setRevision(revision));
       }

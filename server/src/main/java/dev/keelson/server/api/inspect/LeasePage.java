@@ -46,12 +46,9 @@ final class LeasePage {
     response.setHeader(inspection.header());
     if (request.getId() == 0) {
       list(start(request.getCursor()), ClusterCalls.rows(request.getLimit()));
-    } else if (inspection
-        .view()
-        .lease(request.getId())
-        .filter(one -> add(one, COUNTED_KEYS))
-        .isEmpty()) {
-      throw new InspectException(EtcdError.LEASE_NOT_FOUND);
+    } else {
+      var lease = inspection.view().lease(request.getId()).filter(this::isVisible);
+      add(lease.orElseThrow(() -> new InspectException(EtcdError.LEASE_NOT_FOUND)), COUNTED_KEYS);
     }
     return response;
   }
@@ -63,6 +60,7 @@ final class LeasePage {
     return cursor.isEmpty() ? 0 : cursor.asReadOnlyByteBuffer().getLong();
   }
 
+  /** A cursor is the ID of a lease, so a call never stops at one that the caller may not see. */
   private void list(long from, int limit) {
     boolean full = false;
     List<StoredLease> batch;
@@ -70,14 +68,17 @@ final class LeasePage {
     do {
       batch = inspection.view().content().leasesFrom(next, BATCH);
       for (var lease : batch) {
+        next = lease.id() + 1;
+        if (!isVisible(lease)) {
+          continue;
+        }
         if (full) {
           response.setNextCursor(
               ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(lease.id()).array()));
           return;
         }
-        var unused = add(lease, SHOWN_KEYS);
+        add(lease, SHOWN_KEYS);
         full = response.getLeasesCount() == limit || isSpent();
-        next = lease.id() + 1;
       }
     } while (batch.size() == BATCH && next != 0); // IDs are unsigned, so 0 follows the last
   }
@@ -86,16 +87,18 @@ final class LeasePage {
     return responseBytes >= MAX_RESPONSE_BYTES || inspection.budget().isSpent();
   }
 
-  /** Adds a lease if the caller may see it. */
-  private boolean add(StoredLease lease, int shownKeys) {
+  private boolean isVisible(StoredLease lease) {
     var permissions = inspection.session().keyPermissions();
-    var attached = inspection.view().attachedKeys(lease.id());
-    if (!permissions.isUnlimited()
-        && (!attached.iterator().hasNext() || permissions.mayReadAll(attached).isPresent())) {
-      return false;
+    if (permissions.isUnlimited()) {
+      return true;
     }
+    var attached = inspection.view().attachedKeys(lease.id());
+    return attached.iterator().hasNext() && permissions.mayReadAll(attached).isEmpty();
+  }
+
+  private void add(StoredLease lease, int shownKeys) {
     var state = LeaseState.newBuilder().setId(lease.id()).setGrantedSeconds(lease.ttlSeconds());
-    for (var key : attached) {
+    for (var key : inspection.view().attachedKeys(lease.id())) {
       if (state.getKeyCount() == COUNTED_KEYS) {
         state.setMoreKeys(true);
         break;
@@ -109,7 +112,6 @@ final class LeasePage {
       }
     }
     response.addLeases(state.setRemainingSeconds(-1));
-    return true;
   }
 
   /** The name of the lock or election, if the key has the form of a place in its queue (K1). */

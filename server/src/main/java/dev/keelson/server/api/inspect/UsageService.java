@@ -1,5 +1,6 @@
 package dev.keelson.server.api.inspect;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.inspect.InspectGrpc;
@@ -111,8 +112,7 @@ public final class UsageService {
     }
     try {
       var cursor = UsageCursor.parseFrom(request.getCursor());
-      if (cursor.hasCounted()
-          && cursor.getCounted().getTotal().getPrefix().equals(request.getPrefix())) {
+      if (isOfPrefix(cursor, request.getPrefix())) {
         return Optional.of(cursor);
       }
     } catch (InvalidProtocolBufferException e) {
@@ -120,6 +120,15 @@ public final class UsageService {
     }
     throw InspectException.invalid(
         "invalid cursor: use the cursor of the previous response for the same prefix");
+  }
+
+  /** The response has the growth of each row, so no row may be outside the permitted prefix. */
+  private static boolean isOfPrefix(UsageCursor cursor, ByteString prefix) {
+    var counted = cursor.getCounted();
+    return cursor.hasCounted()
+        && counted.getTotal().getPrefix().equals(prefix)
+        && counted.getChildrenList().stream().allMatch(row -> row.getPrefix().startsWith(prefix))
+        && (!cursor.hasOpenChild() || cursor.getOpenChild().getPrefix().startsWith(prefix));
   }
 
   private void clients(ClientsRequest request, CallContext call, Answer<ClientsResponse> answer) {

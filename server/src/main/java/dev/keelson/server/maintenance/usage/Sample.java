@@ -1,9 +1,12 @@
 package dev.keelson.server.maintenance.usage;
 
 import dev.keelson.raft.Bytes;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /** The sizes of the largest prefixes at one time, in at most 32 kB. Immutable. */
 final class Sample {
@@ -11,9 +14,6 @@ final class Sample {
 
   /** A prefix that was too small to be kept may have had any size up to the floor. */
   private static final int CLEARLY_ABOVE_FLOOR = 10;
-
-  private static final long FNV_BASIS = 0xcbf29ce484222325L;
-  private static final long FNV_PRIME = 0x100000001b3L;
 
   final StoreMark mark;
   private final long floorBytes;
@@ -36,25 +36,25 @@ final class Sample {
             .map(node -> node.total)
             .sorted(Tally.LARGEST_FIRST)
             .toList();
-    var kept =
-        all.stream()
-            .limit(PREFIXES)
-            .sorted(Comparator.comparingLong(tally -> hash(tally.prefix)))
-            .toList();
+    var byHash = new TreeMap<Long, Tally>();
+    all.stream().limit(PREFIXES).forEach(tally -> byHash.put(hash(tally.prefix), tally));
+    var kept = byHash.values();
     this.mark = summary.mark();
     this.floorBytes = all.size() > PREFIXES ? all.get(PREFIXES).bytes() : summary.floorBytes();
-    this.hashes = kept.stream().mapToLong(tally -> hash(tally.prefix)).toArray();
+    this.hashes = byHash.keySet().stream().mapToLong(Long::longValue).toArray();
     this.bytes = kept.stream().mapToLong(Tally::bytes).toArray();
     this.historyBytes = kept.stream().mapToLong(tally -> tally.historyBytes).toArray();
     this.writtenBytes = kept.stream().mapToLong(t -> changed ? t.writtenBytes : 0).toArray();
   }
 
+  /** Cryptographic, so that no user can construct a prefix that has the figures of another. */
   private static long hash(Bytes prefix) {
-    long hash = FNV_BASIS;
-    for (int at = 0; at < prefix.length(); at++) {
-      hash = (hash ^ (prefix.at(at) & 0xff)) * FNV_PRIME;
+    try {
+      return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(prefix.toArray()))
+          .getLong();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("the Java runtime lacks SHA-256", e);
     }
-    return hash;
   }
 
   private long figure(long[] figures, Bytes prefix, long otherwise) {

@@ -185,7 +185,8 @@ public final class SpaceQuery {
         && baseline.mark.revision() == recentAfter
         && baseline.mark.removedBytes() == now.removedBytes()) {
       space.setGrowthBytes(tally.writtenBytes);
-    } else {
+    } else if (baseline.knows(tally.prefix) || reader.readsAllKeys) {
+      // An estimate would disclose the size of another prefix.
       baseline.growthOf(tally).ifPresent(space::setGrowthBytes);
     }
     return space.build();

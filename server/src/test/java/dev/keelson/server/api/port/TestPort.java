@@ -275,6 +275,10 @@ public final class TestPort implements AutoCloseable {
         history, limits, Runnable::run, () -> {}, new SystemClock(), 1, 1_000_000_000);
   }
 
+  public ServiceDependencies dependencies() {
+    return dependencies;
+  }
+
   /** What the port serves, to be called without it. */
   public ClientServices services() {
     return new ClientServices(dependencies, config.limits(), new Admission(config.budget()));
