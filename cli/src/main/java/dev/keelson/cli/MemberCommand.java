@@ -1,5 +1,6 @@
 package dev.keelson.cli;
 
+import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.service.EtcdProcess;
 import dev.keelson.cli.service.ServiceManager;
@@ -76,7 +77,7 @@ final class MemberCommand {
   }
 
   private int refuse(int exitCode, String line) {
-    System.err.println(name + ": " + line);
+    System.err.println(name + ": " + Escaped.block(line));
     return exitCode;
   }
 

@@ -35,7 +35,7 @@ public final class Ctl {
       return dispatch(call, terminal);
     } catch (CtlException e) {
       if (!e.line().isEmpty()) {
-        terminal.say("Error: " + e.line());
+        e.report().forEach(terminal::say);
       }
       return e.exitCode();
     } catch (KeelsonException e) {

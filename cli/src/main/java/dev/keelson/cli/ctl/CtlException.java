@@ -1,5 +1,7 @@
 package dev.keelson.cli.ctl;
 
+import java.util.List;
+
 /** Ends a command with one line on standard error and one of etcdctl's exit codes. */
 public final class CtlException extends Exception {
   /** The server refused, or did not answer. */
@@ -23,6 +25,7 @@ public final class CtlException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final int exitCode;
+  private boolean keepsLineBreaks;
 
   public CtlException(int exitCode, String line) {
     super(line);
@@ -32,6 +35,19 @@ public final class CtlException extends Exception {
   /** Ends the command without a further line. */
   static CtlException withoutLine(int exitCode) {
     return new CtlException(exitCode, "");
+  }
+
+  /** For a message of several lines. In other messages, line breaks are escaped. */
+  static CtlException ofLines(int exitCode, String lines) {
+    var failure = new CtlException(exitCode, lines);
+    failure.keepsLineBreaks = true;
+    return failure;
+  }
+
+  /** The lines to print. */
+  List<String> report() {
+    String text = "Error: " + line();
+    return keepsLineBreaks ? text.lines().toList() : List.of(text);
   }
 
   public int exitCode() {

@@ -2,6 +2,7 @@ package dev.keelson.cli.ctl;
 
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.KeptLease;
@@ -100,7 +101,7 @@ final class LockCommand implements CtlCommand {
                         "lock "
                             + name
                             + " is held by "
-                            + holder.getKey().toStringUtf8()
+                            + Escaped.line(holder.getKey())
                             + "; waiting for it"));
   }
 

@@ -134,7 +134,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
                   && bolt.place().equals("digest")
               ? bolt.reason()
               : String.valueOf(e.getMessage());
-      throw new CtlException(CtlException.FAILED, line);
+      throw CtlException.ofLines(CtlException.FAILED, line); // may list histories
     }
   }
 

@@ -73,7 +73,7 @@ final class SnapshotStatusCommand implements LocalCommand {
       session.printer().answer(new SnapshotAnswer(SnapshotStatus.read(plain.path())));
       return 0;
     } catch (DamagedSnapshotException e) {
-      throw new CtlException(
+      throw CtlException.ofLines(
           CtlException.FAILED,
           "snapshot file integrity check failed. %d errors found.\n%s"
               .formatted(e.faults().size(), String.join("\n", e.faults())));

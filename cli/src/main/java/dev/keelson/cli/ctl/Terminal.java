@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.api.keys.DisplayText;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.cli.ctl.print.RawText;
 import java.io.BufferedReader;
@@ -79,10 +80,10 @@ public final class Terminal implements AutoCloseable {
     return Optional.of(RawText.of(line.toByteArray()).replaceFirst("\r$", ""));
   }
 
-  /** Prints a line to standard error, after everything printed so far. */
+  /** Prints a line to standard error, after everything printed so far. Escapes stored text. */
   public void say(String line) {
     out.flush();
-    err.println(line);
+    err.println(DisplayText.line(line));
   }
 
   /** Prints a prompt if standard input is a terminal; a pipe needs none. */

@@ -1,6 +1,6 @@
 package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.ctl.print.Columns;
+import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.server.maintenance.diagnosis.Finding;
@@ -17,8 +17,8 @@ final class FindingsPrinter {
       out.line("Nothing is wrong.");
     }
     for (var one : found) {
-      out.line(Columns.printable("%s  %s %s".formatted(nameOf(one), one.about(), one.problem())));
-      out.line(Columns.printable("         " + one.advice()));
+      out.escapedLine("%s  %s %s".formatted(nameOf(one), one.about(), one.problem()));
+      out.escapedLine("         " + one.advice());
     }
   }
 
@@ -44,7 +44,7 @@ final class FindingsPrinter {
         all ->
             all.allObjects("findings", problems, FindingsPrinter::fields)
                 .objects("notes", notes, FindingsPrinter::fields));
-    out.line(text.toString());
+    out.line(Escaped.json(text.toString()));
   }
 
   private static void fields(JsonObject json, Finding finding) {

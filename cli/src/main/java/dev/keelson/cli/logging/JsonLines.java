@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
+import dev.keelson.api.keys.DisplayText;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -98,7 +99,7 @@ final class JsonLines extends EncoderBase<ILoggingEvent> {
         case '\n' -> line.append("\\n");
         case '\t' -> line.append("\\t");
         default -> {
-          if (letter < ' ') {
+          if (DisplayText.isUnsafe(letter)) {
             line.append(String.format(Locale.ROOT, "\\u%04x", (int) letter));
           } else {
             line.append(letter);

@@ -2,7 +2,6 @@ package dev.keelson.cli.logging;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
@@ -28,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * {@code -Dlogback.configurationFile} takes precedence.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
-  private static final String PATTERN =
-      "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{0}: %msg%n";
 
   private static final String STDERR = "stderr";
 
@@ -138,11 +135,7 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     Encoder<ILoggingEvent> encoder =
         switch (format) {
           case JSON -> new JsonLines();
-          case CONSOLE -> {
-            var pattern = new PatternLayoutEncoder();
-            pattern.setPattern(PATTERN);
-            yield pattern;
-          }
+          case CONSOLE -> new TextLines();
         };
     encoder.setContext(context);
     encoder.start();

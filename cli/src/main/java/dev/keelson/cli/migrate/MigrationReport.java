@@ -1,5 +1,6 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.keys.DisplayText;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.NewsAnswer;
@@ -33,7 +34,7 @@ final class MigrationReport implements Consumer<News> {
     if (news.event() != News.Event.FOLLOWING) {
       print(news.event().name().toLowerCase(Locale.ROOT), news.text(), news.figures());
     } else if (screen.isPresent()) {
-      screen.get().accept(ANEW + news.text());
+      screen.get().accept(ANEW + DisplayText.line(news.text()));
     } else if (progress++ % LINES_LEFT_OUT == 0) {
       print("following", news.text(), news.figures());
     }

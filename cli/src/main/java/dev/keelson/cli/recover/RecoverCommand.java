@@ -190,7 +190,7 @@ public final class RecoverCommand implements LocalCommand {
     }
 
     private void say(String line) {
-      session.out().line(line);
+      session.out().escapedLine(line);
     }
 
     private void advise() {

@@ -37,7 +37,7 @@ final class Dialogue {
     this.plan = plan;
     this.outcome = outcome;
     this.json = session.settings().format() == Format.JSON;
-    this.text = json ? terminal::say : terminal.out()::line;
+    this.text = json ? terminal::say : terminal.out()::escapedLine;
   }
 
   /** Returns the exit code. */

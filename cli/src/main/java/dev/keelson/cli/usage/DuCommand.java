@@ -78,7 +78,7 @@ public final class DuCommand implements CtlCommand {
     if (session.settings().format() == Format.JSON) {
       session.out().line(report.json());
     } else {
-      report.lines().forEach(session.out()::line);
+      report.lines().forEach(session.out()::escapedLine);
       if (DuReport.bytes(usage.getTotal()) == 0) {
         session.out().flush();
         likelyMistake(word).ifPresent(note -> session.terminal().say("Note: " + note));

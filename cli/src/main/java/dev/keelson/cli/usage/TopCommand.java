@@ -67,7 +67,7 @@ public final class TopCommand implements CtlCommand {
     if (session.settings().format() == Format.JSON) {
       session.out().line(report.json());
     } else if (arguments.isOn(ONCE.name()) || session.terminal().screen().isEmpty()) {
-      report.lines(SLOW_CALLS).forEach(session.out()::line);
+      report.lines(SLOW_CALLS).forEach(session.out()::escapedLine);
     } else {
       refresh(session, request, interval, arguments.isGiven(LIMIT.name()));
     }

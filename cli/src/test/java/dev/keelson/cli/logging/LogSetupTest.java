@@ -22,9 +22,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a member is told of its log becomes lines in files. */
 @Timeout(60)
@@ -71,6 +74,25 @@ class LogSetupTest {
     var third = lines.get(2).getAsJsonObject();
     assertThat(third.get("error").getAsString()).isEqualTo("java.lang.IllegalStateException: why");
     assertThat(third.get("stacktrace").getAsString()).contains("LogSetupTest");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  @Tag("safety")
+  void storedTextCannotForgeOrReorderLines(Format format) throws IOException {
+    Path file = directory.resolve("m.log");
+    begin(format, file, Optional.empty());
+    String text = "x\u001b[31m\nFAKE\u202e\u009b\u2028";
+
+    var failure = new IllegalStateException("outer", new IOException(text));
+    context.getLogger("a.Test").warn("added name={}", text, failure);
+    LogSetup.end(context);
+
+    assertThat(Files.readString(file))
+        .contains("\\nFAKE\\u202e\\u009b\\u2028", "Caused by: ")
+        .doesNotContain("\u001b", "\nFAKE", "\u202e", "\u009b", "\u2028")
+        .containsPattern(
+            format == Format.JSON ? "^\\{" : "^[-\\d]{10}T[:.\\d]{12}Z WARN  Test: added ");
   }
 
   @Test

@@ -33,8 +33,12 @@ public final class HandshakeFailure {
     describe(failure)
         .codePoints()
         .limit(MAX_CHARACTERS)
-        .forEach(c -> line.appendCodePoint(Character.isISOControl(c) || c == '"' ? '?' : c));
+        .forEach(c -> line.appendCodePoint(isUnsafe(c) ? '?' : c));
     return line.toString();
+  }
+
+  private static boolean isUnsafe(int c) {
+    return Character.isISOControl(c) || Character.getType(c) == Character.FORMAT || c == '"';
   }
 
   private static String describe(Throwable failure) {

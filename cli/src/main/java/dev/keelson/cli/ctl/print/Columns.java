@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl.print;
 
+import dev.keelson.api.keys.DisplayText;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -7,18 +8,14 @@ import java.util.List;
 public final class Columns {
   private Columns() {}
 
-  /** Names and reasons come from the members, and must not control the terminal. */
-  public static String printable(String text) {
-    return text.replaceAll("\\p{Cc}", "?");
-  }
-
   /**
-   * Prints all rows.
+   * Prints all rows, with escapes for characters that could control the terminal.
    *
-   * @param rows the first has the heads; others may have more cells, and each ends with one that
-   *     may be longer
+   * @param cells the first row has the heads; others may have more cells, and each ends with one
+   *     that may be longer
    */
-  public static void print(Output out, List<List<String>> rows) {
+  public static void print(Output out, List<List<String>> cells) {
+    var rows = cells.stream().map(row -> row.stream().map(DisplayText::line).toList()).toList();
     List<Integer> widths = new ArrayList<>();
     for (int column = 0; column < rows.getFirst().size(); column++) {
       int width = 0;

@@ -1,7 +1,10 @@
 package dev.keelson.cli.ctl.print;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.keys.DisplayText;
 import java.util.HexFormat;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Makes stored bytes safe for a terminal. Control characters, direction marks and other invisible
@@ -9,9 +12,6 @@ import java.util.HexFormat;
  */
 public final class Escaped {
   private static final HexFormat HEX = HexFormat.of();
-
-  /** {@link RawText} maps a byte that is not UTF-8 to this plus its value. */
-  private static final int RAW_BYTE = 0xdc00;
 
   private Escaped() {}
 
@@ -22,7 +22,7 @@ public final class Escaped {
 
   /** For a name or an argument, as {@link #line(ByteString)}. */
   public static String line(String text) {
-    return escape(text, false);
+    return DisplayText.line(text.replace("\\", "\\\\").replace("\t", "\\t"));
   }
 
   /** For a value of several lines. Line feeds, tabs and backslashes are kept. */
@@ -32,7 +32,7 @@ public final class Escaped {
 
   /** As {@link #block(ByteString)}. */
   public static String block(String text) {
-    return escape(text, true);
+    return Stream.of(text.split("\n", -1)).map(DisplayText::line).collect(Collectors.joining("\n"));
   }
 
   /** Escapes the same characters in one line of JSON, which keeps its meaning. */
@@ -43,7 +43,7 @@ public final class Escaped {
             letter -> {
               if (Character.getType(letter) == Character.SURROGATE) {
                 out.append("\\ufffd");
-              } else if (isUnsafe(letter)) {
+              } else if (DisplayText.isUnsafe(letter)) {
                 for (char unit : Character.toChars(letter)) {
                   out.append("\\u").append(HEX.toHexDigits(unit));
                 }
@@ -52,45 +52,5 @@ public final class Escaped {
               }
             });
     return out.toString();
-  }
-
-  private static String escape(String text, boolean block) {
-    var out = new StringBuilder(text.length());
-    text.codePoints()
-        .forEach(
-            letter -> {
-              switch (letter) {
-                case '\n' -> out.append(block ? "\n" : "\\n");
-                case '\t' -> out.append(block ? "\t" : "\\t");
-                case '\\' -> out.append(block ? "\\" : "\\\\");
-                case '\r' -> out.append("\\r");
-                default -> append(out, letter);
-              }
-            });
-    return out.toString();
-  }
-
-  private static void append(StringBuilder out, int letter) {
-    if (!isUnsafe(letter)) {
-      out.appendCodePoint(letter);
-    } else if (letter < 0x80 || (letter & ~0xff) == RAW_BYTE) {
-      out.append("\\x").append(HEX.toHexDigits((byte) letter));
-    } else if (Character.isBmpCodePoint(letter)) {
-      out.append("\\u").append(HEX.toHexDigits((char) letter));
-    } else {
-      out.append("\\U").append(HEX.toHexDigits(letter));
-    }
-  }
-
-  private static boolean isUnsafe(int letter) {
-    return switch (Character.getType(letter)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR,
-          Character.SURROGATE ->
-          true;
-      default -> false;
-    };
   }
 }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 public record NewsAnswer(String event, String text, Map<String, Long> figures) implements Answer {
   @Override
   public void simple(Output out) {
-    out.line(text);
+    out.escapedLine(text);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.keelson.cli.ctl.print;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.keys.DisplayText;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,6 +39,11 @@ public final class Output {
   public void line(String text) {
     text(text);
     text("\n");
+  }
+
+  /** Prints a line of Keelson's own, in which stored text must not control the terminal. */
+  public void escapedLine(String text) {
+    line(DisplayText.line(text));
   }
 
   public void bytes(ByteString bytes) {

@@ -38,7 +38,7 @@ public final class Overview {
   /** Adds a member that did not answer. */
   public void add(Member member, String endpoint, String why) {
     String name = member.getName().isEmpty() ? Hex.id(member.getID()) : member.getName();
-    rows.add(List.of(name, endpoint, "no answer: " + Columns.printable(why)));
+    rows.add(List.of(name, endpoint, "no answer: " + why));
   }
 
   public void print() {

@@ -26,7 +26,7 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
   @Override
   public void simple(Output out) {
     if (!title.isEmpty()) {
-      out.line(title);
+      out.escapedLine(title);
     }
     if (quotas.isEmpty()) {
       out.line("No quotas are set.");

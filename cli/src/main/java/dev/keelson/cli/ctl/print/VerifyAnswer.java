@@ -29,7 +29,7 @@ public record VerifyAnswer(
                     span.lastTime()));
       }
     }
-    problems.forEach(problem -> out.line(severity(problem) + ": " + problem.line()));
+    problems.forEach(problem -> out.escapedLine(severity(problem) + ": " + problem.line()));
     out.line(location + (isOk() ? ": OK" : ": FAILED"));
   }
 

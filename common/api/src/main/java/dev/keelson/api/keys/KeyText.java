@@ -10,14 +10,14 @@ public final class KeyText {
   private KeyText() {}
 
   /**
-   * The key as text. Control characters, quotes and backslashes are escaped as {@code \xNN}, and so
-   * is every non-ASCII byte of a key that is not valid UTF-8.
+   * The key as text. The bytes of invisible characters, quotes and backslashes are escaped as
+   * {@code \xNN}, and so is every non-ASCII byte of a key that is not valid UTF-8.
    */
   public static String of(byte[] key) {
     String decoded = new String(key, UTF_8);
     var text = new StringBuilder();
     if (Arrays.equals(decoded.getBytes(UTF_8), key)) {
-      decoded.codePoints().forEach(codePoint -> append(text, codePoint, isPlain(codePoint)));
+      decoded.codePoints().forEach(codePoint -> appendCharacter(text, codePoint));
     } else {
       for (byte next : key) {
         append(text, next & 0xff, next >= 0 && isPlain(next));
@@ -27,7 +27,17 @@ public final class KeyText {
   }
 
   private static boolean isPlain(int codePoint) {
-    return !Character.isISOControl(codePoint) && codePoint != '"' && codePoint != '\\';
+    return !DisplayText.isUnsafe(codePoint) && codePoint != '"' && codePoint != '\\';
+  }
+
+  private static void appendCharacter(StringBuilder text, int codePoint) {
+    if (isPlain(codePoint)) {
+      text.appendCodePoint(codePoint);
+      return;
+    }
+    for (byte next : Character.toString(codePoint).getBytes(UTF_8)) {
+      append(text, next & 0xff, false);
+    }
   }
 
   private static void append(StringBuilder text, int codePoint, boolean plain) {

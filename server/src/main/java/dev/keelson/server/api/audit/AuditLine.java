@@ -14,6 +14,7 @@ import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.keys.DisplayText;
 import dev.keelson.api.migration.RepeatRequest;
 import dev.keelson.server.state.auth.Client;
 import io.grpc.Status;
@@ -117,7 +118,7 @@ final class AuditLine {
     var line = new StringBuilder(text.length() + 1);
     for (int i = 0; i < text.length(); i++) {
       char c = text.charAt(i);
-      if (Character.isISOControl(c) || Character.getType(c) == Character.FORMAT) {
+      if (DisplayText.isUnsafe(c)) {
         line.append("\\u").append(HexFormat.of().toHexDigits(c));
       } else {
         line.append(c);
