@@ -55,6 +55,11 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   private final ArrayDeque<Long> requestSizes = new ArrayDeque<>(1);
 
   private StreamReceiver<Q> receiver = new NoReceiver<>();
+
+  /** For a method whose right this class checks. Other handlers have their own. */
+  private @Nullable Permit permit;
+
+  private Runnable checkPermission = () -> {};
   private long startedNanos;
   private int requestedWhileOpening;
   private boolean admitted;
@@ -126,7 +131,16 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
             credentials(),
             this::executeAfter,
             this::fail,
-            session -> check.apply(session).ifPresentOrElse(this::fail, this::open));
+            session ->
+                check.apply(session).ifPresentOrElse(this::fail, () -> open(session, check)));
+  }
+
+  private void open(AuthSession session, Function<AuthSession, Optional<EtcdError>> check) {
+    var granted = new Permit(environment.access(), () -> execute(checkPermission));
+    permit = granted;
+    checkPermission = () -> granted.refusal(check).ifPresent(this::fail);
+    granted.grant(session, credentials());
+    open();
   }
 
   private void open() {
@@ -290,6 +304,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
   @Override
   public void send(R message) {
+    checkPermission.run();
     if (closed) {
       return;
     }
@@ -397,6 +412,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     }
     ended = true;
     environment.streams().remove(this);
+    if (permit != null) {
+      permit.close();
+    }
     handlerState.close();
     handlerResponses.close();
     requests.close();

@@ -75,6 +75,10 @@ final class KvService {
     this.rangeStream = rangeStream;
   }
 
+  Access access() {
+    return access;
+  }
+
   List<ApiMethod<?, ?>> methods() {
     return List.of(
         unary(

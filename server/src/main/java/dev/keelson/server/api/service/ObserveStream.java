@@ -7,6 +7,7 @@ import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3electionpb.LeaderResponse;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.LinearizableReads;
+import dev.keelson.server.api.call.Permit;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.state.apply.WireBytes;
@@ -32,6 +33,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private final StreamSink<LeaderResponse> sink;
   private final KeyWatch watch;
   private final Access access;
+  private final Permit permit;
   private final LinearizableReads reads;
   private final ResponseHeaders headers;
   private final ArrayDeque<LeaderResponse> waiting = new ArrayDeque<>();
@@ -54,6 +56,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     this.sink = sink;
     this.watch = watch;
     this.access = access;
+    this.permit = new Permit(access, () -> sink.execute(this::checkPermission));
     this.reads = reads;
     this.headers = headers;
   }
@@ -79,17 +82,22 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
 
   /** As the range of the line's keys that it is. */
   private void look(AuthSession session) {
-    var refusal =
-        session.keyPermissions().mayRead(WireBytes.of(prefix), WireBytes.of(QueueKeys.end(prefix)));
+    var refusal = QueueKeys.readRefusal(session, prefix);
     if (refusal.isPresent()) {
       fail(refusal.get());
       return;
     }
+    permit.grant(session, sink.credentials());
     reads.read(
         sink,
         view -> access.stillHolds(session) ? Optional.of(first(view)) : Optional.<Seen>empty(),
         seen -> seen.ifPresentOrElse(this::looked, this::look),
         this::fail);
+  }
+
+  /** Fails the call if its client may no longer read the election. */
+  private void checkPermission() {
+    permit.refusal(session -> QueueKeys.readRefusal(session, prefix)).ifPresent(this::fail);
   }
 
   private record Seen(long revision, Optional<KeyValue> leader) {}
@@ -198,6 +206,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   private void tell(long revision, KeyValue leader) {
+    checkPermission(); // a call that has failed sends nothing
     var response =
         LeaderResponse.newBuilder()
             .setHeader(headers.at(revision))
@@ -237,6 +246,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
 
   @Override
   public void ended() {
+    permit.close();
     unfollow();
     waiting.clear();
   }

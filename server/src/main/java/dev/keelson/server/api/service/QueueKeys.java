@@ -7,6 +7,10 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.state.apply.WireBytes;
+import dev.keelson.server.state.auth.AuthSession;
+import java.util.Optional;
 
 /**
  * The keys by which clients stand in line for a lock or an election: one each under a common name,
@@ -31,6 +35,11 @@ final class QueueKeys {
   /** Past all keys that begin with this prefix, which ends with a slash. */
   static ByteString end(ByteString prefix) {
     return prefix.substring(0, prefix.size() - 1).concat(ByteString.copyFromUtf8("0"));
+  }
+
+  /** Why the session may not read the keys of a queue. */
+  static Optional<EtcdError> readRefusal(AuthSession session, ByteString prefix) {
+    return session.keyPermissions().mayRead(WireBytes.of(prefix), WireBytes.of(end(prefix)));
   }
 
   /** The key that stands first in line. */

@@ -6,7 +6,10 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.Permit;
+import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.apply.WireKeyValues;
+import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.RangeOutcome;
@@ -29,6 +32,7 @@ final class QueueWaiter {
   private final long createRevision;
   private final Consumer<QueueWaiter> reached;
   private final Answer<?> answer;
+  private final Permit permit;
   private Optional<KeyWatch.Registration> following = Optional.empty();
   private boolean provisional = true;
 
@@ -55,6 +59,7 @@ final class QueueWaiter {
     this.createRevision = createRevision;
     this.reached = reached;
     this.answer = answer;
+    this.permit = new Permit(kv.access(), () -> call.resume(this::isPermitted));
   }
 
   /** The client is told now that it has the place: from here on it is the client's to give up. */
@@ -72,7 +77,27 @@ final class QueueWaiter {
    * is gone stays gone.
    */
   void await() {
-    look();
+    kv.access().identify(call, new UnknownErrors<>(unused -> {}, answer), this::await);
+  }
+
+  private void await(AuthSession session) {
+    if (provisional) {
+      permit.grant(session, call.credentials());
+      look();
+    }
+  }
+
+  /** Fails the call if its client could no longer join the queue. */
+  private boolean isPermitted() {
+    var refusal =
+        permit.refusal(
+            session ->
+                QueueKeys.readRefusal(session, prefix)
+                    .or(() -> session.keyPermissions().mayWriteAll(List.of(WireBytes.of(key)))));
+    if (provisional && refusal.isPresent()) {
+      answer.fail(StatusCode.UNKNOWN, refusal.get().message());
+    }
+    return refusal.isEmpty();
   }
 
   private void look() {
@@ -90,6 +115,9 @@ final class QueueWaiter {
     var older = found.kvs();
     call.resume(
         () -> {
+          if (!isPermitted()) {
+            return;
+          }
           if (older.isEmpty()) {
             reached.accept(this);
           } else {
@@ -116,6 +144,7 @@ final class QueueWaiter {
   }
 
   private void leave() {
+    permit.close();
     unfollow();
     if (provisional) {
       provisional = false;

@@ -275,7 +275,7 @@ final class RangeStream {
           .ifPresentOrElse(sink::fail, () -> rates.read(request, sink, this::readOn));
     }
 
-    /** I21 for the first piece, R27 for the last; in between the revision is the same. */
+    /** I21 for the first piece, R27 for the others. */
     private boolean stillHolds() {
       return session == null || access.stillHolds(session);
     }
@@ -335,7 +335,7 @@ final class RangeStream {
     }
 
     private Piece pieceAt(Position position, ReadView view) {
-      if (position.isFirst() && !stillHolds()) {
+      if (!stillHolds()) {
         return new Piece.Refused(EtcdError.AUTH_OLD_REVISION);
       }
       var piece = read(position, view);
@@ -385,6 +385,10 @@ final class RangeStream {
     }
 
     private void sendSorted() {
+      if (!stillHolds()) {
+        sink.fail(EtcdError.AUTH_OLD_REVISION);
+        return;
+      }
       do {
         send(sorted.remove());
       } while (!sorted.isEmpty() && sink.isWritable());

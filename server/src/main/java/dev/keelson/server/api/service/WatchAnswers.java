@@ -50,6 +50,9 @@ final class WatchAnswers {
       case Delivery.Compacted(long id, long compactRevision) ->
           target.accept(
               alone(envelope(id, 0).setCanceled(true).setCompactRevision(compactRevision)));
+      case Delivery.Revoked(long id, var reason) ->
+          target.accept(
+              alone(envelope(id, 0).setCanceled(true).setCancelReason(WatchCall.text(reason))));
       case Delivery.Progress(long id, long revision) ->
           target.accept(alone(envelope(id, revision)));
       case Delivery.Events events -> events(events, target);

@@ -8,6 +8,7 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.EncodedAnswer;
+import dev.keelson.server.api.call.Permit;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.service.LargeRevisionReader.Page;
@@ -48,11 +49,17 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       "etcdserver: watch stream closed because the client stopped reading and other watches need"
           + " its memory; resume after the last revision received";
 
+  /** Clients log in again before they resume. */
+  private static final String LOGIN_NEEDED =
+      "etcdserver: watch stream closed because authentication was enabled or the password changed;"
+          + " log in and resume after the last revision received";
+
   private final StreamSink<?> sink;
   private final WatchAnswers answers;
   private final Access access;
   private final Consumer<EncodedAnswer> out;
   private final WatchStream stream;
+  private final Permit permit;
   private final OutgoingDeliveries waiting = new OutgoingDeliveries();
 
   /**
@@ -96,6 +103,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     this.access = access;
     this.out = out;
     this.stream = hub.open(this);
+    this.permit = new Permit(access, stream::checkPermissions);
     sink.requestMore(MAX_REQUESTS - 1);
   }
 
@@ -122,7 +130,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     }
   }
 
-  /** W7, at the place that W6 gives it; what was allowed once is not asked again. */
+  /** W7, at the place that W6 gives it. */
   private void create(WatchCreateRequest request) {
     var spec = spec(request);
     if (request.getStartRevision() < 0) {
@@ -134,18 +142,26 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
         sink.credentials(),
         sink::executeAfter,
         error -> judged(() -> open(request, spec, Optional.of(error))),
-        session -> judged(() -> open(request, spec, refusal(request, session))));
+        session -> judged(() -> open(request, spec, admit(request, session))));
+  }
+
+  private Optional<EtcdError> admit(WatchCreateRequest request, AuthSession session) {
+    var refusal =
+        session.keyPermissions().mayRead(keyOf(request), WireBytes.of(request.getRangeEnd()));
+    if (refusal.isEmpty()) {
+      permit.grant(session, sink.credentials());
+    }
+    return refusal;
+  }
+
+  @Override
+  public Optional<EtcdError> refusal(KeyRange range) {
+    return permit.refusal(session -> session.keyPermissions().mayRead(range));
   }
 
   private void open(WatchCreateRequest request, WatchSpec spec, Optional<EtcdError> refusal) {
     sink.audit(request, refusal);
     refusal.ifPresentOrElse(error -> stream.refuse(text(error)), () -> stream.create(spec));
-  }
-
-  private static Optional<EtcdError> refusal(WatchCreateRequest request, AuthSession session) {
-    return session.state().enabled()
-        ? session.keyPermissions().mayRead(keyOf(request), WireBytes.of(request.getRangeEnd()))
-        : Optional.empty();
   }
 
   private void judged(Runnable then) {
@@ -157,7 +173,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
   }
 
   /** A status as Go prints it. */
-  private static String text(EtcdError error) {
+  static String text(EtcdError error) {
     return "rpc error: code = %s desc = %s".formatted(goName(error.code()), error.message());
   }
 
@@ -198,6 +214,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     waiting.clear();
     fragments.clear();
     held.clear();
+    permit.close();
     stream.close();
   }
 
@@ -247,6 +264,10 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
         if (delivery instanceof Delivery.LargeRevision revision) {
           large = answers.reader(revision);
           break;
+        }
+        if (delivery instanceof Delivery.Revoked revoked && Permit.needsLogin(revoked.reason())) {
+          sink.fail(StatusCode.UNAVAILABLE, LOGIN_NEEDED);
+          return;
         }
         answers.of(delivery, fragments::add);
       }

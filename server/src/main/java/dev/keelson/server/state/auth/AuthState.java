@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -126,6 +127,15 @@ public final class AuthState {
     return enabled && caller instanceof Caller.Anonymous
         ? Optional.of(EtcdError.USER_EMPTY)
         : Optional.empty();
+  }
+
+  /** Whether a user exists, and has the same password, roles and permissions in another state. */
+  public boolean hasSameAccount(String name, AuthState other) {
+    var user = users.get(name);
+    return user != null
+        && user.equals(other.users.get(name))
+        && user.roles().stream()
+            .allMatch(role -> Objects.equals(roles.get(role), other.roles.get(role)));
   }
 
   /** Whether the caller has this name or holds this role. */

@@ -3,6 +3,7 @@ package dev.keelson.server.state.auth;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.KeyInterval;
+import dev.keelson.storage.mvcc.KeyRange;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,8 @@ public final class KeyPermissions {
   /** For administrators, for members, and while authentication is off. */
   static final KeyPermissions EVERYTHING =
       new KeyPermissions(Optional.empty(), Rights.of(true, List.of()));
+
+  private static final Bytes OPEN_END = Bytes.wrap(new byte[1]);
 
   private final Optional<EtcdError> refusal;
   private final Rights rights;
@@ -48,6 +51,14 @@ public final class KeyPermissions {
 
   public Optional<EtcdError> mayRead(Bytes key, Bytes rangeEnd) {
     return refusal.isPresent() ? refusal : denyUnless(rights.mayRead(key, rangeEnd));
+  }
+
+  public Optional<EtcdError> mayRead(KeyRange range) {
+    return switch (range) {
+      case KeyRange.Single(Bytes key) -> mayRead(key, Bytes.EMPTY);
+      case KeyRange.HalfOpen(Bytes from, Bytes to) -> mayRead(from, to);
+      case KeyRange.From(Bytes from) -> mayRead(from, OPEN_END);
+    };
   }
 
   public Optional<EtcdError> mayWrite(Bytes key, Bytes rangeEnd) {

@@ -1,5 +1,6 @@
 package dev.keelson.server.state.watch;
 
+import dev.keelson.api.status.EtcdError;
 import java.util.List;
 
 /** One message of a watch stream. */
@@ -30,6 +31,9 @@ public sealed interface Delivery {
 
   /** The watcher is cancelled, as its next revision was compacted (W24). */
   record Compacted(long watchId, long compactRevision) implements Delivery {}
+
+  /** The watcher is cancelled, because its client may no longer read its keys (W7). */
+  record Revoked(long watchId, EtcdError reason) implements Delivery {}
 
   /** All events up to the revision were sent (W26). */
   record Progress(long watchId, long revision) implements Delivery {}

@@ -35,6 +35,7 @@ final class HubState {
   private final ProgressNotifier progressNotifier;
   private final List<WatchStream> touched = new ArrayList<>();
   private final List<Watcher> matching = new ArrayList<>();
+  private final List<Watcher> revoked = new ArrayList<>();
   private final List<AwaitedProgress> awaitedProgress = new ArrayList<>();
   private int watchers;
   private int watchersBehind;
@@ -136,6 +137,20 @@ final class HubState {
     }
     if (watcher.options.progress()) {
       progressNotifier.add(stream, nowNanos);
+    }
+    checkPermission(watcher); // it may have been revoked while the request was queued
+  }
+
+  /** Cancels a watcher whose client may no longer read its keys (W7). */
+  void checkPermission(Watcher watcher) {
+    if (watcher.revoked || watcher.state == State.COMPACTED) {
+      return;
+    }
+    var refusal = watcher.stream.outlet.refusal(watcher.range);
+    if (refusal.isPresent()) {
+      watcher.revoked = true;
+      revoked.add(watcher); // callers may be iterating over the watchers
+      send(watcher.stream, new Delivery.Revoked(watcher.id, refusal.get()));
     }
   }
 
@@ -346,6 +361,10 @@ final class HubState {
 
   /** Sends events to a watcher; returns false if its stream has no room. */
   boolean offer(Watcher watcher, Delivery events, long count) {
+    checkPermission(watcher);
+    if (watcher.revoked) {
+      return true;
+    }
     if (!memory.admit(watcher.stream, events.bytes())) {
       return false;
     }
@@ -434,6 +453,12 @@ final class HubState {
 
   /** Passes this turn's deliveries on, in one call for each stream. */
   void flush() {
+    for (var watcher : revoked) {
+      if (watcher.stream.watchers.remove(watcher.id, watcher)) {
+        forget(watcher);
+      }
+    }
+    revoked.clear();
     for (var stream : touched) {
       var deliveries = stream.turn;
       int handled = stream.handled;

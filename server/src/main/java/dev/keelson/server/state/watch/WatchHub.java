@@ -375,6 +375,7 @@ public final class WatchHub implements ChangeListener {
         case Delivery.Compacted compacted -> listener.compacted(compacted.compactRevision());
         case Delivery.Created unused -> {}
         case Delivery.Canceled unused -> {}
+        case Delivery.Revoked unused -> {}
         case Delivery.Progress unused -> {}
         case Delivery.Refused refused -> listener.refused(refused.reason());
       }

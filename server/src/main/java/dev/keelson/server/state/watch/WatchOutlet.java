@@ -1,7 +1,10 @@
 package dev.keelson.server.state.watch;
 
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.state.auth.Client;
+import dev.keelson.storage.mvcc.KeyRange;
 import java.util.List;
+import java.util.Optional;
 
 /** Receives the deliveries of one stream. Called on the hub's thread; must not block. */
 public interface WatchOutlet {
@@ -19,6 +22,11 @@ public interface WatchOutlet {
    * memory. The outlet must drop what it holds and end the call so that the client notices.
    */
   void evicted();
+
+  /** Why the client may no longer read these keys. Asked before each delivery of events (W7). */
+  default Optional<EtcdError> refusal(KeyRange range) {
+    return Optional.empty();
+  }
 
   /** Whose stream it is. */
   default Client client() {

@@ -82,6 +82,11 @@ public final class WatchStream {
     hub.ask(this, state -> state.progress(this));
   }
 
+  /** Cancels the watchers that the outlet now refuses, without waiting for their next events. */
+  public void checkPermissions() {
+    hub.post(state -> watchers.values().forEach(state::checkPermission));
+  }
+
   /** Counts a request that asks for nothing as handled. */
   public void pass() {
     hub.ask(this, unused -> {});

@@ -30,6 +30,9 @@ final class Watcher {
   /** Whether it got an answer since the last progress notification (W27). */
   boolean answered;
 
+  /** Whether its client has lost the permission. It is removed at the next flush (W7). */
+  boolean revoked;
+
   /** Matching events of the revision that is being delivered. */
   List<WatchEvent> gathered = List.of();
 

@@ -2,6 +2,7 @@ package dev.keelson.server.api.service;
 
 import static dev.keelson.server.api.service.KvServiceTest.assertError;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -12,8 +13,13 @@ import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.CallBudget;
+import dev.keelson.server.api.call.TestAccess;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.state.apply.WireBytes;
+import dev.keelson.server.state.auth.AuthState;
+import dev.keelson.server.state.auth.NoTokens;
+import dev.keelson.server.state.auth.PublishedAuthState;
+import dev.keelson.server.state.auth.TestStates;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.util.ArrayList;
@@ -81,6 +87,27 @@ class RangeStreamTest {
       assertThat(message.getKvsCount()).isPositive();
     }
     assertThat(port.replica.barriers()).as("one for each of the two reads").isEqualTo(2);
+  }
+
+  @Test
+  @Tag("R27")
+  @Tag("safety")
+  void noFurtherChunkIsReadAfterUsersOrRolesChange() {
+    var published = new PublishedAuthState(AuthState.INITIAL);
+    port.close();
+    port = TestPort.start(TestAccess.dependencies(published, new NoTokens()));
+    fill(100, 100_000);
+    var chunks = KVGrpc.newBlockingStub(port.channel()).rangeStream(all().build());
+    var received = new ArrayList<>(chunks.next().getRangeResponse().getKvsList());
+
+    published.announce(TestStates.state(2, true));
+
+    assertThatThrownBy(
+            () ->
+                chunks.forEachRemaining(
+                    next -> received.addAll(next.getRangeResponse().getKvsList())))
+        .hasMessageContaining("revision of auth store is old");
+    assertThat(received.size()).isLessThan(100);
   }
 
   @Test

@@ -62,6 +62,7 @@ final class CheckedClient {
           watcher.named = revision;
         }
         case Delivery.Refused refused -> throw new AssertionError(refused);
+        case Delivery.Revoked revoked -> throw new AssertionError(revoked);
         case Delivery.Canceled(long id, _) -> watcher(id).canceled = true;
         case Delivery.Compacted(long id, long compactRevision) -> {
           var watcher = watcher(id);

@@ -3,9 +3,11 @@ package dev.keelson.server.state.watch;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.storage.mvcc.KeyRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A client of the hub that takes deliveries at once, or keeps them waiting. */
 final class TestOutlet implements WatchOutlet {
@@ -13,6 +15,7 @@ final class TestOutlet implements WatchOutlet {
   final List<Delivery> deliveries = new ArrayList<>();
   boolean stalled;
   boolean evicted;
+  boolean revoked;
   int handled;
   private int untakenCount;
   private long untakenBytes;
@@ -43,6 +46,11 @@ final class TestOutlet implements WatchOutlet {
     if (!stalled) {
       take();
     }
+  }
+
+  @Override
+  public Optional<EtcdError> refusal(KeyRange range) {
+    return revoked ? Optional.of(EtcdError.PERMISSION_DENIED) : Optional.empty();
   }
 
   @Override

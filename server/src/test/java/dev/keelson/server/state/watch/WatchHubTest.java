@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.Event.EventType;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.watch.WatchSpec.Options;
 import dev.keelson.storage.mvcc.Change;
@@ -36,6 +37,32 @@ class WatchHubTest {
     client.stream.cancel(1);
     world.settle();
     assertThat(world.hub.hasWatchers()).isFalse();
+  }
+
+  @Test
+  @Tag("W7")
+  @Tag("safety")
+  void revokedWatchersGetNoEventsEvenBeforeTheHubIsNotified() {
+    world.put("a", "old");
+    client.create(1, key("a"), 0, Options.PLAIN);
+    world.settle();
+    client.create(2, key("a"), 1, Options.PLAIN);
+    var _ = world.hub.turn(); // its scan of history has not run yet
+    client.drain();
+
+    client.revoked = true;
+    world.put("a", "new");
+    client.create(3, key("b"), 0, Options.PLAIN);
+    world.settle();
+
+    assertThat(client.drain())
+        .containsExactlyInAnyOrder(
+            new Delivery.Created(3, 3),
+            new Delivery.Revoked(1, EtcdError.PERMISSION_DENIED),
+            new Delivery.Revoked(2, EtcdError.PERMISSION_DENIED),
+            new Delivery.Revoked(3, EtcdError.PERMISSION_DENIED));
+    assertThat(world.hub.hasWatchers()).isFalse();
+    assertThat(world.hub.stats().watchersBehind()).isZero();
   }
 
   @Test

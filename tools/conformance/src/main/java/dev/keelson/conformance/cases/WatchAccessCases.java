@@ -33,7 +33,7 @@ public final class WatchAccessCases {
                 SignedIn.on(WatchAccessCases::nobody)),
             Case.of(
                 "213",
-                "permission is checked only at creation",
+                "a revoked permission allows no new watch",
                 SignedIn.on(WatchAccessCases::revoked)),
             Case.of(
                 "OPS-74",
@@ -67,9 +67,10 @@ public final class WatchAccessCases {
     Store user = signedIn.userWith("u", Permission.Type.READ, keys, "a", "");
     try (WatchSession watch = user.watch()) {
       watch.create(keys.watch("a"));
+    }
+    // An open watch would continue on etcd, and is canceled by Keelson (W7).
+    try (WatchSession watch = user.watch()) {
       signedIn.accounts().revoke("u", keys.at("a").toStringUtf8(), "");
-      signedIn.root().put(keys.put("a", "1"));
-      Expect.equal(keys.at("a"), watch.nextEvent(0).getKv().getKey(), "key of the event");
       watch.refuse(keys.watch("a"), DENIED);
     }
   }
