@@ -5,7 +5,7 @@
 #
 #   tools/system-tests/scripts/outside-projects.sh [--all] [--built | GIT_URL]
 #
-#   --all     adds the first release, Gradle, the client on Java 25, Spring Boot 3.5, the outage test,
+#   --all     adds the older releases, Gradle, the client on Java 25, Spring Boot 3.5, the outage test,
 #             and the test kit on Java 17 and 21
 #   --built   uses the jars that were built in this tree, instead of the manual's install command
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
@@ -83,30 +83,29 @@ with_gradle() {
   gradle --no-daemon --console=plain -q "-Dmaven.repo.local=$repository" "$@"
 }
 
-# try_released COMMIT: a program compiled against that release runs with the installed libraries.
+# run_released COMMIT: compiles the tests against that release, and runs them with the installed libraries.
+run_released() {
+  local class_path release sources=(src/test/java)
+  # Each release may have a directory with tests of the APIs that it added.
+  for release in "${releases[@]}"; do
+    [ ! -d "src/$release" ] || sources+=("src/$release")
+    [ "$release" != "$1" ] || break
+  done
+  rm -rf target/test-classes
+  class_path=$(MAVEN_REPOSITORY=$repository "$root/tools/system-tests/scripts/released-classes.sh" libraries "$1") &&
+    find "${sources[@]}" -name '*.java' -exec "$jdk25/bin/javac" -proc:none -d target/test-classes -cp "$class_path" {} + &&
+    maven surefire:test '-Dtest=Released*Test'
+}
+
 try_released() {
-  local name="program compiled against $1, Java 25" status=0
-  # For third-party jars only. The install command builds no distribution, so a clone has none.
-  local distribution=("$root"/cli/target/dist/lib/*.jar)
-  if [ ! -f "${distribution[0]}" ]; then
+  local name="program compiled against $1, Java 25"
+  if [ ! -e "$root/cli/target/dist/complete" ]; then
     skip "$name" 'needs the distribution; run ./dev build'
-    return
+  elif ! git -C "$root" cat-file -e "$1^{commit}" 2>/dev/null; then
+    skip "$name" 'this clone lacks the released commit'
+  else
+    expect "$name" '' "$jdk25" released run_released "$1"
   fi
-  JAVA_HOME=$jdk25 MAVEN_REPOSITORY=$repository "$root/tools/system-tests/scripts/compile-released.sh" \
-    "$1" "$work/released" "$(cat "$work/class-path")$(printf ':%s' "${distribution[@]}")" \
-    >"$work/log" 2>&1 || status=$?
-  case $status in
-    0)
-      printf 'ok       %s\n' "$(tail -n 1 "$work/log")"
-      expect "$name" '' "$jdk25" released maven surefire:test '-Dtest=Released*Test'
-      ;;
-    3) skip "$name" 'this clone lacks the released commit' ;;
-    *)
-      printf 'FAILED   %s\n' "$name"
-      tail -n 40 "$work/log"
-      failed=$((failed + 1))
-      ;;
-  esac
 }
 
 # Does what `mvn install` does with the pom and the jar of each module.
@@ -246,11 +245,9 @@ expect_gradle() {
   esac
 }
 
-releases=(34c18d46) versions=(17)
-if $all; then
-  releases+=(915c460)
-  versions+=(25)
-elif [ -z "$(jdk 17)" ]; then
+mapfile -t releases < <(awk '!/^#/ { print $1 }' "$work/released/releases.txt")
+versions=(17)
+if $all || [ -z "$(jdk 17)" ]; then
   versions+=(25)
 fi
 
@@ -263,7 +260,9 @@ fi
 expect 'dependencies of all libraries, Maven' '' "$jdk25" released \
   maven "$class_path_goal" "-Dmdep.outputFile=$work/class-path"
 for release in "${releases[@]}"; do
-  try_released "$release"
+  if $all || [ "$release" = "${releases[-1]}" ]; then
+    try_released "$release"
+  fi
 done
 expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
 

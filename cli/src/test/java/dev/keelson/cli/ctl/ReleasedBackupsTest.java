@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </ul>
  */
 @Tag("full")
+@Tag("safety")
 @Timeout(300)
 class ReleasedBackupsTest {
   private static final Path ARCHIVE =

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
  * The data of a member that ran the released build, 915c460, opens whole. It was killed with four
  * segments in its log, a store flushed every 100 entries and more in the log than in the store.
  */
+@Tag("full")
+@Tag("safety")
 @Timeout(240)
 class ReleasedDataTest {
   private static final long COMPACTED = 433;

@@ -2,48 +2,48 @@ package dev.keelson.system.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
-import dev.keelson.member.testing.Program;
-import dev.keelson.member.testing.TestProcess;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import dev.keelson.testing.Release;
+import dev.keelson.testing.Tier;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** All builds report the same version in their status, so only their build ids show an upgrade. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class DoctorUpgradeTest {
   private static final String UNFINISHED = "unfinished upgrade: ";
 
-  @TempDir private Path folder;
+  static Stream<Release> releases() {
+    return Release.all().stream().filter(release -> release.isNewest() || Tier.isExtended());
+  }
 
-  @Test
-  @Tag("extended")
-  void doctorAndStatusReportAnUpgradeUntilItIsFinished() {
-    var released = ReleasedProgram.compiled();
-    assumeTrue(released.isPresent(), "needs the released commit in this clone");
+  @ParameterizedTest
+  @MethodSource("releases")
+  void doctorAndStatusReportAnUpgradeUntilItIsFinished(Release release) {
+    String build = release.equals(Release.all().getFirst()) ? "no build id" : release.commit();
     Clusters.with(
-        released.orElseThrow(),
+        ReleasedProgram.of(release),
         2,
         cluster -> {
           upgrade(cluster.members().getFirst());
 
-          String behind = "(no build id) on " + cluster.members().getLast().spec().name();
+          String behind = "\\(" + build + "\\w*\\) on " + cluster.members().getLast().spec().name();
           for (String command : List.of("doctor", "status")) {
             await()
                 .atMost(Clusters.PATIENCE)
                 .untilAsserted(
                     () ->
                         assertThat(run(command, cluster))
-                            .contains(UNFINISHED, behind)
+                            .contains(UNFINISHED)
+                            .containsPattern(behind)
                             .doesNotContain("ACT NOW"));
           }
 
@@ -59,7 +59,7 @@ class DoctorUpgradeTest {
     member.awaitServing();
   }
 
-  private void awaitNothingToDo(ProcessCluster cluster) {
+  private static void awaitNothingToDo(ProcessCluster cluster) {
     await()
         .atMost(Clusters.PATIENCE)
         .untilAsserted(
@@ -69,14 +69,8 @@ class DoctorUpgradeTest {
             });
   }
 
-  private String run(String command, ProcessCluster cluster) throws IOException {
-    var words = new ArrayList<>(Program.Keelson.plain().java());
-    words.addAll(List.of(command, "--endpoints=" + String.join(",", cluster.endpoints())));
-    Path log = Files.createTempFile(folder, command, ".log");
-    try (var process = new TestProcess(words, Map.of(), log)) {
-      process.start();
-      var _ = process.awaitExit();
-      return process.logText();
-    }
+  private static String run(String command, ProcessCluster cluster) {
+    String endpoints = "--endpoints=" + String.join(",", cluster.endpoints());
+    return Run.of(List.of(command, endpoints), "", Map.of()).said();
   }
 }

@@ -2,9 +2,9 @@ package dev.keelson.system.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.member.testing.Etcdctl;
 import dev.keelson.member.testing.External;
@@ -12,31 +12,43 @@ import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
+import dev.keelson.testing.Release;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Quotas through upgrades, rollbacks and disaster recovery, with real processes. */
-@Tag("extended")
+@Tag("full")
+@Tag("safety")
 class QuotaLifecycleTest {
   private static final String FULL = "prefix \"/a/\" uses 1 of 1 keys";
 
   @TempDir private Path folder;
 
-  @Test
+  /** A release of an older cluster version is already refused for that version. */
+  static Stream<Release> releasesWithoutQuotas() {
+    return Release.all().stream()
+        .filter(release -> release.isNewest() || Tier.isExtended())
+        .filter(
+            release -> !release.hasQuotasAndJournal() && release.clusterVersion().equals("3.7"));
+  }
+
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesWithoutQuotas")
   @Tag("UP-level")
-  void olderReleaseNeverRunsWithQuotas() {
-    var released = ReleasedProgram.LATEST.program();
-    assumeTrue(released.isPresent(), "the clone lacks the released commit");
+  void olderReleaseNeverRunsWithQuotas(Release release) {
+    var released = ReleasedProgram.of(release);
     Clusters.with(
-        released.orElseThrow(),
+        released,
         2,
         cluster -> {
           var first = cluster.member(0);
@@ -52,7 +64,7 @@ class QuotaLifecycleTest {
           awaitOutput(first, "downgrade enable 3.6", "cannot downgrade while quotas are set");
 
           second.stop();
-          second.become(released.orElseThrow());
+          second.become(released);
           second.start();
           assertThat(second.awaitExit()).isNotZero();
           assertThat(second.logText()).contains("the store has format 5");
@@ -66,7 +78,7 @@ class QuotaLifecycleTest {
           for (var member : cluster.members()) {
             awaitOutput(member, "endpoint status", "3.6.0");
           }
-          cluster.members().forEach(member -> replace(member, released.orElseThrow()));
+          cluster.members().forEach(member -> replace(member, released));
           awaitOutput(first, "put /a/2 v", "OK");
           StoreCheck.hashesAgree(cluster);
         });
@@ -136,23 +148,13 @@ class QuotaLifecycleTest {
     member.awaitServing();
   }
 
-  private void awaitOutput(MemberProcess member, String line, String expected) {
+  private static void awaitOutput(MemberProcess member, String line, String expected) {
     await()
         .atMost(Clusters.PATIENCE)
         .untilAsserted(() -> assertThat(run(member, line)).contains(expected));
   }
 
-  private String run(MemberProcess member, String line) {
-    try {
-      return output(member, line);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private String output(MemberProcess member, String line) throws IOException {
-    var words = new ArrayList<>(Program.Keelson.plain().java());
-    words.addAll(List.of(line.split(" ")));
+  private static String run(MemberProcess member, String line) {
     var variables =
         Map.of(
             "ETCDCTL_ENDPOINTS",
@@ -161,11 +163,6 @@ class QuotaLifecycleTest {
             "60s",
             "ETCDCTL_DIAL_TIMEOUT",
             "60s");
-    try (var process =
-        new TestProcess(words, variables, Files.createTempFile(folder, "command", ".log"))) {
-      process.start();
-      var _ = process.awaitExit();
-      return process.logText();
-    }
+    return Run.of(List.of(line.split(" ")), "", variables).said();
   }
 }

@@ -1,80 +1,59 @@
 package dev.keelson.system.processes;
 
-import dev.keelson.api.status.StatusCode;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
 import dev.keelson.member.testing.Program;
-import java.io.File;
+import dev.keelson.testing.Release;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Collectors;
 
 /** The server of a released commit, compiled from git with today's third-party libraries. */
-enum ReleasedProgram {
-  FIRST("915c460"),
-  LATEST("34c18d46");
-
+final class ReleasedProgram {
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
 
   /** The script's exit code where the clone lacks the commit. */
   private static final int MISSING = 3;
 
-  private final String commit;
+  private ReleasedProgram() {}
 
-  ReleasedProgram(String commit) {
-    this.commit = commit;
+  /** Compiles the release unless it is cached. Skips the test if the clone lacks the commit. */
+  static Program of(Release release) {
+    return new Program.Keelson(
+        List.of(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx384m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            // These shorten the start, as in Program.Keelson.
+            "-XX:ReservedCodeCacheSize=240m",
+            "-XX:MetaspaceSize=96m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            "--enable-native-access=ALL-UNNAMED",
+            "-Djava.library.path=" + ROOT.resolve("cli/target/dist/natives"),
+            "-cp",
+            classPath(release),
+            "dev.keelson.cli.Main"));
   }
 
-  /** Compiles the first release; empty if this clone lacks the commit. */
-  static Optional<Program> compiled() {
-    return FIRST.program();
-  }
-
-  /** Compiles this release; empty if this clone lacks the commit. */
-  Optional<Program> program() {
-    String others =
-        Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(entry -> !Path.of(entry).startsWith(ROOT))
-            .collect(Collectors.joining(File.pathSeparator, api() + File.pathSeparator, ""));
-    if (!compile(others)) {
-      return Optional.empty();
-    }
-    var java =
-        new ArrayList<>(
-            List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx384m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED"));
-    Path classes = ROOT.resolve("target/released").resolve(commit);
-    java.addAll(List.of("-cp", classes + File.pathSeparator + others, "dev.keelson.cli.Main"));
-    return Optional.of(new Program.Keelson(java));
-  }
-
-  /** Supplies the protobuf classes that have not changed since the release. */
-  private static Path api() {
-    try {
-      return Path.of(StatusCode.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-    } catch (URISyntaxException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
-  private boolean compile(String others) {
+  private static String classPath(Release release) {
     var script = ROOT.resolve("tools/system-tests/scripts/released-classes.sh").toString();
-    var builder = new ProcessBuilder(script, commit, others).inheritIO();
-    builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    var builder =
+        new ProcessBuilder(script, "program", release.commit())
+            .redirectError(ProcessBuilder.Redirect.INHERIT);
+    builder.environment().put("KEELSON_JAVA_HOME", System.getProperty("java.home"));
     try {
-      int exitCode = builder.start().waitFor();
-      if (exitCode != 0 && exitCode != MISSING) {
-        throw new IllegalStateException(script + " ended with " + exitCode);
+      Process process = builder.start();
+      String classPath = new String(process.getInputStream().readAllBytes(), UTF_8).strip();
+      int exitCode = process.waitFor();
+      assumeTrue(exitCode != MISSING, "the clone lacks the release " + release);
+      if (exitCode != 0) {
+        throw new IllegalStateException(script + " exited with " + exitCode);
       }
-      return exitCode == 0;
+      return classPath;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package dev.keelson.system.processes;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.testing.Tier;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -53,7 +54,8 @@ final class RollingClients implements AutoCloseable {
       if (!put(channels.get(at), "rolling/" + client + "/" + number)) {
         at = (at + 1) % channels.size();
       }
-      LockSupport.parkNanos(3_000_000); // three members and their clients share two cores
+      // Three members and their clients share two cores.
+      LockSupport.parkNanos(Tier.choose(15_000_000L, 3_000_000L));
     }
     channels.forEach(ManagedChannel::shutdownNow);
   }

@@ -4,33 +4,42 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.DowngradeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.inspect.RevisionRequest;
+import dev.keelson.api.quota.QuotaGrpc;
+import dev.keelson.api.quota.QuotaListRequest;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
+import dev.keelson.testing.Release;
+import dev.keelson.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Members of a release are replaced with this build one at a time, and then rolled back, while
- * clients write. If the clone lacks the released commit, the members are only restarted.
+ * clients write. Every commit runs the newest release, and the extended tier runs all releases.
  */
 @Tag("full")
+@Tag("safety")
 class RollingUpgradeTest {
   private static final long WRITES_BETWEEN = 200;
 
-  /** With names of 1 MiB, they exceed the 8 MiB that the releases delete in one request. */
+  /** With names of 1 MiB, they exceed the 8 MiB that feature level 0 deletes in one request. */
   private static final int LONG_KEYS = 9;
 
   /**
@@ -39,35 +48,42 @@ class RollingUpgradeTest {
    */
   private static final String[] PATIENT = {"--heartbeat-interval=500", "--election-timeout=10000"};
 
-  @Test
-  @Tag("RF3")
-  @Tag("UP-mixed")
-  void noWriteFailsOfWhichAClientCannotTellWhetherItWasDone() {
-    upgradeAndRollBack(ReleasedProgram.LATEST);
+  static Stream<Release> releases() {
+    return Release.all().stream().filter(release -> release.isNewest() || Tier.isExtended());
   }
 
-  @Test
-  @Tag("extended")
-  @Tag("RF3")
-  @Tag("UP-mixed")
-  void firstReleaseUpgradesAndDowngradesWithoutIndefiniteWrites() {
-    upgradeAndRollBack(ReleasedProgram.FIRST);
+  static Stream<Release> releasesOfAnOlderClusterVersion() {
+    return releases().filter(RollingUpgradeTest::hasOlderClusterVersion);
   }
 
-  private static void upgradeAndRollBack(ReleasedProgram release) {
-    var compiled = release.program();
-    var released = compiled.orElseGet(Programs::underTest);
+  static Stream<Release> releasesWithoutLargeDeletes() {
+    return releases()
+        .filter(release -> release.featureLevel() == 0 && !hasOlderClusterVersion(release));
+  }
+
+  private static boolean hasOlderClusterVersion(Release release) {
+    return release.clusterVersion().equals("3.6");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  @Tag("RF3")
+  @Tag("UP-mixed")
+  void upgradeAndDowngradeLeaveNoWriteIndefinite(Release release) {
+    var released = ReleasedProgram.of(release);
     Clusters.with(
         released,
         3,
         cluster -> {
+          if (release.hasQuotasAndJournal()) {
+            setQuota(cluster.member(0));
+          }
           var clients = new RollingClients(cluster.endpoints());
           var revisions = new ArrayList<>(List.of(put(cluster.member(0))));
           try (clients) {
             for (boolean back : List.of(false, true)) {
               Program next = back ? released : Programs.underTest();
-              // Only the first release has an older cluster version.
-              if (back && release == ReleasedProgram.FIRST) {
+              if (back && hasOlderClusterVersion(release)) {
                 goBack(cluster);
               }
               for (MemberProcess member : cluster.members()) {
@@ -83,8 +99,9 @@ class RollingUpgradeTest {
               revisions.add(put(cluster.member(0)));
             }
           }
-          if (compiled.isPresent()) {
-            assertOnlyThisBuildLeftNotes(cluster, revisions);
+          assertJournal(release, cluster, revisions);
+          if (release.hasQuotasAndJournal()) {
+            cluster.members().forEach(RollingUpgradeTest::assertQuotaCountsAllKeys);
           }
           System.out.printf(
               "upgrade and back: puts=%d longest_pause_ms=%d not_sent=%d%n",
@@ -97,12 +114,40 @@ class RollingUpgradeTest {
         PATIENT);
   }
 
+  /** Makes the cluster use feature level 2, so that both builds must update the same counters. */
+  private static void setQuota(MemberProcess member) {
+    var rule = QuotaRule.newBuilder().setPattern("rolling/").setMaxKeys(Integer.MAX_VALUE);
+    try (var store = Store.connect(member.endpoint())) {
+      var quotas = QuotaGrpc.newBlockingStub(store.channel());
+      // The call fails until the members have agreed on the level.
+      await()
+          .atMost(Clusters.PATIENCE)
+          .ignoreExceptions()
+          .until(() -> quotas.set(QuotaSetRequest.newBuilder().setRule(rule).build()).hasHeader());
+    }
+  }
+
+  private static void assertQuotaCountsAllKeys(MemberProcess member) {
+    var count =
+        RangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("rolling/"))
+            .setRangeEnd(ByteString.copyFromUtf8("rolling0"))
+            .setCountOnly(true);
+    try (var store = Store.connect(member.endpoint())) {
+      var quotas = QuotaGrpc.newBlockingStub(store.channel());
+      var listed = Clusters.answered(() -> quotas.list(QuotaListRequest.getDefaultInstance()));
+      assertThat(listed.getQuotas(0).getPrefixes(0).getKeys())
+          .isEqualTo(Clusters.answered(() -> store.range(count)).getCount());
+    }
+  }
+
   /**
    * Upgrades one member again and reads its journal.
    *
    * @param revisions written before the upgrade, after it, and after the rollback
    */
-  private static void assertOnlyThisBuildLeftNotes(ProcessCluster cluster, List<Long> revisions) {
+  private static void assertJournal(Release release, ProcessCluster cluster, List<Long> revisions) {
+    boolean byRelease = release.hasQuotasAndJournal();
     var upgraded = cluster.member(0);
     replace(upgraded, Programs.underTest());
     revisions.addAll(List.of(put(upgraded), put(cluster.member(1)), put(upgraded)));
@@ -111,7 +156,7 @@ class RollingUpgradeTest {
       assertThat(revisions)
           .map(at -> inspect.revision(RevisionRequest.newBuilder().setRevision(at).build()))
           .map(response -> response.getOrigin().getTimeMillis() > 0)
-          .containsExactly(false, true, false, true, false, true);
+          .containsExactly(byRelease, true, byRelease, true, byRelease, true);
     }
     StoreCheck.hashesAgree(cluster);
   }
@@ -124,11 +169,11 @@ class RollingUpgradeTest {
   }
 
   /** The steps of docs/operate/upgrade.md for data directories that this build has created. */
-  @Test
-  @Tag("extended")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesOfAnOlderClusterVersion")
   @Tag("UP-mixed")
-  void membersCreatedByThisBuildDowngradeWithTheDataDirThatTheyLog() {
-    var released = ReleasedProgram.compiled().orElseGet(Programs::underTest);
+  void membersCreatedByThisBuildDowngradeWithTheDataDirThatTheyLog(Release release) {
+    var released = ReleasedProgram.of(release);
     Clusters.with(
         3,
         cluster -> {
@@ -152,14 +197,13 @@ class RollingUpgradeTest {
   }
 
   /** Includes the steps of docs/operate/upgrade.md for a cluster that has used the level. */
-  @Test
-  @Tag("extended")
+  @ParameterizedTest(allowZeroInvocations = true)
+  @MethodSource("releasesWithoutLargeDeletes")
   @Tag("UP-level")
-  void aLargeDeleteWorksOnlyWhileAllMembersAreUpgraded() {
-    var released = ReleasedProgram.LATEST.program();
-    assumeTrue(released.isPresent(), "the clone lacks the released commit");
+  void aLargeDeleteWorksOnlyWhileAllMembersAreUpgraded(Release release) {
+    var released = ReleasedProgram.of(release);
     Clusters.with(
-        released.get(),
+        released,
         3,
         cluster -> {
           var last = cluster.member(2);
@@ -174,13 +218,13 @@ class RollingUpgradeTest {
           StoreCheck.hashesAgree(cluster);
 
           last.stop();
-          last.become(released.get());
+          last.become(released);
           last.start();
           last.awaitLine("the cluster uses feature level 1");
           replace(last, Programs.underTest());
 
           goBack(cluster);
-          replace(last, released.get());
+          replace(last, released);
           putLongKeys(last);
           assertAllRefuseTheDelete(cluster);
         },
