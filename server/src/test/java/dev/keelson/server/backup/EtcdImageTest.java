@@ -76,7 +76,7 @@ class EtcdImageTest {
   /** Writes, deletes and compacts; versions may be half removed at the end. */
   private void live(Random random) {
     for (int command = 0; command < 120; command++) {
-      if (random.nextInt(20) == 0 && store.revision() > 1) {
+      if (random.nextInt(20) == 0 && store.revision() > Math.max(1, store.compactRevision())) {
         long least = Math.max(1, store.compactRevision() + 1);
         store.scheduleCompaction(least + random.nextLong(store.revision() - least + 1));
       } else {

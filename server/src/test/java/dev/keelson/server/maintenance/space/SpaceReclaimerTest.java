@@ -83,11 +83,11 @@ class SpaceReclaimerTest {
         reclaimer.defragment(results::add);
         worker.run();
         assertThat(results).containsExactly(new Result.Done());
-        assertThat(fileBytes()).as("seed %d", seed).isLessThan(liveBytes() + MIB / 4);
+        awaitFilesBelow(liveBytes() + MIB / 4);
       } else {
         clock.advance(MINUTE);
         worker.run();
-        assertThat(fileBytes()).as("seed %d", seed).isLessThan(liveBytes() * 5 / 4 + 5 * MIB / 4);
+        awaitFilesBelow(liveBytes() * 5 / 4 + 5 * MIB / 4);
       }
       assertValuesMatchModel();
     }
@@ -201,6 +201,11 @@ class SpaceReclaimerTest {
 
   private static Bytes name(int key) {
     return Bytes.wrap("key-%03d".formatted(key).getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** While RocksDB merges files in the background, its input and output both exist. */
+  private void awaitFilesBelow(long bytes) {
+    await().pollDelay(Duration.ZERO).untilAsserted(() -> assertThat(fileBytes()).isLessThan(bytes));
   }
 
   private long liveBytes() {

@@ -16,6 +16,9 @@ final class CheckedClient {
   private final WatchWorld world;
   private int created;
 
+  /** A member ends the whole stream if a large revision is compacted before it was sent. */
+  private boolean failed;
+
   CheckedClient(WatchWorld world) {
     this.world = world;
     this.outlet = world.openStream();
@@ -53,6 +56,9 @@ final class CheckedClient {
 
   void check() {
     for (var delivery : outlet.drain()) {
+      if (failed) {
+        return;
+      }
       switch (delivery) {
         case Delivery.Created(long id, long revision) -> {
           var watcher = heard.get(created++);
@@ -92,7 +98,7 @@ final class CheckedClient {
       }
     } catch (RevisionEvents.CompactedException e) {
       assertThat(world.store.compactRevision()).isGreaterThanOrEqualTo(large.revision());
-      watcher(large.watchId()).canceled = true;
+      failed = true;
       return;
     }
 
@@ -149,7 +155,7 @@ final class CheckedClient {
 
   void checkComplete() {
     for (var watcher : heard) {
-      if (watcher.isOpen() && !outlet.evicted) {
+      if (watcher.isOpen() && !outlet.evicted && !failed) {
         assertThat(expected(watcher, watcher.told + 1, Long.MAX_VALUE)).isEmpty();
       }
     }
