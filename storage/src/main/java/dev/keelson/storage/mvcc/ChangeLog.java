@@ -25,7 +25,22 @@ public final class ChangeLog implements AutoCloseable {
 
   /** The next change; empty at the end. */
   public Optional<Change> next() {
-    return entries.next() ? Optional.of(decode(entries.key(), entries.value())) : Optional.empty();
+    return advance() ? Optional.of(change()) : Optional.empty();
+  }
+
+  /** Moves to the next change without loading its value; false at the end. */
+  public boolean advance() {
+    return entries.next();
+  }
+
+  /** The main revision of the current change. */
+  public long main() {
+    return KeyCodec.changeMain(entries.key());
+  }
+
+  /** Loads the current change. */
+  public Change change() {
+    return decode(entries.key(), entries.value());
   }
 
   static Change decode(byte[] entry, byte[] stored) {

@@ -76,8 +76,11 @@ final class RangeReader {
     if (query.projection() == Projection.COUNT_ONLY || !passes(query.filters(), head)) {
       return new RangeOutcome.Found(List.of(), false, 1);
     }
+    boolean withValue = query.projection() == Projection.FULL;
+    // Before the load, so that a value for which there is no memory stays on the disk.
+    memory.take(ReadMemory.BYTES_PER_KEY + (withValue ? head.size(key) : key.length()));
     var kv = isLoaded(query) ? load.load() : head.with(key, Bytes.EMPTY);
-    return new RangeOutcome.Found(List.of(memory.keep(project(query, kv))), false, 1);
+    return new RangeOutcome.Found(List.of(project(query, kv)), false, 1);
   }
 
   /** Loads the value of the single key. */

@@ -28,11 +28,13 @@ public final class Admission {
   /** Such a request on a light connection is admitted whatever large ones are in progress. */
   private static final int SMALL_REQUEST_BYTES = 16 << 10;
 
-  /** A request above this size is held many times on its way to the store and the watchers. */
-  private static final int VERY_LARGE_REQUEST_BYTES = 8 << 20;
+  /** The copies of a very large request in the Raft log and in the store's batch. */
+  private static final int COPIES_WHILE_APPLIED = 2;
 
-  /** The fraction of the budget for such requests. A single one may exceed it. */
-  private static final int VERY_LARGE_FRACTION = 10;
+  private static final int RESULT_DECAY_FRACTION = 8;
+
+  /** See {@link #hasDirectMemory}. */
+  private static final int DIRECT_FRACTION = 3;
 
   /** See {@link #streamingThreshold}. */
   private static final int RAISED_THRESHOLD_FACTOR = 4;
@@ -51,17 +53,24 @@ public final class Admission {
   private final AtomicLong leaving = new AtomicLong();
 
   private final AtomicLong inbound = new AtomicLong();
-  private final AtomicLong veryLargeBytes = new AtomicLong();
+  private final VeryLargeShare veryLarge;
   private final AtomicInteger streams = new AtomicInteger();
   private final AtomicLong outboundBytes = new AtomicLong();
 
   /** Whether a response found no room since the last tick. */
   private volatile boolean outboundWanted;
 
+  /** Whether a very large request was refused while it arrived, since the last tick. */
+  private volatile boolean veryLargeWanted;
+
+  /** Follows large results at once, and forgets them over some dozen small ones. */
+  private final AtomicLong expectedResultBytes = new AtomicLong();
+
   private volatile @Nullable WriteQueue writes;
 
   public Admission(CallBudget budget) {
     this.budget = budget;
+    this.veryLarge = new VeryLargeShare(budget);
   }
 
   /**
@@ -143,6 +152,10 @@ public final class Admission {
       outboundWanted = false;
       eviction.freeResponses(budget.maxOutboundBytes());
     }
+    if (veryLargeWanted) {
+      veryLargeWanted = false;
+      eviction.freeVeryLargeShare();
+    }
   }
 
   // The share of requests
@@ -153,12 +166,14 @@ public final class Admission {
    * @param light whether its connection holds little else, and so may use the reserve
    */
   boolean admitCall(long requestBytes, boolean light) {
+    if (VeryLargeShare.weight(requestBytes) > 0
+        && (used.get() + COPIES_WHILE_APPLIED * requestBytes > level(REFUSE_LARGE_ABOVE)
+            || !veryLarge.start(requestBytes))) {
+      return false;
+    }
     long load = inbound.addAndGet(oneCall(requestBytes));
     boolean exempt = light && requestBytes <= SMALL_REQUEST_BYTES;
-    long veryLarge =
-        requestBytes > VERY_LARGE_REQUEST_BYTES ? veryLargeBytes.addAndGet(requestBytes) : 0;
-    if ((veryLarge > requestBytes && veryLarge > budget.maxBytes() / VERY_LARGE_FRACTION)
-        || load >>> BYTE_BITS > share(budget.maxCalls(), light)
+    if (load >>> BYTE_BITS > share(budget.maxCalls(), light)
         || (!exempt && (load & BYTE_MASK) > share(budget.maxInboundBytes(), light))) {
       releaseCall(requestBytes);
       return false;
@@ -186,9 +201,18 @@ public final class Admission {
 
   void releaseCall(long requestBytes) {
     inbound.addAndGet(-oneCall(requestBytes));
-    if (requestBytes > VERY_LARGE_REQUEST_BYTES) {
-      veryLargeBytes.addAndGet(-requestBytes);
+    if (VeryLargeShare.weight(requestBytes) > 0) {
+      veryLarge.finish(requestBytes);
     }
+  }
+
+  /** See {@link VeryLargeShare#resizeArriving}. */
+  boolean resizeArriving(long before, long now) {
+    boolean admitted = veryLarge.resizeArriving(before, now);
+    if (!admitted) {
+      veryLargeWanted = true;
+    }
+    return admitted;
   }
 
   /** False if there are as many streams already as there may be calls. */
@@ -246,6 +270,22 @@ public final class Admission {
     charge(-bytes, false);
   }
 
+  /** What the next write that returns values is assumed to return; 0 while results are small. */
+  long expectedResultBytes() {
+    return expectedResultBytes.get();
+  }
+
+  /** Records the size of the response to such a write. */
+  void resultSeen(long bytes) {
+    if (bytes > ClientAccount.SMALL_BYTES || expectedResultBytes.get() > 0) {
+      expectedResultBytes.updateAndGet(
+          before -> {
+            long next = Math.max(bytes, before - before / RESULT_DECAY_FRACTION);
+            return next > ClientAccount.SMALL_BYTES ? next : 0;
+          });
+    }
+  }
+
   /** The size of the share, and so of the largest response that is not streamed. */
   public long maxOutboundBytes() {
     return budget.maxOutboundBytes();
@@ -269,6 +309,14 @@ public final class Admission {
     long raised = RAISED_THRESHOLD_FACTOR * threshold;
     boolean spare = outboundBytes.get() < raised && 4 * raised <= budget.maxOutboundBytes();
     return spare ? raised : threshold;
+  }
+
+  /**
+   * Whether a response may be encoded into direct memory, which saves a copy. That memory adds to
+   * the size of the process however little of the heap is in use, so a backlog waits on the heap.
+   */
+  public boolean hasDirectMemory() {
+    return outboundBytes.get() <= budget.maxOutboundBytes() / DIRECT_FRACTION;
   }
 
   boolean hasOutboundMemory() {

@@ -126,6 +126,14 @@ public interface CallContext extends Flow.Source {
    */
   boolean hasAnswerMemory();
 
+  /**
+   * Starts a write that returns stored values once there is memory for them, or fails the call.
+   * After the write, its response can be neither delayed nor refused.
+   */
+  default void reserveResult(Runnable write) {
+    write.run();
+  }
+
   /** What the client is known by; the same for all that is done for its call. */
   Credentials credentials();
 

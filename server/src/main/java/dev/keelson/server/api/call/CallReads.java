@@ -3,6 +3,7 @@ package dev.keelson.server.api.call;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
+import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
@@ -78,12 +79,18 @@ final class CallReads {
       case POINT -> {
         readsPoints = true;
         call.retainRequest();
-        lane.read(new CallRead(read));
+        lane.read(new CallRead(view -> readInTurn(view, read)));
       }
       case RANGE ->
           readRange(
               read, memory -> memory, call::fail, environment.admission().roomPatienceMillis());
       case EVERYTHING, COPY -> readBounded(extent, read, memory -> memory, call::fail);
+    }
+  }
+
+  private static void readInTurn(ReadView view, Consumer<ReadView> read) {
+    try (var turn = new LargeValueTurn()) {
+      read.accept(new BoundedView(view, turn));
     }
   }
 

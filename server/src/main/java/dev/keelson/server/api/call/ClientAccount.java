@@ -41,6 +41,7 @@ public final class ClientAccount {
   private final AtomicLong held = new AtomicLong();
   private final Backlog input = new Backlog();
   private final Backlog output = new Backlog();
+  private final AtomicLong veryLargeInput = new AtomicLong();
   private volatile long activeTick;
 
   // Confined to the connection's thread.
@@ -94,6 +95,19 @@ public final class ClientAccount {
     if (charged != 0) {
       admission.charge(charged, state >= CLOSED);
     }
+  }
+
+  /** See {@link VeryLargeShare#resizeArriving}. */
+  boolean resizeArriving(long before, long now) {
+    boolean admitted = admission.resizeArriving(before, now);
+    if (admitted) {
+      veryLargeInput.addAndGet(now - before);
+    }
+    return admitted;
+  }
+
+  boolean hasVeryLargeInput() {
+    return veryLargeInput.get() > 0;
   }
 
   private static long roundedUp(long bytes) {

@@ -23,7 +23,7 @@ final class Eviction {
   private static final int STALL_WEIGHT = 256;
   private static final int MAX_IDLE_WEIGHT = 4;
 
-  /** While other reads only wait, a client has this long to resume reading. */
+  /** While other calls only wait, a client has this long to resume reading or sending. */
   private static final int UNREAD_TICKS = 12;
 
   private static final int LOG_TICKS = 4;
@@ -94,6 +94,15 @@ final class Eviction {
       }
       evict(candidate.account, "its unread responses block other reads");
       left -= candidate.score;
+    }
+  }
+
+  /** Very large requests are refused: closes the connections that do not finish theirs. */
+  synchronized void freeVeryLargeShare() {
+    for (var account : accounts) {
+      if (account.hasVeryLargeInput() && account.stalledInputBytes(UNREAD_TICKS) > 0) {
+        evict(account, "its unfinished request blocks other large requests");
+      }
     }
   }
 

@@ -9,6 +9,7 @@ public final class Holding {
 
   // Guarded by this.
   private long bytes;
+  private long veryLargeBytes;
   private boolean closed;
 
   Holding(ClientAccount account, Use use) {
@@ -32,6 +33,21 @@ public final class Holding {
     return added < 0 || account.admits(now);
   }
 
+  /**
+   * As {@link #set}, for one request that is arriving. A very large one is also refused, and not
+   * recorded, while others take the share of such requests.
+   */
+  public synchronized boolean setRequest(long now) {
+    long weight = closed ? 0 : VeryLargeShare.weight(now);
+    if (weight != veryLargeBytes) {
+      if (!account.resizeArriving(veryLargeBytes, weight)) {
+        return false;
+      }
+      veryLargeBytes = weight;
+    }
+    return set(now);
+  }
+
   /** As {@link #set}, by the difference. */
   public synchronized boolean add(long added) {
     return set(bytes + added);
@@ -39,7 +55,7 @@ public final class Holding {
 
   /** Releases everything, permanently. */
   public synchronized void close() {
-    set(0);
+    setRequest(0);
     closed = true;
   }
 }

@@ -5,6 +5,7 @@ import dev.keelson.machine.work.LowPriority;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.RangeThreads.Length;
 import dev.keelson.server.api.fair.Flow;
+import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.ReadView;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.List;
@@ -88,9 +89,10 @@ public final class ReadPool implements AutoCloseable {
   }
 
   private void run(ViewRead read, ReadTurn turn) {
-    try (var view = views.get()) {
+    try (var view = views.get();
+        var large = new LargeValueTurn()) {
       view.observeScans(turn::keyScanned);
-      read.run(new BoundedView(view, turn));
+      read.run(new BoundedView(new BoundedView(view, large), turn));
       read.scanned(turn.scanBytes());
     } catch (ReadTurn.PostponedException e) {
       throw e;

@@ -174,7 +174,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
       return;
     }
     // A compressed message's size is known only when it is read.
-    byte[] bytes = message.readNBytes(max + 1);
+    byte[] bytes = MessageBytes.read(message, max + 1);
     if (bytes.length > max) {
       failTooLarge(bytes.length);
       return;

@@ -7,6 +7,7 @@ import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.RangeThreads.Length;
 import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
+import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.Status;
@@ -167,6 +168,7 @@ final class StreamedAnswer {
     /** The reservation while it is the client's turn. */
     private final Holding waiting = account.holding(Use.OUTPUT);
 
+    private final LargeValueTurn large = new LargeValueTurn();
     private final AnswerSource.Opener opener;
     private volatile @Nullable ReadView view;
     private @Nullable AnswerSource source;
@@ -190,7 +192,7 @@ final class StreamedAnswer {
         return;
       }
       Runnable next = StreamedAnswer.this::close;
-      try {
+      try (large) {
         var part = nextPart(turn);
         target.scanned(turn.scanBytes());
         if (part.isPresent()) {
@@ -231,6 +233,7 @@ final class StreamedAnswer {
 
     @Override
     public void take(long bytes) {
+      large.take(bytes);
       usedBytes += bytes;
       boolean admitted = !closed;
       if (admitted && usedBytes > reservedBytes) {

@@ -68,6 +68,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   private boolean received;
   private boolean over;
+  private volatile boolean returnsValues;
 
   /** What a handler wants done in the end. */
   private Runnable atEnd = () -> {};
@@ -120,11 +121,11 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     int max = environment.maxMessageBytes();
     int knownSize = stream instanceof KnownLength ? stream.available() : 0;
     // A compressed message's size is known only when it is read.
-    byte[] bytes = stream.readNBytes(max + 1);
+    byte[] bytes = MessageBytes.read(stream, max + 1);
     int size = Math.max(knownSize, bytes.length);
     if (size > max) {
       begin = () -> failTooLarge(size);
-    } else if (unstarted.set(size)) {
+    } else if (unstarted.setRequest(size)) {
       all.measures().messageReceived(size);
       receivedBytes = size;
       message = bytes;
@@ -303,6 +304,25 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   @Override
+  public void reserveResult(Runnable write) {
+    returnsValues = true;
+    reserveResult(write, environment.admission().roomPatienceMillis());
+  }
+
+  private void reserveResult(Runnable write, long patienceMillis) {
+    long expected = environment.admission().expectedResultBytes();
+    long wait = Admission.ROOM_LOOK_MILLIS;
+    if (expected == 0 || (account.hasResponseMemory(expected) && building.set(expected))) {
+      write.run();
+    } else if (patienceMillis > 0) {
+      building.set(0);
+      delay(wait, () -> reserveResult(write, patienceMillis - wait));
+    } else {
+      fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    }
+  }
+
+  @Override
   public Credentials credentials() {
     return new Credentials.OfCall(headers, call.getAttributes());
   }
@@ -381,6 +401,9 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return;
     }
+    if (returnsValues && !large) {
+      environment.admission().resultSeen(size);
+    }
     reads.releaseMemory();
     sentBytes = size;
     reads.charge(size);
@@ -397,6 +420,9 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   @Override
   public boolean holdResult(long bytes) {
+    if (returnsValues) {
+      environment.admission().resultSeen(bytes);
+    }
     if (building.set(bytes) && !account.isClosed()) {
       return true;
     }

@@ -20,6 +20,7 @@ import dev.keelson.server.api.http.HttpExchange;
 import dev.keelson.server.api.http.HttpHead;
 import dev.keelson.server.api.http.HttpReceiver;
 import dev.keelson.server.api.http.HttpReply;
+import dev.keelson.server.support.LargeValueTurn;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -224,9 +225,13 @@ final class GatewayCall extends ServerCall<InputStream, Object>
     return Status.fromCodeValue(error.code().number()).withDescription(error.message());
   }
 
-  /** Unfinished text counts twice, because its array grows by doubling. */
   private boolean chargeInput() {
-    return input.set(2L * (splitter.held() + text.size()) + queuedBytes);
+    return input.setRequest(inputBytes());
+  }
+
+  /** Unfinished text counts twice, because its array grows by doubling. */
+  private long inputBytes() {
+    return 2L * (splitter.held() + text.size()) + queuedBytes;
   }
 
   private void forgetMessages() {
@@ -268,7 +273,8 @@ final class GatewayCall extends ServerCall<InputStream, Object>
         refuse(
             "etcdserver: request is too large for this member's heap, use gRPC (JSON limit %d)"
                 .formatted(maxTextBytes()));
-      } else if (input.add(objectBytes + (long) PARSE_COPIES * object.length)) {
+      } else if (input.setRequest(
+          inputBytes() + objectBytes + (PARSE_COPIES + 1L) * object.length)) {
         pass(object);
       } else {
         refuseForMemory();
@@ -282,7 +288,8 @@ final class GatewayCall extends ServerCall<InputStream, Object>
   }
 
   private void pass(byte[] object) {
-    try {
+    try (var turn = new LargeValueTurn()) {
+      turn.take(object.length);
       var request = DynamicMessage.newBuilder(method.descriptor().getInputType());
       environment.json().read(object, request);
       requested--;

@@ -5,9 +5,9 @@ import com.google.protobuf.MessageLite;
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.EncodedAnswer;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.function.IntFunction;
 
 /** Writes answers as gRPC sends them: a flag, the length, and the message, copied once. */
 final class AnswerBytes {
@@ -61,7 +61,7 @@ final class AnswerBytes {
    * @param expectedBytes of all messages that will share the buffer
    */
   static ByteBuf append(
-      Object message, ByteBuf others, int expectedBytes, ByteBufAllocator allocator) {
+      Object message, ByteBuf others, int expectedBytes, IntFunction<ByteBuf> allocator) {
     int size = sizeOf(message);
     int needed = PREFIX_BYTES + size;
     var target = others;
@@ -69,7 +69,7 @@ final class AnswerBytes {
       int held = others.readableBytes();
       int more = Math.max(expectedBytes, ROOM_FOR_MORE_BYTES);
       int room = held == 0 ? needed : Math.max(2 * held, more) + needed;
-      target = allocator.directBuffer(room);
+      target = allocator.apply(room);
       target.writeBytes(others);
       others.release();
     }

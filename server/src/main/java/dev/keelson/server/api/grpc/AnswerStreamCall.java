@@ -68,7 +68,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
     int before = answers.readableBytes();
     int capacity = answers.capacity();
     try {
-      answers = AnswerBytes.append(message, answers, lastFrameBytes, context.alloc());
+      answers = AnswerBytes.append(message, answers, lastFrameBytes, this::responseBuffer);
     } finally {
       output.add((long) answers.capacity() - capacity - size);
     }

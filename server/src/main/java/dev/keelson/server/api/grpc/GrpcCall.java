@@ -6,6 +6,7 @@ import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.Holding;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
+import dev.keelson.server.support.LargeValueTurn;
 import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.Decompressor;
@@ -118,7 +119,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   }
 
   private void chargeInput() {
-    if (!input.set((long) reader.allocatedBytes() + unread.capacity()) && !isOver()) {
+    if (!input.setRequest(reader.reservedBytes() + unread.capacity()) && !isOver()) {
       refuse(outOfMemory());
     }
   }
@@ -181,7 +182,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
 
   private void readMessage(ByteBuf data) {
     if (reader.read(data, connection.maxMessageBytes())) {
-      input.set(unread.capacity()); // the listener charges the message
+      input.setRequest(unread.capacity()); // the listener charges the message
       tell(reader.format(), reader.take());
     } else if (reader.announcedBytes() > connection.maxMessageBytes()) {
       var text =
@@ -225,6 +226,14 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   }
 
   // To the client
+
+  /** A buffer for responses. Very large values stay off the heap, which has their other copies. */
+  final ByteBuf responseBuffer(int bytes) {
+    boolean direct =
+        connection.account().admission().hasDirectMemory()
+            || Math.min(bytes, connection.maxMessageBytes()) > LargeValueTurn.VERY_LARGE_BYTES;
+    return direct ? context.alloc().directBuffer(bytes) : Unpooled.buffer(bytes);
+  }
 
   /** Writes what is ready; on the connection's thread. */
   abstract void write();

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.grpc;
 
+import dev.keelson.server.support.LargeValueTurn;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 
@@ -50,7 +51,11 @@ final class MessageReader {
     if (needed == announced && bodyBytes == 0) {
       body = new byte[needed];
     } else if (needed > body.length) {
-      int room = Math.max(needed, Math.max(2 * body.length, FIRST_ROOM_BYTES));
+      // After its first bytes, a very large message has been admitted at its full size.
+      long room =
+          isVeryLarge() && bodyBytes > 0
+              ? announced
+              : Math.max(needed, Math.max(2 * body.length, FIRST_ROOM_BYTES));
       body = Arrays.copyOf(body, (int) Math.min(room, announced));
     }
   }
@@ -65,9 +70,13 @@ final class MessageReader {
     return prefixBytes + bodyBytes;
   }
 
-  /** The size of the array that holds it. */
-  int allocatedBytes() {
-    return body.length;
+  /** The size of the array that holds it, or will hold it if the message is very large. */
+  long reservedBytes() {
+    return isVeryLarge() && bodyBytes > 0 ? announced : body.length;
+  }
+
+  private boolean isVeryLarge() {
+    return announced > LargeValueTurn.VERY_LARGE_BYTES;
   }
 
   /** The first byte of the message: 0 if it is not compressed, 1 if it is. */

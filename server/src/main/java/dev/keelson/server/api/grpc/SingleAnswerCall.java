@@ -40,7 +40,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
     if (message instanceof AnswerPart part) {
       writePart(part);
     } else {
-      answer = WholeAnswer.of(message, stream.id(), context.alloc());
+      answer = WholeAnswer.of(message, stream.id(), this::responseBuffer);
     }
   }
 
@@ -61,7 +61,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
           encoder.writeHeaders(
               context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
     }
-    var frame = AnswerBytes.append(part, Unpooled.EMPTY_BUFFER, 0, context.alloc());
+    var frame = AnswerBytes.append(part, Unpooled.EMPTY_BUFFER, 0, this::responseBuffer);
     var output = connection.account().holding(Use.OUTPUT);
     output.set(frame.capacity());
     unsentParts++;

@@ -3,8 +3,8 @@ package dev.keelson.server.api.grpc;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.codec.http2.Http2FrameTypes;
+import java.util.function.IntFunction;
 
 /**
  * The good answer of a call with one answer, as the three frames that it is: headers, a message,
@@ -41,10 +41,10 @@ final class WholeAnswer {
     return block.toByteArray();
   }
 
-  static ByteBuf of(Object message, int stream, ByteBufAllocator allocator) {
+  static ByteBuf of(Object message, int stream, IntFunction<ByteBuf> allocator) {
     int size = AnswerBytes.sizeOf(message);
     int data = AnswerBytes.PREFIX_BYTES + size;
-    var answer = allocator.directBuffer(BEFORE_BYTES + data + AFTER_BYTES);
+    var answer = allocator.apply(BEFORE_BYTES + data + AFTER_BYTES);
     writeHead(answer, HEADERS.length, Http2FrameTypes.HEADERS, END_HEADERS, stream);
     answer.writeBytes(HEADERS);
     writeHead(answer, data, Http2FrameTypes.DATA, 0, stream);

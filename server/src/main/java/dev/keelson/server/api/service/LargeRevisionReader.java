@@ -1,12 +1,16 @@
 package dev.keelson.server.api.service;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.StreamingLimits;
 import dev.keelson.server.state.watch.Delivery;
 import dev.keelson.server.state.watch.RevisionEvents;
+import dev.keelson.server.support.LargeValueTurn;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Reads the events of a large revision page by page, as fragments or as the parts of one response.
@@ -52,7 +56,22 @@ final class LargeRevisionReader {
     this.size = envelopes.last().size();
   }
 
-  Page next() {
+  /**
+   * Reads the next page.
+   *
+   * @param hasMemory may have changed while the read waited; without it, the page is empty
+   * @param charge is called before another thread may load a very large value
+   */
+  Page next(BooleanSupplier hasMemory, Consumer<Page> charge) {
+    try (var turn = new LargeValueTurn()) {
+      turn.take(envelopes.fragmentBytes()); // follows the request limit, which limits the values
+      var page = hasMemory.getAsBoolean() ? next() : new Page.Read(List.of(), false);
+      charge.accept(page);
+      return page;
+    }
+  }
+
+  private Page next() {
     try {
       if (delivery.options().fragments()) {
         return fragments();
@@ -65,8 +84,8 @@ final class LargeRevisionReader {
   }
 
   private Page measure() {
-    for (byte[] event : measuring.next(limits.partBytes())) {
-      size += event.length;
+    for (ByteString event : measuring.next(limits.partBytes())) {
+      size += event.size();
     }
     if (size <= limits.maxBytes()) {
       return new Page.Read(List.of(), false);

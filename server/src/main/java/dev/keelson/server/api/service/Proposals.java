@@ -2,6 +2,8 @@ package dev.keelson.server.api.service;
 
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.AlarmMember;
+import dev.keelson.api.etcdserverpb.RequestOp;
+import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
@@ -54,7 +56,15 @@ record Proposals(
   /** As above, for a call to which a refusal by the state machine is a result, too. */
   void propose(
       Command.Builder command, CallContext call, Answer<?> answer, Consumer<ApplyResult> result) {
-    access.identify(call, answer, session -> propose(command, session, call, answer, result));
+    Runnable write =
+        () ->
+            access.identify(
+                call, answer, session -> propose(command, session, call, answer, result));
+    if (returnsValues(command)) {
+      call.reserveResult(write);
+    } else {
+      write.run();
+    }
   }
 
   private void propose(
@@ -90,6 +100,28 @@ record Proposals(
         .ifPresentOrElse(
             error -> result.accept(new ApplyResult.Refused(error)),
             () -> writes.propose(command, call, call.then(answer, result)));
+  }
+
+  private static boolean returnsValues(Command.Builder command) {
+    return command.getPut().getPrevKv()
+        || command.getDeleteRange().getPrevKv()
+        || returnsValues(command.getTxn());
+  }
+
+  private static boolean returnsValues(TxnRequest txn) {
+    return returnsValues(txn.getSuccessList()) || returnsValues(txn.getFailureList());
+  }
+
+  private static boolean returnsValues(List<RequestOp> operations) {
+    for (var operation : operations) {
+      if (operation.hasRequestRange()
+          || operation.getRequestPut().getPrevKv()
+          || operation.getRequestDeleteRange().getPrevKv()
+          || (operation.hasRequestTxn() && returnsValues(operation.getRequestTxn()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   static <T extends ApplyResult> T expect(Class<T> kind, ApplyResult result) {

@@ -15,6 +15,7 @@ import dev.keelson.server.api.call.AnswerSource;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.TxnEvaluator;
 import dev.keelson.server.state.apply.WireKeyValues;
+import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeScan;
@@ -170,6 +171,9 @@ final class StreamedRanges implements AnswerSource {
     after.copyTo(bytes);
     var part = AnswerPart.borrowing(buffer, length, offset, (int) size);
     offset += part.size();
+    if (length > LargeValueTurn.VERY_LARGE_BYTES) {
+      buffer = new byte[0]; // too large to keep while the client reads
+    }
     if (part.isLast() != segments.isEmpty()) {
       throw new IllegalStateException("a range response differs from its measured size " + size);
     }

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.service;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.server.api.call.EncodedAnswer;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.List;
 public final class WatchAnswer implements EncodedAnswer {
 
   private final byte[] envelope;
-  private final List<byte[]> events;
+  private final List<ByteString> events;
   private final int size;
 
   /**
@@ -16,18 +17,18 @@ public final class WatchAnswer implements EncodedAnswer {
    *
    * @param events encoded as fields of the response
    */
-  public WatchAnswer(byte[] envelope, List<byte[]> events) {
+  public WatchAnswer(byte[] envelope, List<ByteString> events) {
     this.envelope = envelope;
     this.events = events;
     long bytes = envelope.length;
-    for (byte[] event : events) {
-      bytes += event.length;
+    for (ByteString event : events) {
+      bytes += event.size();
     }
     this.size = Math.toIntExact(bytes);
   }
 
   /** The same envelope with other events. */
-  WatchAnswer with(List<byte[]> otherEvents) {
+  WatchAnswer with(List<ByteString> otherEvents) {
     return new WatchAnswer(envelope, otherEvents);
   }
 
@@ -39,8 +40,8 @@ public final class WatchAnswer implements EncodedAnswer {
   @Override
   public void writeTo(ByteBuffer target) {
     target.put(envelope);
-    for (byte[] event : events) {
-      target.put(event);
+    for (ByteString event : events) {
+      event.copyTo(target);
     }
   }
 }

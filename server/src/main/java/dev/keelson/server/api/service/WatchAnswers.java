@@ -1,5 +1,6 @@
 package dev.keelson.server.api.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.WatchResponse;
@@ -95,13 +96,13 @@ final class WatchAnswers {
     return envelope(delivery.watchId(), nextRevision - 1).setFragment(true).build().toByteArray();
   }
 
-  private static List<byte[]> encoded(Delivery.Events delivery) {
+  private static List<ByteString> encoded(Delivery.Events delivery) {
     boolean previous = delivery.options().previous();
     var events = delivery.events();
     if (events.size() == 1) {
       return List.of(events.getFirst().encoded(previous));
     }
-    var encoded = new ArrayList<byte[]>(events.size());
+    var encoded = new ArrayList<ByteString>(events.size());
     for (var event : events) {
       encoded.add(event.encoded(previous));
     }
@@ -131,11 +132,11 @@ final class WatchAnswers {
    * does not fit into one fragment.
    */
   private int fragmentEnd(
-      List<WatchEvent> events, List<byte[]> encoded, int from, int envelopeBytes) {
-    long bytes = (long) envelopeBytes + encoded.get(from).length;
+      List<WatchEvent> events, List<ByteString> encoded, int from, int envelopeBytes) {
+    long bytes = (long) envelopeBytes + encoded.get(from).size();
     int to = from + 1;
-    while (to < encoded.size() && bytes + encoded.get(to).length < fragmentBytes) {
-      bytes += encoded.get(to).length;
+    while (to < encoded.size() && bytes + encoded.get(to).size() < fragmentBytes) {
+      bytes += encoded.get(to).size();
       to++;
     }
     int whole = to;

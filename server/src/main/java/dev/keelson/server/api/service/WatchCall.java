@@ -313,7 +313,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       return;
     }
     sink.read(
-        unused -> charged(reader.next()),
+        unused -> reader.next(sink::hasResponseMemory, this::charge),
         this::take,
         error -> {
           if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS) {
@@ -325,11 +325,10 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
   }
 
   /** On a read thread: the page may wait for the connection's thread. */
-  private Page charged(Page page) {
+  private void charge(Page page) {
     if (page instanceof Page.Read(var read, var unused)) {
       sink.holdResponses(read.stream().mapToLong(EncodedAnswer::size).sum());
     }
-    return page;
   }
 
   private void take(Page page) {

@@ -145,7 +145,12 @@ final class CatchUp {
       } else if (mayGrow(lag)) {
         addTo(level, lag);
       } else if (send(lag)) {
-        addTo(level, new Lag(watcher, hub.batchBytes(watcher)));
+        var next = new Lag(watcher, hub.batchBytes(watcher));
+        if (lag.bytes() > limits.maxScanBytes()) {
+          postpone(next); // a scan now would hold its events in addition to these
+        } else {
+          addTo(level, next);
+        }
       }
     }
     return level;

@@ -78,8 +78,8 @@ final class HistoryScan {
     }
 
     try (var changes = view.changes(from, to)) {
-      for (var change = changes.next(); change.isPresent(); change = changes.next()) {
-        long main = change.get().revision().main();
+      while (changes.advance()) {
+        long main = changes.main();
         if (scanned >= maxChanges || (main != revision && isEnough())) {
           for (var lag : lags) {
             lag.abandon(main);
@@ -91,7 +91,7 @@ final class HistoryScan {
         eventBytes = 0;
         revision = main;
         scanned++;
-        offer(change.get(), view);
+        offer(changes.change(), view);
       }
     }
     lags.forEach(lag -> lag.scannedBefore(to + 1));

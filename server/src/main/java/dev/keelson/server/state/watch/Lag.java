@@ -125,7 +125,7 @@ final class Lag {
       overflow(event.change().revision());
       return 0;
     }
-    int size = event.wire(watcher.options.previous()).length;
+    int size = event.wire(watcher.options.previous()).size();
     bytes += size;
     revisionBytes += EVENT_OVERHEAD_BYTES + size;
     events.add(event);
@@ -168,7 +168,7 @@ final class Lag {
 
   private void drop(long revision) {
     while (!events.isEmpty() && events.getLast().revision() == revision) {
-      bytes -= events.removeLast().wire(watcher.options.previous()).length;
+      bytes -= events.removeLast().wire(watcher.options.previous()).size();
     }
   }
 

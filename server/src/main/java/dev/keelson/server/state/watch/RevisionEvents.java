@@ -1,5 +1,6 @@
 package dev.keelson.server.state.watch;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
@@ -81,7 +82,7 @@ public final class RevisionEvents {
      * @param maxBytes the page ends with the event that reaches this size
      * @throws CompactedException if the rest of the events is no longer stored
      */
-    public List<byte[]> next(long maxBytes) {
+    public List<ByteString> next(long maxBytes) {
       return nextEvents(maxBytes).stream().map(event -> event.wire(withPrevious)).toList();
     }
 
@@ -99,7 +100,7 @@ public final class RevisionEvents {
             nextSub = change.revision().sub() + 1;
             var event = matching(change, view);
             if (event.isPresent()) {
-              bytes += event.get().wire(withPrevious).length;
+              bytes += event.get().wire(withPrevious).size();
               events.add(event.get());
             }
           }

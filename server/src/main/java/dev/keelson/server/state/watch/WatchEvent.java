@@ -1,6 +1,6 @@
 package dev.keelson.server.state.watch;
 
-import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.KeyValue;
@@ -8,8 +8,6 @@ import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class WatchEvent {
   private final AppliedChange applied;
   private final PreviousValues previousValues;
-  private byte @Nullable [] plain;
-  private byte @Nullable [] withPrevious;
+  private @Nullable ByteString plain;
+  private @Nullable ByteString withPrevious;
 
   /** Reads the values that changes have replaced. */
   @FunctionalInterface
@@ -48,7 +46,7 @@ public final class WatchEvent {
   }
 
   /** The event as a field of a WatchResponse, tag and length included. */
-  byte[] wire(boolean previous) {
+  ByteString wire(boolean previous) {
     var known = previous ? withPrevious : plain;
     if (known != null) {
       return known;
@@ -65,7 +63,7 @@ public final class WatchEvent {
   /**
    * Returns what {@link #wire} has encoded before the delivery; for other threads than the hub's.
    */
-  public byte[] encoded(boolean previous) {
+  public ByteString encoded(boolean previous) {
     var known = previous ? withPrevious : plain;
     if (known == null) {
       throw new IllegalStateException("an event was delivered before it was encoded");
@@ -73,7 +71,7 @@ public final class WatchEvent {
     return known;
   }
 
-  private byte[] encode(boolean previous) {
+  private ByteString encode(boolean previous) {
     var event = Event.newBuilder();
     switch (applied.change()) {
       case Change.Put(var unused, var kv) -> {
@@ -92,7 +90,7 @@ public final class WatchEvent {
         }
       }
     }
-    return asField(event.build());
+    return SharedEncoding.asField(WatchResponse.EVENTS_FIELD_NUMBER, event.build());
   }
 
   /** The key at the revision before, whatever the same transaction did in between (W10). */
@@ -102,18 +100,5 @@ public final class WatchEvent {
       case AppliedChange.Previous.Absent unused -> Optional.empty();
       case AppliedChange.Previous.Unread unused -> previousValues.before(applied.change());
     };
-  }
-
-  private static byte[] asField(Event event) {
-    byte[] field =
-        new byte[CodedOutputStream.computeMessageSize(WatchResponse.EVENTS_FIELD_NUMBER, event)];
-    try {
-      var out = CodedOutputStream.newInstance(field);
-      out.writeMessage(WatchResponse.EVENTS_FIELD_NUMBER, event);
-      out.checkNoSpaceLeft();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return field;
   }
 }

@@ -50,6 +50,59 @@ class EvictionTest {
   }
 
   @Test
+  void veryLargeRequestIsRefusedWhileAnotherArrivesOrRuns() {
+    var first = connect("first").holding(Use.INPUT);
+    var second = connect("second").holding(Use.INPUT);
+    assertThat(first.setRequest(40 * MIB)).isTrue();
+    assertThat(second.setRequest(9 * MIB)).isFalse();
+    assertThat(second.setRequest(2 * MIB)).isTrue();
+
+    first.close();
+    assertThat(admission.admitCall(40 * MIB, true)).isTrue();
+    assertThat(second.setRequest(9 * MIB)).isFalse();
+
+    admission.releaseCall(40 * MIB);
+    assertThat(second.setRequest(40 * MIB)).isTrue();
+  }
+
+  @Test
+  void veryLargeRequestNeedsMemoryForItsCopies() {
+    connect("watches", Use.STATE, 230 * MIB);
+    assertThat(admission.admitCall(40 * MIB, true)).isFalse();
+    assertThat(admission.admitCall(20 * MIB, true)).isTrue();
+  }
+
+  @Test
+  void unfinishedVeryLargeRequestIsClosedOnlyIfItBlocksAnother() {
+    connect("stalled").holding(Use.INPUT).setRequest(40 * MIB);
+    connect("small", Use.INPUT, MIB);
+    passSeconds(60);
+    assertThat(closed).isEmpty();
+
+    assertThat(connect("next").holding(Use.INPUT).setRequest(40 * MIB)).isFalse();
+    passSeconds(1);
+    assertThat(closed).containsExactly("stalled");
+  }
+
+  @Test
+  void backlogOfResponsesLeavesDirectMemory() {
+    var unread = connect("unread").holding(Use.OUTPUT);
+    unread.set(50 * MIB);
+    assertThat(admission.hasDirectMemory()).isTrue();
+    unread.set(60 * MIB);
+    assertThat(admission.hasDirectMemory()).isFalse();
+  }
+
+  @Test
+  void largeResultIsExpectedUntilSmallOnesHaveFollowed() {
+    admission.resultSeen(2 * MIB);
+    admission.resultSeen(100);
+    assertThat(admission.expectedResultBytes()).isGreaterThan(MIB);
+    IntStream.range(0, 30).forEach(i -> admission.resultSeen(100));
+    assertThat(admission.expectedResultBytes()).isZero();
+  }
+
+  @Test
   void largestRangeAndManyWatchersFitTogether() {
     connect("watches", Use.STATE, 60 * MIB);
     IntStream.range(0, 2_000).forEach(i -> connect("idle", Use.STATE, 13_000));

@@ -263,7 +263,8 @@ class GatewayStreamTest {
     @Override
     public void message(WatchRequest request) {
       int count = (int) request.getCancelRequest().getWatchId();
-      sink.send(new WatchAnswer(new byte[0], Collections.nCopies(count, event)));
+      sink.send(
+          new WatchAnswer(new byte[0], Collections.nCopies(count, ByteString.copyFrom(event))));
       sink.requestMore(1);
     }
 

@@ -36,7 +36,7 @@ final class OutgoingDeliveriesTest {
         new WatchEvent(
             new AppliedChange(put, new AppliedChange.Previous.Absent()), _ -> Optional.empty());
     return new Delivery.Events(
-        watchId, header, List.of(event), WatchSpec.Options.PLAIN, event.wire(false).length);
+        watchId, header, List.of(event), WatchSpec.Options.PLAIN, event.wire(false).size());
   }
 
   /** Adds so many events of another watcher that the stream lags. */

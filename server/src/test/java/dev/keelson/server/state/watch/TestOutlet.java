@@ -1,5 +1,6 @@
 package dev.keelson.server.state.watch;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
@@ -95,7 +96,7 @@ final class TestOutlet implements WatchOutlet {
     return events;
   }
 
-  static Event decode(byte[] field) {
+  static Event decode(ByteString field) {
     try {
       return WatchResponse.parseFrom(field).getEvents(0);
     } catch (InvalidProtocolBufferException e) {
