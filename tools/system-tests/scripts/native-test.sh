@@ -14,7 +14,7 @@ Tests the program that ./dev package --native has built, or the one in NATIVE_PR
 
   features    conformance, a cluster of JVM and native members, tracing, JWT, encrypted backups, history, bench
   commands    the client commands, up, and a member's signals and logs
-  members     crashes, corrupt data, full disks, small heaps, TLS and upgrades from the last release
+  members     crashes, corrupt data, full disks, small heaps, memory limits, TLS and upgrades from the last release
   installers  etcd's flags and files as kubeadm, RKE2 and other installers use them
   backups     backups to S3, and restores
   chaos       the chaos scenarios
@@ -50,7 +50,7 @@ run_part() {
       ;;
     members)
       java_tests system-tests KillAndRestartTest LaggingFollowerTest DamagedDataTest FullDiskTest \
-        LargeRequestTest LargeDeleteTest SecureClientsTest StrangersTest RollingUpgradeTest
+        LargeRequestTest MemoryLimitTest LargeDeleteTest SecureClientsTest StrangersTest RollingUpgradeTest
       ;;
     installers) java_tests system-tests DistributionStartersTest ;;
     backups) java_tests system-tests BucketBackupTest BucketAccessTest RestoreDrillTest ;;

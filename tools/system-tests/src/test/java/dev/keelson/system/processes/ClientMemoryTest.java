@@ -16,6 +16,8 @@ import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
+import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -38,10 +40,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Random waves of misbehaving clients against a member with the smallest supported heap. The member
  * must survive, serve a well-behaved client without a single error, and release all memory.
  *
- * <p>{@code -Dkeelson.seed=N} repeats a run, {@code -Dkeelson.seeds=N} makes several, and {@code
- * -Dkeelson.waves=UNREAD_CALLS,OPEN_STREAMS} picks the kinds of waves.
+ * <p>{@code -Dkeelson.waves=UNREAD_CALLS,OPEN_STREAMS} picks the kinds of waves.
  */
-@Tag("extended")
+@Tag("safety")
+@Tag("full")
 class ClientMemoryTest {
   private static final Program SMALLEST =
       Program.Keelson.ofThisClassPath(
@@ -54,17 +56,13 @@ class ClientMemoryTest {
   private static final int MAX_LEFT_OPEN = 1_000;
 
   static LongStream seeds() {
-    Long seed = Long.getLong("keelson.seed");
-    return seed != null
-        ? LongStream.of(seed)
-        : LongStream.range(0, Long.getLong("keelson.seeds", 1));
+    return Seeds.of(ClientMemoryTest.class, 1, 2);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   @Tag("MEM-bound")
   void misbehavingClientsNeitherStopAMemberNorLockOthersOut(long seed) throws Exception {
-    System.out.println("ClientMemoryTest -Dkeelson.seed=" + seed);
     try (var cluster = ProcessCluster.prepare(SMALLEST, 1, List.of(Clusters.PATIENT))) {
       var member = cluster.member(0);
       member.start();
@@ -122,7 +120,7 @@ class ClientMemoryTest {
     }
     var kinds = new ArrayList<>(List.of(Misbehavior.values()));
     Collections.shuffle(kinds, random);
-    return kinds;
+    return kinds.subList(0, Tier.choose(5, kinds.size()));
   }
 
   /** Writes, reads and watches on one connection; any error fails the test. */

@@ -23,6 +23,7 @@ import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
+import dev.keelson.testing.Tier;
 import io.grpc.StatusRuntimeException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -42,14 +43,15 @@ import org.junit.jupiter.api.Test;
  * end the cluster for good.
  */
 @Tag("JV-depth")
-@Tag("extended")
+@Tag("safety")
+@Tag("full")
 class GreedyRequestsTest {
-  private static final int VALUES = 250;
+  private static final int VALUES = Tier.choose(150, 250);
 
   private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);
   private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
-  /** Less than the 250 MB of values that the test stores: a copy of them would end the member. */
+  /** A copy of the values that the test stores would not fit next to the rest of the member. */
   private static final Program SMALL = with("-Xmx160m");
 
   private static Program with(String... heap) {

@@ -147,12 +147,13 @@ enum Misbehavior {
 
   /** Their responses cannot be refused in advance. */
   private static Wave unreadWrites(Random random) {
+    int values = pick(random, 1, VALUES);
     var txn =
         TxnRequest.newBuilder()
             .addSuccess(
                 RequestOp.newBuilder().setRequestPut(PutRequest.newBuilder().setKey(key("a"))))
-            .addSuccess(RequestOp.newBuilder().setRequestRange(allValues()));
-    return calls(random, "transactions", VALUES * VALUE_BYTES, KV + "Txn", txn);
+            .addSuccess(RequestOp.newBuilder().setRequestRange(allValues().setLimit(values)));
+    return calls(random, "transactions of " + values, values * VALUE_BYTES, KV + "Txn", txn);
   }
 
   private static Wave unreadStreams(Random random) {

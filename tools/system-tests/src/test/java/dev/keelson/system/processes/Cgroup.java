@@ -1,0 +1,85 @@
+package dev.keelson.system.processes;
+
+import dev.keelson.testing.MissingPrivilege;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** A memory cgroup, version 1 or 2, below that of this process. */
+final class Cgroup implements AutoCloseable {
+  private static final Path MOUNT = Path.of("/sys/fs/cgroup");
+
+  private final Path directory;
+
+  private Cgroup(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Skips the test if the machine does not let it create a cgroup with a memory limit. */
+  static Cgroup withLimit(long bytes) {
+    try {
+      var cgroup = new Cgroup(Files.createDirectory(own().resolve("keelson-" + UUID.randomUUID())));
+      try {
+        cgroup.limit(bytes);
+      } catch (IOException e) {
+        cgroup.close();
+        throw e;
+      }
+      return cgroup;
+    } catch (IOException e) {
+      MissingPrivilege.skipUnless(false, "cannot create a cgroup with a memory limit: " + e);
+      throw new AssertionError(e);
+    }
+  }
+
+  private static Path own() throws IOException {
+    Path unified = null;
+    for (String line : Files.readAllLines(Path.of("/proc/self/cgroup"))) {
+      String[] fields = line.split(":", 3);
+      if (fields[1].equals("memory")) {
+        return inMount(MOUNT.resolve("memory"), fields[2]);
+      }
+      if (fields[1].isEmpty()) {
+        unified = inMount(MOUNT, fields[2]);
+      }
+    }
+    if (unified == null) {
+      throw new IOException("this process is in no memory cgroup");
+    }
+    return unified;
+  }
+
+  /** A container may have only its own cgroup mounted. */
+  private static Path inMount(Path mount, String name) {
+    Path nested = mount.resolve(name.substring(1));
+    return Files.isDirectory(nested) ? nested : mount;
+  }
+
+  private void limit(long bytes) throws IOException {
+    boolean version1 = Files.exists(directory.resolve("memory.limit_in_bytes"));
+    Files.writeString(
+        directory.resolve(version1 ? "memory.limit_in_bytes" : "memory.max"), Long.toString(bytes));
+    // Swap would hide a process that exceeds the limit.
+    Path swap = directory.resolve(version1 ? "memory.swappiness" : "memory.swap.max");
+    if (Files.exists(swap)) {
+      Files.writeString(swap, "0");
+    }
+  }
+
+  /** The command line that runs a program in this cgroup from its first instruction. */
+  List<String> command(String... program) {
+    String procs = directory.resolve("cgroup.procs").toString();
+    return Stream.concat(
+            Stream.of("sh", "-c", "echo $$ >\"$0\" && exec \"$@\"", procs), Stream.of(program))
+        .toList();
+  }
+
+  /** Its processes must have exited. */
+  @Override
+  public void close() throws IOException {
+    Files.delete(directory);
+  }
+}
