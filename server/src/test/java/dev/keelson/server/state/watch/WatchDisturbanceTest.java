@@ -228,9 +228,9 @@ class WatchDisturbanceTest {
     open(revision() + 1, endsWith("too many requests"));
   }
 
-  /** As in etcd, permissions are checked only when a watcher is created (W7). */
+  /** A watch ends when its user loses access, but not when its token expires (W7). */
   private void withdrawAccess() throws IOException {
-    watch(DELIVERS);
+    watch(endsWith("log in and resume"));
     var anonymous = writer;
     var root = SignedIn.switchOn(anonymous);
     writer = root.channel();
@@ -240,12 +240,15 @@ class WatchDisturbanceTest {
     root.grantRole("reader", "root");
     var login = AuthenticateRequest.newBuilder().setName("reader").setPassword("reader").build();
     metadata.put("token", root.auth().authenticate(login).getToken());
-    watch(DELIVERS);
+    watch(endsWith("permission denied"));
     var revoke = AuthUserRevokeRoleRequest.newBuilder().setName("reader").setRole("root");
     var _ = root.auth().userRevokeRole(revoke.build());
     open(revision() + 1, endsWith("permission denied"));
     write();
+    watches.forEach(this::check);
 
+    root.grantRole("reader", "root");
+    watch(DELIVERS);
     machine.clockAheadNanos = TimeUnit.SECONDS.toNanos(301);
     open(revision() + 1, endsWith("invalid auth token"));
     writer = soon().until(() -> SignedIn.as(anonymous, "root").channel(), _ -> true);

@@ -29,6 +29,7 @@ import dev.keelson.conformance.store.Store;
 import dev.keelson.conformance.store.Txn;
 import dev.keelson.conformance.store.WatchSession;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -64,11 +65,11 @@ public final class PermissionCases {
                 .tagged(Tag.NOT_ON_3_4),
             on(
                 "OPS-76",
-                "a watch continues after its permission is revoked",
+                "a watch continues or is denied after its permission is revoked",
                 PermissionCases::runningWatch),
             Case.of(
                     "OPS-77",
-                    "a watch created before authentication was enabled",
+                    "a watch from before authentication was enabled continues or can be resumed",
                     SignedIn.off(PermissionCases::watchFromBefore))
                 .tagged(Tag.WHOLE_STORE),
             on("OPS-78", "granting a lease requires a user", PermissionCases::grant)
@@ -268,22 +269,34 @@ public final class PermissionCases {
     signedIn.root().compact(now);
   }
 
+  /** etcd sends the event, and Keelson cancels the watch (W7). */
   private static void runningWatch(SignedIn signedIn, Keys keys) {
     Store user = signedIn.userWith("u", Permission.Type.READ, keys, "k", "");
     try (WatchSession watch = user.watch()) {
       watch.create(keys.watch("k"));
       signedIn.accounts().revoke("u", keys.at("k").toStringUtf8(), "");
       signedIn.root().put(keys.put("k", "1"));
-      Expect.equal(keys.at("k"), watch.nextEvent(0).getKv().getKey(), "key of the event");
+      var response = watch.next();
+      if (response.getCanceled()) {
+        Expect.equal(WatchAccessCases.DENIED, response.getCancelReason(), "cancel_reason");
+      } else {
+        Expect.equal(1, response.getEventsCount(), "events in the response");
+        Expect.equal(keys.at("k"), response.getEvents(0).getKv().getKey(), "key of the event");
+      }
     }
   }
 
+  /** etcd sends the event, and Keelson closes the stream so that the client logs in (AU43). */
   private static void watchFromBefore(Store store, Keys keys) {
     try (WatchSession watch = store.watch()) {
       watch.create(keys.watch("k"));
       try (SignedIn signedIn = SignedIn.switchOn(store)) {
         signedIn.root().put(keys.put("k", "1"));
-        Expect.equal(keys.at("k"), watch.nextEvent(0).getKv().getKey(), "key of the event");
+        try {
+          Expect.equal(keys.at("k"), watch.nextEvent(0).getKv().getKey(), "key of the event");
+        } catch (StatusRuntimeException e) {
+          Expect.equal(Status.Code.UNAVAILABLE, e.getStatus().getCode(), "end of the stream");
+        }
       }
     }
   }
