@@ -21,6 +21,9 @@ jdk=$(find_jdk25)
 # Only protoc's own classes implement these interfaces, which gain methods with every new field. A
 # removed method is still reported, for the message and its builder.
 excluded='dev.keelson.api.*OrBuilder'
+# japicmp takes a new annotation element for an abstract method, even if it has a default value.
+# ReleasedTlsApiTest fails if this element is removed.
+excluded+=';dev.keelson.testkit.KeelsonCluster#tls()'
 # The server is not a library. Internal classes of keelson-embedded implement its interfaces, which move.
 internal='dev\.keelson\.(server|storage|raft|machine)\..*'
 
@@ -35,19 +38,43 @@ while read -r name; do
   libraries+=${libraries:+;}$newest
 done < <(sed -n 's,^    *<artifactId>keelson-\(.*\)<.*,\1,p' integrations/bom/pom.xml)
 
+quick_jvm=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
+
+# compare OLD_JAR NEW_JARS CLASS_PATH: prints the incompatibilities, and fails if there are any.
+compare() {
+  # In japicmp 0.27, --only-incompatible hides source incompatibilities even from the exit code, and
+  # an option after --ignore-missing-classes-by-regex causes a hang.
+  "$jdk/bin/java" "${quick_jvm[@]}" -Xms256m -cp "$3" japicmp.JApiCmp \
+    --old "$1" --old-classpath "$3" --new "$2" --new-classpath "$3" \
+    --exclude "$excluded" --only-modified --error-on-binary-incompatibility --error-on-source-incompatibility \
+    --ignore-missing-classes-by-regex "$internal" 2>&1 >/dev/null | sed -E 's/(:[A-Z_]+),/\1\n/g'
+}
+
+# check_detection CLASS_PATH: the options above must not hide a change that only breaks compilation.
+check_detection() (
+  work=$(mktemp -d)
+  trap 'rm -rf "$work"' EXIT
+  for side in old new; do
+    members=
+    [ "$side" = old ] || members='void added();'
+    echo "package dev.keelson.client; public interface Listener { $members }" >"$work/Listener.java"
+    "$jdk/bin/javac" "${quick_jvm[@]/#/-J}" -d "$work/$side" "$work/Listener.java"
+    "$jdk/bin/jar" --create --file "$work/$side.jar" -C "$work/$side" .
+  done
+  if report=$(compare "$work/old.jar" "$work/new.jar" "$1") || [[ $report != *METHOD_ADDED_TO_INTERFACE* ]]; then
+    fail "japicmp did not report a new abstract method: $report"
+  fi
+)
+
 status=0
 while read -r release _; do
   class_path=$(tools/system-tests/scripts/released-classes.sh libraries "$release" </dev/null) || exit 1
-  others=${class_path#*:}
-  # japicmp 0.27 hangs if another option follows --ignore-missing-classes-by-regex.
-  if report=$("$jdk/bin/java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms256m -cp "$others" japicmp.JApiCmp \
-    --old "${class_path%%:*}" --old-classpath "$others" --new "$libraries" --new-classpath "$others" \
-    --exclude "$excluded" --only-incompatible --error-on-binary-incompatibility --error-on-source-incompatibility \
-    --ignore-missing-classes-by-regex "$internal" 2>&1); then
+  if report=$(compare "${class_path%%:*}" "$libraries" "${class_path#*:}"); then
     printf 'ok       libraries are compatible with %s\n' "$release"
   else
     printf 'FAILED   libraries are incompatible with %s\n%s\n' "$release" "$report"
     status=1
   fi
 done < <(grep -v '^#' tools/system-tests/released/releases.txt)
+check_detection "${class_path#*:}"
 exit "$status"
