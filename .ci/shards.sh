@@ -27,7 +27,11 @@ shard() {
       step 'full tier, first half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 1 | as_test_list)"
       await_background
       ;;
-    full-2) step 'full tier, second half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 2 | as_test_list)" ;;
+    full-2)
+      start_in_background step 'API compatibility' "$scripts/api-compatibility.sh"
+      step 'full tier, second half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 2 | as_test_list)"
+      await_background
+      ;;
     console) step 'console: browser tests' common/console/check.sh test ;;
     compose) step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true ;;
     extended-*)

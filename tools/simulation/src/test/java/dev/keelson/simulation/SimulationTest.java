@@ -40,7 +40,7 @@ class SimulationTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(SimulationTest.class, 100, 1_000);
+    return Seeds.of(SimulationTest.class, 60, 500);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -1,12 +1,11 @@
 package dev.keelson.member.testing;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -17,8 +16,7 @@ final class MemberCalls {
   private static final Pattern LEADS =
       Pattern.compile("\"member_id\":\"(\\d+)\".*\"leader\":\"\\1\"", Pattern.DOTALL);
 
-  private static final HttpClient HTTP =
-      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private record Response(int statusCode, String body) {}
 
   private MemberCalls() {}
 
@@ -43,22 +41,32 @@ final class MemberCalls {
     var answer = call(endpoint, "cluster/member/add", request);
     if (answer.isEmpty() || answer.get().statusCode() != 200) {
       throw new IllegalStateException(
-          "no learner was added: " + answer.map(HttpResponse::body).orElse("no answer"));
+          "no learner was added: " + answer.map(Response::body).orElse("no answer"));
     }
   }
 
-  private static Optional<HttpResponse<String>> call(String endpoint, String method, String json) {
-    var request =
-        HttpRequest.newBuilder(URI.create("http://" + endpoint + "/v3/" + method))
-            .timeout(ANSWERS_WITHIN)
-            .POST(BodyPublishers.ofString(json))
-            .build();
+  /** The JDK's newer HttpClient cannot read the trailers that etcd sends with an error. */
+  private static Optional<Response> call(String endpoint, String method, String json) {
     try {
-      return Optional.of(HTTP.send(request, BodyHandlers.ofString()));
+      var url = URI.create("http://" + endpoint + "/v3/" + method).toURL();
+      var connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
+      try {
+        connection.setConnectTimeout((int) ANSWERS_WITHIN.toMillis());
+        connection.setReadTimeout((int) ANSWERS_WITHIN.toMillis());
+        connection.setRequestProperty("Content-Type", "application/json");
+        connection.setDoOutput(true);
+        byte[] request = json.getBytes(UTF_8);
+        // Also keeps the JDK from sending the request a second time.
+        connection.setFixedLengthStreamingMode(request.length);
+        connection.getOutputStream().write(request);
+        int status = connection.getResponseCode();
+        var body = status < 400 ? connection.getInputStream() : connection.getErrorStream();
+        return Optional.of(
+            new Response(status, body == null ? "" : new String(body.readAllBytes(), UTF_8)));
+      } finally {
+        connection.disconnect();
+      }
     } catch (IOException e) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
       return Optional.empty();
     }
   }
