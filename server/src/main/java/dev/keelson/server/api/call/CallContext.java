@@ -108,8 +108,8 @@ public interface CallContext extends Flow.Source {
    * Reads the newest state, on a thread that fits. Does nothing for a cancelled call; where reads
    * have piled up, ends it with "too many requests".
    *
-   * @param read uses the view only until it returns. For a {@link Extent#RANGE}, it may be
-   *     interrupted by an exception from the view and run again.
+   * @param read uses the view only until it returns. For a point or a range, it may be interrupted
+   *     by an exception from the view and run again.
    */
   void read(Extent extent, Consumer<ReadView> read);
 

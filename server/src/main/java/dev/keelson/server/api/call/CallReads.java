@@ -79,7 +79,7 @@ final class CallReads {
       case POINT -> {
         readsPoints = true;
         call.retainRequest();
-        lane.read(new CallRead(view -> readInTurn(view, read)));
+        lane.read(new CallRead(view -> readPoints(view, read)));
       }
       case RANGE ->
           readRange(
@@ -88,9 +88,19 @@ final class CallReads {
     }
   }
 
-  private static void readInTurn(ReadView view, Consumer<ReadView> read) {
-    try (var turn = new LargeValueTurn()) {
-      read.accept(new BoundedView(view, turn));
+  /** An event loop must not wait for a {@link LargeValueTurn}, so a read thread takes over. */
+  private void readPoints(ReadView view, Consumer<ReadView> read) {
+    try {
+      read.accept(new BoundedView(view, CallReads::refuseVeryLarge));
+    } catch (AnswerTooLargeException e) {
+      readsPoints = false;
+      read(Extent.RANGE, read);
+    }
+  }
+
+  private static void refuseVeryLarge(long bytes) {
+    if (bytes > LargeValueTurn.VERY_LARGE_BYTES) {
+      throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
     }
   }
 

@@ -42,6 +42,7 @@ public final class ClientAccount {
   private final Backlog input = new Backlog();
   private final Backlog output = new Backlog();
   private final AtomicLong veryLargeInput = new AtomicLong();
+  private final AtomicLong largestResult = new AtomicLong();
   private volatile long activeTick;
 
   // Confined to the connection's thread.
@@ -129,6 +130,22 @@ public final class ClientAccount {
   /** Whether a response of this size may be built now. */
   boolean hasResponseMemory(long bytes) {
     return isEntitledTo(bytes) || admission.hasOutboundMemory();
+  }
+
+  /** Records the size of the response to a write that returns values. */
+  void resultSeen(long bytes) {
+    admission.resultSeen(bytes);
+    if (bytes > SMALL_BYTES) {
+      largestResult.accumulateAndGet(bytes, Math::max);
+    }
+  }
+
+  /**
+   * What the next such write is assumed to return. The results of other connections count as one
+   * value at most, because a large reservation delays this connection and can get it closed.
+   */
+  long expectedResultBytes(long maxValueBytes) {
+    return Math.min(admission.expectedResultBytes(), Math.max(maxValueBytes, largestResult.get()));
   }
 
   /** Room for what one range read returns, until it is closed. */

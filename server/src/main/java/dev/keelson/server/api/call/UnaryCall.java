@@ -310,7 +310,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   private void reserveResult(Runnable write, long patienceMillis) {
-    long expected = environment.admission().expectedResultBytes();
+    long expected = account.expectedResultBytes(environment.maxMessageBytes());
     long wait = Admission.ROOM_LOOK_MILLIS;
     if (expected == 0 || (account.hasResponseMemory(expected) && building.set(expected))) {
       write.run();
@@ -402,7 +402,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       return;
     }
     if (returnsValues && !large) {
-      environment.admission().resultSeen(size);
+      account.resultSeen(size);
     }
     reads.releaseMemory();
     sentBytes = size;
@@ -421,7 +421,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   @Override
   public boolean holdResult(long bytes) {
     if (returnsValues) {
-      environment.admission().resultSeen(bytes);
+      account.resultSeen(bytes);
     }
     if (building.set(bytes) && !account.isClosed()) {
       return true;
