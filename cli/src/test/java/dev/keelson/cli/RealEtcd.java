@@ -14,8 +14,7 @@ import java.util.stream.Stream;
 
 /** Debian's etcd, or the one that {@code -Dkeelson.etcd=FILE} names. */
 final class RealEtcd {
-  private static final Path BINARY =
-      External.REFERENCE_ETCD;
+  private static final Path BINARY = External.REFERENCE_ETCD;
   private static final String READY = "ready to serve client requests";
 
   private RealEtcd() {}
