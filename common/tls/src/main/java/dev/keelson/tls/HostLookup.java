@@ -17,7 +17,7 @@ interface HostLookup {
 
   /** The machine's name service. As a member of an interface, this released class is public. */
   final class SystemLookup implements HostLookup {
-    private final HostLookup machine = dev.keelson.tls.SystemLookup.create();
+    private final HostLookup machine = MachineLookup.create();
 
     private SystemLookup() {}
 

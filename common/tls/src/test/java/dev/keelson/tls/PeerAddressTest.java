@@ -31,7 +31,7 @@ class PeerAddressTest {
             10.0.0.2 m-0.sub.Peers.ns.svc.
             ::1 six.store.test
             """);
-    var system = new SystemLookup(hosts, Optional.empty());
+    var system = new MachineLookup(hosts, Optional.empty());
     var reverseOnly =
         new HostLookup() {
           @Override
@@ -69,7 +69,7 @@ class PeerAddressTest {
       new Thread(server, "dns-test-server").start();
 
       var names =
-          SystemLookup.pointerRecords(
+          MachineLookup.pointerRecords(
               new byte[] {10, 0, 0, 2}, "dns://127.0.0.1:" + dns.getLocalPort());
 
       assertThat(names).containsExactly("first.", "second.");

@@ -25,13 +25,13 @@ import javax.naming.directory.InitialDirContext;
  *
  * @param dnsUrl the JNDI URL of the DNS server, or empty to use only the hosts file
  */
-record SystemLookup(Path hostsFile, Optional<String> dnsUrl) implements HostLookup {
-  static SystemLookup create() {
+record MachineLookup(Path hostsFile, Optional<String> dnsUrl) implements HostLookup {
+  static MachineLookup create() {
     // With this property the JDK does not use DNS either.
     String replaced = System.getProperty("jdk.net.hosts.file");
     return replaced == null
-        ? new SystemLookup(Path.of("/etc/hosts"), Optional.of("dns:"))
-        : new SystemLookup(Path.of(replaced), Optional.empty());
+        ? new MachineLookup(Path.of("/etc/hosts"), Optional.of("dns:"))
+        : new MachineLookup(Path.of(replaced), Optional.empty());
   }
 
   @Override
