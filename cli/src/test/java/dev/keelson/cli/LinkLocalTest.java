@@ -75,7 +75,7 @@ class LinkLocalTest {
         String both = "--initial-cluster=a=" + PEER_A + ",b=" + PEER_B;
         try (var _ = start("b", B, PEER_B, PEER_B, both, "--initial-cluster-state=existing");
             var client =
-                KeelsonClient.builder().endpoints(A).callTimeout(Duration.ofMinutes(1)).build()) {
+                KeelsonClient.builder().endpoints(B).callTimeout(Duration.ofMinutes(1)).build()) {
           assertThat(run("put k v --endpoints=" + B)).isEqualTo("OK\n");
           assertThat(client.cluster().members()).hasSize(2);
           assertThat(run("get k --print-value-only --endpoints=[fe80::1%v0]:4001"))

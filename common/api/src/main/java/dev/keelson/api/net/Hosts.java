@@ -1,5 +1,8 @@
 package dev.keelson.api.net;
 
+import java.net.NetworkInterface;
+import java.net.SocketException;
+
 /** Converts between the spellings of IPv6 addresses in URLs, sockets and gRPC targets. */
 public final class Hosts {
   private static final String ESCAPED_PERCENT = "%25";
@@ -20,9 +23,35 @@ public final class Hosts {
     return escaped ? host.substring(0, percent + 1) + host.substring(zone) : host;
   }
 
-  /** The gRPC target of {@code host:port}, whose zone must be decoded. */
+  /**
+   * The gRPC target of {@code host:port}, whose zone must be decoded.
+   *
+   * @throws IllegalArgumentException if the zone needs an interface's index, and there is none
+   */
   public static String grpcTarget(String authority) {
     return "dns:///"
-        + authority.replace("%", ESCAPED_PERCENT).replace("[", "%5B").replace("]", "%5D");
+        + withParsableZone(authority)
+            .replace("%", ESCAPED_PERCENT)
+            .replace("[", "%5B")
+            .replace("]", "%5D");
+  }
+
+  /** gRPC uses java.net.URI, which rejects a zone such as {@code br-lan} but accepts its index. */
+  private static String withParsableZone(String authority) {
+    int start = authority.indexOf('%') + 1;
+    int end = authority.lastIndexOf(']');
+    if (start == 0 || end < start || authority.substring(start, end).matches("[\\w.]*")) {
+      return authority;
+    }
+    String name = authority.substring(start, end);
+    try {
+      NetworkInterface found = NetworkInterface.getByName(name);
+      if (found == null) {
+        throw new IllegalArgumentException("unknown network interface " + name);
+      }
+      return authority.substring(0, start) + found.getIndex() + authority.substring(end);
+    } catch (SocketException e) {
+      throw new IllegalArgumentException("failed to look up network interface " + name, e);
+    }
   }
 }
