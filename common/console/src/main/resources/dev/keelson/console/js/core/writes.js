@@ -5,15 +5,19 @@ import { CallError, call } from './gateway.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 
-// No response, DEADLINE_EXCEEDED and UNAVAILABLE.
-const UNCERTAIN = [0, 4, 14];
+// No response, CANCELLED, UNKNOWN, DEADLINE_EXCEEDED, INTERNAL and UNAVAILABLE.
+const UNCERTAIN = [0, 1, 2, 4, 13, 14];
+
+/** An overloaded member refuses a write before it proposes it. The write that fills the store may be applied. @param {CallError} error */
+const mayBeApplied = ({ code, message }) =>
+  message === 'mvcc: database space exceeded' || (UNCERTAIN.includes(code) && !message.startsWith('too many requests'));
 
 /** @param {object[]} compare @param {object} operation */
 async function transact(compare, operation) {
   try {
     return await call('kv/txn', { compare, success: [operation] });
   } catch (error) {
-    if (!(error instanceof CallError && UNCERTAIN.includes(error.code))) throw error;
+    if (!(error instanceof CallError && mayBeApplied(error))) throw error;
     throw new Error(`The change may or may not have been applied. It is safe to try again. Cause: ${error.message}`);
   }
 }
