@@ -34,6 +34,15 @@ final class ClusterCheck {
   /** A complete HTTP response that the browser gets instead of the response to its call. */
   record Refusal(String head, String body) {}
 
+  /** The endpoint responds, but as a member of another cluster. */
+  static final class OtherClusterException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    OtherClusterException(String expected) {
+      super("the endpoint belongs to another cluster than " + expected);
+    }
+  }
+
   /** The header line for a call; empty while the cluster is unknown. */
   String header() {
     String id = expected.get();
@@ -45,7 +54,7 @@ final class ClusterCheck {
    * does not report its cluster without one, but then it only accepts a login.
    *
    * @return the member's response if it refuses the check, for example because a token has expired
-   * @throws IOException also if the member belongs to another cluster
+   * @throws OtherClusterException if the member belongs to another cluster
    */
   Optional<Refusal> check(Request request, String endpoint, OutputStream out, InputStream in)
       throws IOException {
@@ -68,7 +77,7 @@ final class ClusterCheck {
     }
     boolean accepted = head.startsWith("HTTP/1.1 200 ");
     if (accepted ? isOfOtherCluster(body) : body.contains(EtcdError.OTHER_CLUSTER.message())) {
-      throw new ProtocolException("the endpoint belongs to another cluster than " + expected.get());
+      throw new OtherClusterException(expected.get());
     }
     return accepted ? Optional.empty() : Optional.of(new Refusal(head, body));
   }

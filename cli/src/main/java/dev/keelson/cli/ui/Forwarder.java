@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -44,6 +46,7 @@ final class Forwarder {
   private final Consumer<String> log;
   private final AtomicInteger current = new AtomicInteger();
   private final AtomicInteger announced = new AtomicInteger();
+  private final Set<String> reportedForeign = ConcurrentHashMap.newKeySet();
 
   Forwarder(
       MemberPages members,
@@ -95,6 +98,12 @@ final class Forwarder {
           return Optional.empty(); // only closing has failed
         }
         leave(index);
+        if (e instanceof ClusterCheck.OtherClusterException && reportedForeign.add(endpoint)) {
+          say(
+              ("Not forwarding to %s: %s. If the cluster was restored or replaced,"
+                      + " start this command again.")
+                  .formatted(endpoint, e.getMessage()));
+        }
         failures.add(endpoint + ": " + e.getMessage());
         if (sent && !repeatable) {
           return Optional.of("the request may or may not have been applied: " + failures.getLast());
@@ -108,10 +117,12 @@ final class Forwarder {
     if (UNAVAILABLE.matcher(head).lookingAt()) {
       leave(index); // it may be cut off from the others
     } else if (current.get() == index && announced.getAndSet(index) != index) {
-      synchronized (this) {
-        log.accept("Now forwarding to " + endpoints.get(index));
-      }
+      say("Now forwarding to " + endpoints.get(index));
     }
+  }
+
+  private synchronized void say(String line) {
+    log.accept(line);
   }
 
   private void leave(int index) {

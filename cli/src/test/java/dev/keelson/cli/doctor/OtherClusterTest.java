@@ -155,6 +155,10 @@ class OtherClusterTest {
       advertised.leadTo(other.endpoint(0));
       given.leadTo(other.endpoint(0));
       assertThat(delete(ui).statusCode()).isEqualTo(502);
+      assertThat(delete(ui).statusCode()).isEqualTo(502);
+      assertThat(ui.said())
+          .containsOnlyOnce("Not forwarding to " + given.url())
+          .contains("start this command again");
 
       given.leadTo(own.endpoint(1));
       assertThat(delete(ui).statusCode()).isEqualTo(200);
