@@ -37,8 +37,13 @@ public final class Holding {
    * As {@link #set}, for one request that is arriving. A very large one is also refused, and not
    * recorded, while others take the share of such requests.
    */
-  public synchronized boolean setRequest(long now) {
-    long weight = closed ? 0 : VeryLargeShare.weight(now);
+  public boolean setRequest(long now) {
+    return setRequest(now, now);
+  }
+
+  /** As {@link #setRequest(long)}, for a request that takes more memory than its own size. */
+  public synchronized boolean setRequest(long now, long requestBytes) {
+    long weight = closed || VeryLargeShare.weight(requestBytes) == 0 ? 0 : now;
     if (weight != veryLargeBytes) {
       if (!account.resizeArriving(veryLargeBytes, weight)) {
         return false;

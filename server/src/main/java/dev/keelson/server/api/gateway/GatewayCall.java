@@ -226,7 +226,11 @@ final class GatewayCall extends ServerCall<InputStream, Object>
   }
 
   private boolean chargeInput() {
-    return input.setRequest(inputBytes());
+    return input.setRequest(inputBytes(), textBytes());
+  }
+
+  private long textBytes() {
+    return queuedBytes + splitter.held() + text.size();
   }
 
   /** Unfinished text counts twice, because its array grows by doubling. */
@@ -274,7 +278,8 @@ final class GatewayCall extends ServerCall<InputStream, Object>
             "etcdserver: request is too large for this member's heap, use gRPC (JSON limit %d)"
                 .formatted(maxTextBytes()));
       } else if (input.setRequest(
-          inputBytes() + objectBytes + (PARSE_COPIES + 1L) * object.length)) {
+          inputBytes() + objectBytes + (PARSE_COPIES + 1L) * object.length,
+          textBytes() + object.length)) {
         pass(object);
       } else {
         refuseForMemory();

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Role;
+import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.config.HttpPolicy;
 import java.io.IOException;
@@ -57,6 +58,18 @@ class JsonGatewayTest {
     assertThat(text(kv, "mod_revision")).isEqualTo("\"2\"");
     assertThat(kv.has("lease")).isFalse();
     assertThat(text(json(range), "count")).isEqualTo("\"1\"");
+  }
+
+  @Test
+  void putWithinTheDefaultLimitIsNotVeryLarge() throws Exception {
+    var admission = port.measures.budget().orElseThrow();
+    var other = admission.open("other", () -> {}).holding(Use.STATE);
+    assertThat(other.setRequest(admission.limitBytes() / 10)).isTrue();
+
+    var put = post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"" + "A".repeat(2_000_000) + "\"}");
+
+    assertThat(put.statusCode()).isEqualTo(200);
+    other.close();
   }
 
   @Tag("GW2")
