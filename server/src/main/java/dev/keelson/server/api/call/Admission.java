@@ -63,7 +63,7 @@ public final class Admission {
   /** Whether a very large request was refused while it arrived, since the last tick. */
   private volatile boolean veryLargeWanted;
 
-  /** Follows large results at once, and forgets them over some dozen small ones. */
+  /** Over the results of all connections; see {@link #expectedAfter}. */
   private final AtomicLong expectedResultBytes = new AtomicLong();
 
   private volatile @Nullable WriteQueue writes;
@@ -134,6 +134,11 @@ public final class Admission {
 
   boolean hasPlentyFor(long bytes) {
     return used.get() + bytes <= level(PLENTY_BELOW);
+  }
+
+  /** As {@link #hasPlentyFor}, with a reserve of half the way to eviction. */
+  boolean hasReserveFor(long bytes) {
+    return used.get() + bytes <= (level(PLENTY_BELOW) + level(EVICT_ABOVE)) / 2;
   }
 
   /** False only while evicted connections have not released their memory yet. */
@@ -270,7 +275,7 @@ public final class Admission {
     charge(-bytes, false);
   }
 
-  /** What the next write that returns values is assumed to return; 0 while results are small. */
+  /** What a connection's first write that returns values is assumed to return; 0 if little. */
   long expectedResultBytes() {
     return expectedResultBytes.get();
   }
@@ -278,12 +283,14 @@ public final class Admission {
   /** Records the size of the response to such a write. */
   void resultSeen(long bytes) {
     if (bytes > ClientAccount.SMALL_BYTES || expectedResultBytes.get() > 0) {
-      expectedResultBytes.updateAndGet(
-          before -> {
-            long next = Math.max(bytes, before - before / RESULT_DECAY_FRACTION);
-            return next > ClientAccount.SMALL_BYTES ? next : 0;
-          });
+      expectedResultBytes.accumulateAndGet(bytes, Admission::expectedAfter);
     }
+  }
+
+  /** Follows large results at once, and forgets them over some dozen small ones. */
+  static long expectedAfter(long expected, long resultBytes) {
+    long next = Math.max(resultBytes, expected - expected / RESULT_DECAY_FRACTION);
+    return next > ClientAccount.SMALL_BYTES ? next : 0;
   }
 
   /** The size of the share, and so of the largest response that is not streamed. */

@@ -126,6 +126,11 @@ public interface CallContext extends Flow.Source {
    */
   boolean hasAnswerMemory();
 
+  /** As {@link #hasAnswerMemory}, for the previous value that a put returns. */
+  default boolean hasResultMemory() {
+    return hasAnswerMemory();
+  }
+
   /**
    * Starts a write that returns stored values once there is memory for them, or fails the call.
    * After the write, its response can be neither delayed nor refused.

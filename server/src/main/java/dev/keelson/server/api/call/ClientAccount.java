@@ -34,6 +34,8 @@ public final class ClientAccount {
   /** The fraction of the share of responses that a client without a backlog always gets. */
   private static final int ALLOWANCE_FRACTION = 16;
 
+  private static final long NO_RESULT_YET = -1;
+
   private final Admission admission;
   private final Eviction eviction;
   private final Object client;
@@ -42,7 +44,8 @@ public final class ClientAccount {
   private final Backlog input = new Backlog();
   private final Backlog output = new Backlog();
   private final AtomicLong veryLargeInput = new AtomicLong();
-  private final AtomicLong largestResult = new AtomicLong();
+  private final AtomicLong building = new AtomicLong();
+  private final AtomicLong expectedResult = new AtomicLong(NO_RESULT_YET);
   private volatile long activeTick;
 
   // Confined to the connection's thread.
@@ -82,6 +85,7 @@ public final class ClientAccount {
     if (use == Use.INPUT) {
       input.add(bytes);
     } else if (use == Use.BUILDING) {
+      building.addAndGet(bytes);
       admission.chargeOutbound(bytes);
     } else if (use == Use.OUTPUT) {
       long after = output.add(bytes);
@@ -135,17 +139,30 @@ public final class ClientAccount {
   /** Records the size of the response to a write that returns values. */
   void resultSeen(long bytes) {
     admission.resultSeen(bytes);
-    if (bytes > SMALL_BYTES) {
-      largestResult.accumulateAndGet(bytes, Math::max);
+    if (bytes > SMALL_BYTES || expectedResult.get() != 0) {
+      expectedResult.accumulateAndGet(bytes, Admission::expectedAfter);
     }
   }
 
   /**
-   * What the next such write is assumed to return. The results of other connections count as one
-   * value at most, because a large reservation delays this connection and can get it closed.
+   * What the next such write is assumed to return. The results of other connections count only
+   * until this one has had its own, and as one value at most, because a reservation delays this
+   * connection and can get it closed.
    */
   long expectedResultBytes(long maxValueBytes) {
-    return Math.min(admission.expectedResultBytes(), Math.max(maxValueBytes, largestResult.get()));
+    long own = expectedResult.get();
+    return own == NO_RESULT_YET ? Math.min(admission.expectedResultBytes(), maxValueBytes) : own;
+  }
+
+  /** As {@link #hasResponseMemory}, with a reserve for connections without large results. */
+  boolean hasResultMemory(long bytes) {
+    return hasResponseMemory(bytes)
+        || (expectedResult.get() <= 0 && isModest(bytes) && admission.hasReserveFor(bytes));
+  }
+
+  /** Beyond the share, a connection gets one reservation at a time, to leave memory for others. */
+  boolean mayReserveResult(long bytes) {
+    return building.get() == 0 ? hasResultMemory(bytes) : admission.hasOutboundMemory();
   }
 
   /** Room for what one range read returns, until it is closed. */
@@ -155,9 +172,12 @@ public final class ClientAccount {
 
   /** A client that reads its responses does not wait for those that others leave unread. */
   private boolean isEntitledTo(long responseBytes) {
+    return isModest(responseBytes) && admission.hasPlentyFor(responseBytes);
+  }
+
+  private boolean isModest(long responseBytes) {
     return output.bytes.get() <= SMALL_BYTES
-        && responseBytes <= admission.maxOutboundBytes() / ALLOWANCE_FRACTION
-        && admission.hasPlentyFor(responseBytes);
+        && responseBytes <= admission.maxOutboundBytes() / ALLOWANCE_FRACTION;
   }
 
   // Progress; reported on the connection's thread

@@ -304,6 +304,11 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   }
 
   @Override
+  public boolean hasResultMemory() {
+    return account.hasResultMemory(LARGE_VALUE_BYTES);
+  }
+
+  @Override
   public void reserveResult(Runnable write) {
     returnsValues = true;
     reserveResult(write, environment.admission().roomPatienceMillis());
@@ -312,7 +317,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   private void reserveResult(Runnable write, long patienceMillis) {
     long expected = account.expectedResultBytes(environment.maxMessageBytes());
     long wait = Admission.ROOM_LOOK_MILLIS;
-    if (expected == 0 || (account.hasResponseMemory(expected) && building.set(expected))) {
+    if (expected == 0 || (account.mayReserveResult(expected) && building.set(expected))) {
       write.run();
     } else if (patienceMillis > 0) {
       building.set(0);

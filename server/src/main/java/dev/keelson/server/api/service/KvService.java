@@ -223,7 +223,7 @@ final class KvService {
     if (space.refuses(Charge.of(request), call, answer)) { // before all else (P3)
       return;
     }
-    if (request.getPrevKv() && !call.hasAnswerMemory()) { // once it is done it must be answered
+    if (request.getPrevKv() && !call.hasResultMemory()) { // once it is done it must be answered
       answer.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return;
     }
@@ -266,6 +266,11 @@ final class KvService {
   /** For other services, which use the response themselves. */
   void txn(TxnRequest request, CallContext call, Answer<TxnResponse> answer) {
     txn(request, call, answer, Optional.empty());
+  }
+
+  /** Takes back a write of this call, even if its caller's token or permission is gone by now. */
+  void retract(TxnRequest request, CallContext call, Answer<?> answer) {
+    proposals.proposeAsMember(Command.newBuilder().setTxn(request), call, answer);
   }
 
   private void clientTxn(TxnRequest request, CallContext call, Answer<TxnResponse> answer) {

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.service;
 
+import dev.keelson.api.command.Caller;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.RequestOp;
@@ -56,15 +57,13 @@ record Proposals(
   /** As above, for a call to which a refusal by the state machine is a result, too. */
   void propose(
       Command.Builder command, CallContext call, Answer<?> answer, Consumer<ApplyResult> result) {
-    Runnable write =
-        () ->
-            access.identify(
-                call, answer, session -> propose(command, session, call, answer, result));
-    if (returnsValues(command)) {
-      call.reserveResult(write);
-    } else {
-      write.run();
-    }
+    access.identify(call, answer, session -> propose(command, session, call, answer, result));
+  }
+
+  /** Proposes a command with the member's permissions, and ignores its result. */
+  void proposeAsMember(Command.Builder command, CallContext call, Answer<?> answer) {
+    command.setCaller(Caller.newBuilder().setMember(true));
+    propose(command, access.published().current().anonymous(), call, answer, unused -> {});
   }
 
   private void propose(
@@ -81,12 +80,7 @@ record Proposals(
       replica.awaitReadIndex(
           call.then(answer, unused -> confirmAlarm(command, call, answer, result)));
     } else {
-      rates.write(
-          command,
-          session,
-          call,
-          answer,
-          () -> writes.propose(command, call, call.then(answer, result)));
+      rates.write(command, session, call, answer, () -> submit(command, call, answer, result));
     }
   }
 
@@ -99,10 +93,21 @@ record Proposals(
     AlarmGate.refusal(command, alarms.get())
         .ifPresentOrElse(
             error -> result.accept(new ApplyResult.Refused(error)),
-            () -> writes.propose(command, call, call.then(answer, result)));
+            () -> submit(command, call, answer, result));
   }
 
-  private static boolean returnsValues(Command.Builder command) {
+  /** Reserves memory last, so that a write that is delayed by its rate or refused holds none. */
+  private void submit(
+      Command command, CallContext call, Answer<?> answer, Consumer<ApplyResult> result) {
+    Runnable write = () -> writes.propose(command, call, call.then(answer, result));
+    if (returnsValues(command)) {
+      call.reserveResult(write);
+    } else {
+      write.run();
+    }
+  }
+
+  private static boolean returnsValues(Command command) {
     return command.getPut().getPrevKv()
         || command.getDeleteRange().getPrevKv()
         || returnsValues(command.getTxn());

@@ -148,7 +148,7 @@ final class QueueWaiter {
     unfollow();
     if (provisional) {
       provisional = false;
-      kv.txn(QueueKeys.leave(key, createRevision), call.detached(), new Dropped());
+      kv.retract(QueueKeys.leave(key, createRevision), call.detached(), new Dropped());
     }
   }
 

@@ -10,6 +10,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.KVGrpc.KVFutureStub;
+import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.TxnRequest;
@@ -18,6 +19,7 @@ import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.api.call.CallBudget;
+import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.MvccConfig;
@@ -41,7 +43,7 @@ class LargeValueIsolationTest {
   @Test
   void largeResultDoesNotDelayTheWritesOfOtherConnections() throws Exception {
     try (var port = portWithSmallHeap()) {
-      deleteLargeValues(port, KVGrpc.newFutureStub(port.channel()));
+      deleteLargeValues(port, KVGrpc.newFutureStub(port.channel()), 15);
       port.replica.hold();
 
       var updates = update(KVGrpc.newFutureStub(port.channel()));
@@ -56,7 +58,7 @@ class LargeValueIsolationTest {
   void largeResultDelaysTheWritesOfItsOwnConnection() throws Exception {
     try (var port = portWithSmallHeap()) {
       var kv = KVGrpc.newFutureStub(port.channel());
-      deleteLargeValues(port, kv);
+      deleteLargeValues(port, kv, 15);
       port.replica.hold();
 
       var updates = update(kv);
@@ -65,6 +67,46 @@ class LargeValueIsolationTest {
       awaitProposed(port, 3); // their reservations fill the share of responses
       port.replica.release();
       assertThat(updates.get(WAIT_SECONDS, SECONDS)).hasSize(WRITES);
+    }
+  }
+
+  @Test
+  void floodOfLargeResultsDoesNotDelayTheWritesOfOtherConnections() throws Exception {
+    try (var port = portWithSmallHeap()) {
+      var known = KVGrpc.newFutureStub(port.channel());
+      var _ = update(known).get(WAIT_SECONDS, SECONDS);
+      var flooder = KVGrpc.newFutureStub(port.channel());
+      deleteLargeValues(port, flooder, 1);
+      port.replica.hold();
+      for (int i = 0; i < 10; i++) {
+        var _ = update(flooder);
+      }
+      var _ = get(flooder, "after the updates").get(WAIT_SECONDS, SECONDS);
+      int flood = port.replica.held();
+
+      var _ = update(known);
+      awaitProposed(port, flood + WRITES);
+      var fresh = KVGrpc.newFutureStub(port.channel());
+      var _ = update(fresh);
+      var _ = get(fresh, "after the updates").get(WAIT_SECONDS, SECONDS);
+      awaitProposed(port, flood + WRITES + 1); // until its first result is known
+    }
+  }
+
+  @Test
+  void unreadResponsesDoNotDelayTheWritesOfOtherConnections() throws Exception {
+    try (var port = portWithSmallHeap()) {
+      deleteLargeValues(port, KVGrpc.newFutureStub(port.channel()), 1);
+      var admission = port.measures.budget().orElseThrow();
+      // Not OUTPUT, which would be evicted after some seconds.
+      var unread = admission.open("flooder", () -> {}).holding(Use.BUILDING);
+      unread.set(admission.limitBytes() / 4 * 3 - (512 << 10));
+      var kv = KVGrpc.newFutureStub(port.channel());
+
+      var put = PutRequest.newBuilder().setKey(copyFromUtf8("k")).setPrevKv(true).build();
+      assertThat(kv.put(put).get(WAIT_SECONDS, SECONDS).hasPrevKv()).isFalse();
+      assertThat(update(kv).get(WAIT_SECONDS, SECONDS)).hasSize(WRITES);
+      unread.close();
     }
   }
 
@@ -97,15 +139,16 @@ class LargeValueIsolationTest {
     return TestPort.start(CallBudget.fitting(128 << 20, TestPort.MAX_REQUEST_BYTES));
   }
 
-  private static void deleteLargeValues(TestPort port, KVFutureStub kv) throws Exception {
+  private static void deleteLargeValues(TestPort port, KVFutureStub kv, int count)
+      throws Exception {
     var value = Bytes.wrap(new byte[1 << 20]);
-    for (byte i = 0; i < 15; i++) {
+    for (byte i = 0; i < count; i++) {
       var _ = port.store.put(Bytes.wrap(new byte[] {'a', i}), value, 0);
     }
     var delete =
         DeleteRangeRequest.newBuilder().setKey(copyFromUtf8("a")).setRangeEnd(copyFromUtf8("b"));
     var deleted = kv.deleteRange(delete.setPrevKv(true).build()).get(WAIT_SECONDS, SECONDS);
-    assertThat(deleted.getPrevKvsCount()).isEqualTo(15);
+    assertThat(deleted.getPrevKvsCount()).isEqualTo(count);
   }
 
   /** As Kubernetes does, each reads its key if the comparison fails. */

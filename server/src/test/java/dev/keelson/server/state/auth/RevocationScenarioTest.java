@@ -169,6 +169,26 @@ class RevocationScenarioTest {
       assertThatThrownBy(() -> next(waiting))
           .hasMessageFindingMatch(DENIED + "|etcdserver: invalid auth token");
     }
+    await().atMost(Duration.ofSeconds(20)).until(() -> kv().range(queue.build()).getCount() == 1);
+  }
+
+  @Test
+  @Tag("K6")
+  void changingThePasswordRemovesTheKeyOfAWaiter() throws Exception {
+    enable();
+    put("app/queue/first");
+    var request = LockRequest.newBuilder().setName(text("app/queue")).build();
+    var lock = call(SignedIn.as(anonymous, "app").channel(), LockGrpc.getLockMethod(), request);
+    var queue =
+        RangeRequest.newBuilder().setKey(text("app/queue/")).setRangeEnd(text("app/queue0"));
+    await().atMost(Duration.ofMinutes(1)).until(() -> kv().range(queue.build()).getCount() == 2);
+
+    var change = AuthUserChangePasswordRequest.newBuilder().setName("app").setPassword("new");
+    var _ = root.auth().userChangePassword(change.build());
+
+    assertThatThrownBy(() -> next(lock)).hasMessageContaining("invalid auth token");
+    // Well before its lease of a minute expires.
+    await().atMost(Duration.ofSeconds(20)).until(() -> kv().range(queue.build()).getCount() == 1);
   }
 
   @Test
