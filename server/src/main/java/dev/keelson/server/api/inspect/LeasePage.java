@@ -31,25 +31,65 @@ final class LeasePage {
   /** A prefix with more keys is not taken for a queue. */
   private static final int MAX_QUEUE_KEYS = 10_000;
 
-  private final Inspection inspection;
+  /** Hidden leases that one turn on the Inspect thread skips. */
+  private static final int SKIPPED_PER_TURN = 1_024;
+
+  private final LeasesRequest request;
   private final ValueDecoder values;
   private final LeasesResponse.Builder response = LeasesResponse.newBuilder();
   private final Set<ByteString> queues = new HashSet<>();
   private long responseBytes;
 
-  LeasePage(Inspection inspection, ValueDecoder values) {
+  /** Has the view of the current turn, and the budget of the first. */
+  private Inspection inspection;
+
+  private long next;
+  private boolean full;
+  private boolean complete = true;
+
+  /** Reads the first turn. */
+  static LeasePage read(LeasesRequest request, Inspection inspection, ValueDecoder values) {
+    var page = new LeasePage(request, inspection, values);
+    page.begin();
+    return page;
+  }
+
+  private LeasePage(LeasesRequest request, Inspection inspection, ValueDecoder values) {
+    this.request = request;
     this.inspection = inspection;
     this.values = values;
   }
 
-  LeasesResponse.Builder read(LeasesRequest request) {
+  private void begin() {
     response.setHeader(inspection.header());
     if (request.getId() == 0) {
-      list(start(request.getCursor()), ClusterCalls.rows(request.getLimit()));
+      next = start(request.getCursor());
+      complete = list();
     } else {
       var lease = inspection.view().lease(request.getId()).filter(this::isVisible);
       add(lease.orElseThrow(() -> new InspectException(EtcdError.LEASE_NOT_FOUND)), COUNTED_KEYS);
     }
+  }
+
+  /** False if the page needs another turn. */
+  boolean isComplete() {
+    return complete;
+  }
+
+  /** Reads another turn. */
+  LeasePage resume(Inspection turn) {
+    if (turn.session().state().revision() != inspection.session().state().revision()) {
+      throw new InspectException(EtcdError.AUTH_OLD_REVISION);
+    }
+    inspection =
+        new Inspection(
+            turn.view(), turn.session(), turn.client(), inspection.budget(), turn.header());
+    response.setHeader(turn.header());
+    complete = list();
+    return this;
+  }
+
+  LeasesResponse.Builder response() {
     return response;
   }
 
@@ -60,27 +100,35 @@ final class LeasePage {
     return cursor.isEmpty() ? 0 : cursor.asReadOnlyByteBuffer().getLong();
   }
 
-  /** A cursor is the ID of a lease, so a call never stops at one that the caller may not see. */
-  private void list(long from, int limit) {
-    boolean full = false;
+  /**
+   * A cursor is the ID of a lease, so a page never ends at one that the caller may not see. Returns
+   * false if only the turn ends there.
+   */
+  private boolean list() {
+    int limit = ClusterCalls.rows(request.getLimit());
+    int skipped = 0;
     List<StoredLease> batch;
-    long next = from;
     do {
+      if (skipped >= SKIPPED_PER_TURN) {
+        return false;
+      }
       batch = inspection.view().content().leasesFrom(next, BATCH);
       for (var lease : batch) {
         next = lease.id() + 1;
         if (!isVisible(lease)) {
+          skipped++;
           continue;
         }
         if (full) {
           response.setNextCursor(
               ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(lease.id()).array()));
-          return;
+          return true;
         }
         add(lease, SHOWN_KEYS);
         full = response.getLeasesCount() == limit || isSpent();
       }
     } while (batch.size() == BATCH && next != 0); // IDs are unsigned, so 0 follows the last
+    return true;
   }
 
   private boolean isSpent() {

@@ -31,10 +31,14 @@ public record LeasesCall(
 
   private void list(LeasesRequest request, CallContext call, Answer<LeasesResponse> answer) {
     var withTimes =
-        new Answer<LeasesResponse.Builder>() {
+        new Answer<LeasePage>() {
           @Override
-          public void success(LeasesResponse.Builder page) {
-            addTimes(page, call, answer);
+          public void success(LeasePage page) {
+            if (page.isComplete()) {
+              addTimes(page.response(), call, answer);
+            } else { // behind the calls that are waiting for the Inspect thread
+              call.resume(() -> inspect.read(call, this, page::resume));
+            }
           }
 
           @Override
@@ -46,10 +50,11 @@ public record LeasesCall(
     inspect.read(
         call,
         withTimes,
-        inspection ->
-            new LeasePage(inspection, values)
-                .read(request)
-                .setTotal(inspection.session().isAdmin() ? leases.stats().leases() : 0));
+        inspection -> {
+          var page = LeasePage.read(request, inspection, values);
+          page.response().setTotal(inspection.session().isAdmin() ? leases.stats().leases() : 0);
+          return page;
+        });
   }
 
   /** The lease thread sends all questions to the leader in one frame. */

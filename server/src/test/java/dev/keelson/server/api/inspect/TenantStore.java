@@ -47,6 +47,9 @@ final class TenantStore implements AutoCloseable {
       MvccStore.open(
           MemoryEngine.open(new MemoryDisk(1 << 30), Path.of("/kv")), MvccConfig.defaults());
 
+  /** How many views the handlers have opened. */
+  final AtomicLong views = new AtomicLong();
+
   private final LiveStore live;
   private final SpaceScan scan;
   private final ClientServices services;
@@ -75,7 +78,10 @@ final class TenantStore implements AutoCloseable {
         new ServiceDependencies(
             member.identity(),
             member.replica(),
-            live::openView,
+            () -> {
+              views.incrementAndGet();
+              return live.openView();
+            },
             store::revision,
             member.members(),
             member.compaction(),
