@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /** Hands every call on to another view, for a class that changes one of them. */
@@ -41,6 +42,11 @@ public abstract class ForwardingView implements ReadView {
   @Override
   public void observeScans(Runnable observer) {
     view.observeScans(observer);
+  }
+
+  @Override
+  public void observeLoads(LongConsumer observer) {
+    view.observeLoads(observer);
   }
 
   @Override

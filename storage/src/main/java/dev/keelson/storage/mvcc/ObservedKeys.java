@@ -1,9 +1,11 @@
 package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
+import java.util.function.LongConsumer;
 
-/** Reports each key that another iterator finds; see {@link ReadView#observeScans}. */
-record ObservedKeys(VisibleKeys keys, Runnable observer) implements VisibleKeys {
+/** Serves {@link ReadView#observeScans} and {@link ReadView#observeLoads} for an iterator. */
+record ObservedKeys(VisibleKeys keys, Runnable observer, LongConsumer loads)
+    implements VisibleKeys {
   @Override
   public boolean next() {
     boolean found = keys.next();
@@ -25,6 +27,7 @@ record ObservedKeys(VisibleKeys keys, Runnable observer) implements VisibleKeys 
 
   @Override
   public KeyValue load(Bytes key, VersionHead head) {
+    loads.accept(head.wireBytes());
     return keys.load(key, head);
   }
 

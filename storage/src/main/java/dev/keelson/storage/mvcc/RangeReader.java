@@ -76,10 +76,8 @@ final class RangeReader {
     if (query.projection() == Projection.COUNT_ONLY || !passes(query.filters(), head)) {
       return new RangeOutcome.Found(List.of(), false, 1);
     }
-    boolean withValue = query.projection() == Projection.FULL;
-    // Before the load, so that a value for which there is no memory stays on the disk.
-    memory.take(ReadMemory.BYTES_PER_KEY + (withValue ? head.size(key) : key.length()));
-    var kv = isLoaded(query) ? load.load() : head.with(key, Bytes.EMPTY);
+    memory.take(footprint(query, key, head));
+    var kv = query.projection() == Projection.FULL ? load.load() : head.with(key, Bytes.EMPTY);
     return new RangeOutcome.Found(List.of(project(query, kv)), false, 1);
   }
 
@@ -116,7 +114,7 @@ final class RangeReader {
       if (more || (filtered && !passes(query.filters(), visibleKeys.head()))) {
         continue;
       }
-      if (kvs.size() < limit && addIfItFits(project(query, fetch(visibleKeys)))) {
+      if (kvs.size() < limit && addIfItFits(visibleKeys)) {
         continue;
       }
       var all = known.get();
@@ -132,10 +130,21 @@ final class RangeReader {
    * A page may be shorter than its limit, where all of it would take more memory than there is: its
    * reader goes on behind the last key. Without a limit the read fails.
    */
-  private boolean addIfItFits(KeyValue kv) {
-    boolean isCut =
-        !kvs.isEmpty() && PageCounts.isPage(query) && !memory.couldTake(ReadMemory.footprint(kv));
-    return !isCut && kvs.add(memory.keep(kv));
+  private boolean addIfItFits(VisibleKeys visibleKeys) {
+    var key = visibleKeys.key();
+    var head = visibleKeys.head();
+    long bytes = footprint(query, key, head);
+    if (!kvs.isEmpty() && PageCounts.isPage(query) && !memory.couldTake(bytes)) {
+      return false;
+    }
+    memory.take(bytes);
+    return kvs.add(project(query, fetch(visibleKeys, key, head)));
+  }
+
+  /** Known before the load, so that a value for which there is no memory stays on the disk. */
+  private static long footprint(RangeQuery query, Bytes key, VersionHead head) {
+    boolean withValue = query.projection() == Projection.FULL;
+    return ReadMemory.BYTES_PER_KEY + (withValue ? head.size(key) : key.length());
   }
 
   /** Sorts only the first limit + 1 keys (R13). */
@@ -212,8 +221,10 @@ final class RangeReader {
   }
 
   private KeyValue fetch(VisibleKeys visibleKeys) {
-    var key = visibleKeys.key();
-    var head = visibleKeys.head();
+    return fetch(visibleKeys, visibleKeys.key(), visibleKeys.head());
+  }
+
+  private KeyValue fetch(VisibleKeys visibleKeys, Bytes key, VersionHead head) {
     return isLoaded(query) ? visibleKeys.load(key, head) : head.with(key, Bytes.EMPTY);
   }
 

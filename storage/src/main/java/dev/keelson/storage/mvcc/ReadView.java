@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -49,6 +50,12 @@ public interface ReadView extends AutoCloseable {
    * it returns the key. An exception from the observer ends the read.
    */
   default void observeScans(Runnable observer) {}
+
+  /**
+   * From now on, passes the observer the size of each key-value before a read of several keys loads
+   * it, whether or not the read returns it.
+   */
+  default void observeLoads(LongConsumer observer) {}
 
   /** Whether a snapshot has replaced the store, which stays open for this view. Thread-safe. */
   default boolean isReplaced() {

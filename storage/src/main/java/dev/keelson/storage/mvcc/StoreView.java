@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /** A view of a published batch. */
@@ -17,6 +18,7 @@ public final class StoreView implements ReadView {
   private final OperationCounts operations;
   private final PageCounts pageCounts;
   private final StateJournal journal;
+  private LongConsumer loads = unused -> {};
   private Runnable observer = () -> {};
   private boolean closed;
 
@@ -180,12 +182,18 @@ public final class StoreView implements ReadView {
         latest
             ? new LatestVisibleKeys(reader(), cache, range)
             : new VisibleKeysAtRevision(reader(), cache, range, revision),
-        observer);
+        observer,
+        loads);
   }
 
   @Override
   public void observeScans(Runnable newObserver) {
     observer = newObserver;
+  }
+
+  @Override
+  public void observeLoads(LongConsumer newObserver) {
+    loads = newObserver;
   }
 
   @Override

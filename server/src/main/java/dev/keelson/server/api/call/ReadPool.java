@@ -92,6 +92,7 @@ public final class ReadPool implements AutoCloseable {
     try (var view = views.get();
         var large = new LargeValueTurn()) {
       view.observeScans(turn::keyScanned);
+      view.observeLoads(large::take);
       read.run(new BoundedView(new BoundedView(view, large), turn));
       read.scanned(turn.scanBytes());
     } catch (ReadTurn.PostponedException e) {

@@ -224,6 +224,7 @@ final class StreamedAnswer {
         var opened = environment.readPool().openView();
         view = opened;
         opened.observeScans(turn::keyScanned);
+        opened.observeLoads(large::take);
         long sortBytes = account.admission().maxOutboundBytes() / SORT_FRACTION;
         source =
             opener.open(new AnswerSource.Resources(opened, this, sortBytes, limits)).orElse(null);
