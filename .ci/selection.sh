@@ -31,7 +31,7 @@ extended_classes() {
 
 # Depends on the commit alone, so that a failed run can be repeated.
 rotating_shard() {
-  echo "extended-$(($(git rev-list --count HEAD) % extended_shards + 1))"
+  echo "extended-$(($(git rev-parse HEAD | cksum | cut -d " " -f 1) % extended_shards + 1))"
 }
 
 has_changed() {

@@ -17,6 +17,7 @@ shard() {
   [ "$1" = quick ] || require_build
   case $1 in
     quick)
+      rm -f cli/target/dist/complete
       step 'shell scripts' lint_scripts
       step 'console: lint and types' common/console/check.sh
       step 'static checks and quick tier' testing_all_modules ./dev test --checks -Dkeelson.tier=full -Dkeelson.strict=true
@@ -129,6 +130,7 @@ testing_all_modules() {
   log=$(mktemp)
   "$@" -Dmaven.test.failure.ignore | tee "$log" || result=$?
   ! grep -qF '[ERROR]' "$log" || result=1
+  grep -q 'Tests run: [1-9]' "$log" || { echo 'no test ran' && result=1; }
   rm "$log"
   return "$result"
 }

@@ -135,7 +135,6 @@ final class Failures {
   private static boolean isRefusal(Status status) {
     return status.getCode() != Status.Code.UNKNOWN
         && (is(status, EtcdError.UNHEALTHY)
-            || is(status, EtcdError.CORRUPT)
             || is(status, EtcdError.NOT_SUPPORTED_FOR_LEARNER)
             || is(status, EtcdError.NOT_CAPABLE));
   }

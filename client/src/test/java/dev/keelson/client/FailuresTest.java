@@ -133,7 +133,7 @@ class FailuresTest {
   /** Lock and Campaign write more than once, and report every error as UNKNOWN. */
   @Test
   void refusedStepOfALockIsIndefinite() {
-    Status step = Status.UNKNOWN.withDescription(EtcdError.CORRUPT.message());
+    Status step = Status.UNKNOWN.withDescription(EtcdError.UNHEALTHY.message());
 
     assertThat(Failures.of(step, CallKind.WRITE, true)).isInstanceOf(IndefiniteException.class);
   }
