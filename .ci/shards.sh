@@ -3,8 +3,9 @@
 # Sourced by .ci/run.
 
 scripts=tools/system-tests/scripts
+process_modules='^(chaos-tests|tools/system-tests)/'
 
-commit_shards=(quick full-1 full-2 console compose)
+commit_shards=(quick full console compose)
 # shellcheck disable=SC2034 # read by .ci/run
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}"
@@ -23,14 +24,14 @@ shard() {
       step 'static checks and quick tier' testing_all_modules ./dev test --checks -Dkeelson.tier=full -Dkeelson.strict=true
       built=yes
       ;;
-    full-1)
-      start_in_background step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
-      step 'full tier, first half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 1 | as_test_list)"
-      await_background
-      ;;
-    full-2)
-      start_in_background step 'API compatibility' "$scripts/api-compatibility.sh"
-      step 'full tier, second half' java_tests full 'full & !extended' "$(full_classes | every_nth 2 2 | as_test_list)"
+    full)
+      # Maven tests a module only after its dependencies, which would leave a core idle for long.
+      start_in_background step 'full tier: processes' java_tests full 'full & !extended' \
+        "$(full_classes | grep -E "$process_modules" | as_test_list)"
+      step 'full tier: libraries and commands' java_tests full 'full & !extended' \
+        "$(full_classes | grep -vE "$process_modules" | as_test_list)"
+      step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
+      step 'API compatibility' "$scripts/api-compatibility.sh"
       await_background
       ;;
     console) step 'console: browser tests' common/console/check.sh test ;;
@@ -93,7 +94,7 @@ step() {
   esac
 }
 
-# For a step that mostly waits or uses one core, and so runs in parallel with a test tier.
+# Runs a step in parallel with the next ones. await_background prints its output.
 start_in_background() {
   background_log=$(mktemp)
   (

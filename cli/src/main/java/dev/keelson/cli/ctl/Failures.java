@@ -30,6 +30,7 @@ public final class Failures {
     }
     String line =
         failure instanceof IndefiniteException
+                && !isRefusedByAlarm(failure)
                 && !said.equals(EtcdError.APPLIED_ANSWER_TOO_LARGE.message())
             ? said + "; the change may have been applied: read the data to check"
             : said;
@@ -38,6 +39,12 @@ public final class Failures {
             + ". The CORRUPT alarm blocks writes, and `keelson migrate` raises it too: run"
             + " `keelson doctor` for the cause"
         : line;
+  }
+
+  /** A lock reports the alarm with another code, because an earlier step may have succeeded. */
+  private static boolean isRefusedByAlarm(KeelsonException failure) {
+    return failure.code() == StatusCode.DATA_LOSS
+        && EtcdError.CORRUPT.message().equals(failure.getMessage());
   }
 
   /** The same of a stream's end. */
