@@ -30,6 +30,7 @@ class FailuresTest {
           EtcdError.TIMEOUT_DUE_TO_LEADER_FAIL,
           EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST,
           EtcdError.TIMEOUT_WAIT_APPLIED_INDEX,
+          EtcdError.CORRUPT,
           EtcdError.CANCELED,
           EtcdError.DEADLINE_EXCEEDED,
           EtcdError.INTERNAL_ERROR);
