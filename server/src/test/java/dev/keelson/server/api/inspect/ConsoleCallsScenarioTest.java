@@ -193,13 +193,18 @@ class ConsoleCallsScenarioTest {
   @Test
   @Order(1)
   void leasesShowTimesAndQueuesInOrder() {
-    soon(
-        () ->
-            assertThat(as(root).leases(ALL_LEASES).getLeasesList())
-                .hasSize(5)
-                .allMatch(one -> one.getRemainingSeconds() > 0 && one.getGrantedSeconds() == TTL));
+    // On a busy machine, a page may end early at its time limit.
+    var page =
+        await()
+            .until(
+                () -> as(root).leases(ALL_LEASES),
+                all ->
+                    all.getLeasesCount() == 5
+                        && all.getLeasesList().stream()
+                            .allMatch(one -> one.getRemainingSeconds() > 0));
 
-    assertThat(as(root).leases(ALL_LEASES).getQueuesList())
+    assertThat(page.getLeasesList()).allMatch(one -> one.getGrantedSeconds() == TTL);
+    assertThat(page.getQueuesList())
         .extracting(
             queue -> queue.getName().toStringUtf8(),
             queue -> queue.getElection(),
