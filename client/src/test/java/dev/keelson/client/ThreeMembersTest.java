@@ -82,6 +82,11 @@ class ThreeMembersTest {
   @Test
   void withoutAQuorumAReadFailsDefinitelyAndTheRestIsAnsweredLocally() {
     client.kv().put("k", "1");
+    // A majority need not include the member that survives.
+    try (var survivor =
+        KeelsonClient.builder().endpoints(store.endpoints().subList(2, 3)).build()) {
+      assertThat(survivor.kv().within(ofSeconds(60)).get("k")).isPresent();
+    }
     store.stop(0);
     store.stop(1);
 

@@ -2,6 +2,7 @@ package dev.keelson.conformance.takeover;
 
 import static dev.keelson.conformance.takeover.EtcdCluster.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.mvccpb.KeyValue;
@@ -24,12 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.opentest4j.TestAbortedException;
 
 /**
  * Takes over real etcd clusters after random histories, and compares the result with what etcd
@@ -43,6 +42,8 @@ import org.opentest4j.TestAbortedException;
 @Tag("full")
 @Tag("safety")
 class TakeoverOracleTest {
+  private static final int ATTEMPTS = 5;
+
   static LongStream seeds() {
     return Seeds.of(TakeoverOracleTest.class, 4);
   }
@@ -53,22 +54,31 @@ class TakeoverOracleTest {
     External.needsEtcd();
     External.needsEtcdctl();
     var random = new Random(new SplittableRandom(seed).nextLong());
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      if (comparesHistory(seed, random)) {
+        return;
+      }
+    }
+    fail("etcd lost acknowledged revisions in %d histories in a row", ATTEMPTS);
+  }
+
+  /** False if etcd's own members disagree about revisions, so that there is no reference. */
+  private static boolean comparesHistory(long seed, Random random) throws IOException {
     try (var history = new EtcdHistory(random)) {
       try {
         history.run();
         var etcd = history.cluster.restartOnCopies(history.writes.lastAcknowledged);
-        // If etcd's members disagree about revisions, there is no reference to compare with.
-        Assumptions.assumeTrue(
-            revisions(etcd).entrySet().containsAll(history.writes.acknowledged.entrySet()),
-            "etcd itself does not serve the revisions that it acknowledged");
+        if (!revisions(etcd).entrySet().containsAll(history.writes.acknowledged.entrySet())) {
+          System.out.println("etcd lost acknowledged revisions after " + history.steps);
+          return false;
+        }
         takeOver(history, etcd, random);
-      } catch (TestAbortedException e) {
-        throw e;
       } catch (RuntimeException | AssertionError e) {
         System.out.println(history.cluster.logs());
         throw new AssertionError("seed " + seed + " " + history.steps + ": " + e, e);
       }
       System.out.println("takeover seed " + seed + ": " + history.steps);
+      return true;
     }
   }
 

@@ -17,6 +17,7 @@ import dev.keelson.api.mvccpb.Event;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.Program;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class LargeDeleteTest {
   private static final int KEYS_PER_TXN = 5_000;
   private static final String MANY_OPERATIONS = "--max-txn-ops=" + KEYS_PER_TXN;
-  private static final int TWO_MILLION = 2_000_000;
+  private static final int MANY = Tier.choose(750_000, 2_000_000);
   private static final ByteString PREFIX = ByteString.copyFromUtf8("/events/");
   private static final ByteString PREFIX_END = ByteString.copyFromUtf8("/events0");
   private static final DeleteRangeRequest DELETE =
@@ -69,7 +70,7 @@ class LargeDeleteTest {
 
   @Test
   @Tag("DU-apply")
-  void aDeleteOfTwoMillionKeysSurvivesAKillInTheMiddle() {
+  void aDeleteOfManyKeysSurvivesAKillInTheMiddle() {
     Clusters.with(
         CONTAINER,
         1,
@@ -77,7 +78,7 @@ class LargeDeleteTest {
           var member = cluster.member(0);
           long revision;
           try (var store = Store.connect(member.endpoint())) {
-            revision = fill(store, TWO_MILLION, 0) + 1;
+            revision = fill(store, MANY, 0) + 1;
           }
           restart(member); // flushes the fill
           try (var store = Store.connect(member.endpoint())) {
@@ -96,8 +97,8 @@ class LargeDeleteTest {
           try (var store = Store.connect(member.endpoint())) {
             assertThat(Clusters.answered(() -> count(store, 0))).isZero();
             assertThat(store.revision()).isEqualTo(revision);
-            assertThat(count(store, revision - 1)).isEqualTo(TWO_MILLION);
-            assertAWatcherGetsEveryDelete(store, revision, TWO_MILLION);
+            assertThat(count(store, revision - 1)).isEqualTo(MANY);
+            assertAWatcherGetsEveryDelete(store, revision, MANY);
           }
         },
         Clusters.PATIENT,
@@ -106,7 +107,7 @@ class LargeDeleteTest {
 
   @Test
   @Tag("LE-keys")
-  void otherLeasesAreRenewedWhileALeaseWithTwoMillionKeysIsRevoked() {
+  void otherLeasesAreRenewedWhileALeaseWithManyKeysIsRevoked() {
     Clusters.with(
         CONTAINER,
         1,
@@ -115,7 +116,7 @@ class LargeDeleteTest {
           try (var store = Store.connect(member.endpoint());
               var keepAlive = store.keepAlive()) {
             long large = store.grantLease(1, 3_600).getID();
-            long revision = fill(store, TWO_MILLION, large) + 1;
+            long revision = fill(store, MANY, large) + 1;
             var other = store.grantLease(2, 10);
             var first = RangeRequest.newBuilder().setKey(key(0)).setSerializable(true);
 
@@ -142,7 +143,7 @@ class LargeDeleteTest {
   @Test
   @Tag("LE-keys")
   void theLeaderKeepsItsTermWhileALeaseWithManyKeysExpires() {
-    int keys = 300_000;
+    int keys = Tier.choose(150_000, 300_000);
     Clusters.with(
         Program.Keelson.ofThisClassPath("-Xmx256m"),
         3,
@@ -183,7 +184,7 @@ class LargeDeleteTest {
     member.awaitServing();
   }
 
-  /** Waits until the store has written 20 new files, which takes several flushes. */
+  /** Waits until the store has written a new file for every 100,000 keys, in several flushes. */
   private static void awaitFlushes(MemberProcess member) {
     var before = await().ignoreExceptions().until(() -> storeFiles(member), _ -> true);
     await()
@@ -191,7 +192,9 @@ class LargeDeleteTest {
         .pollInterval(Duration.ofMillis(20))
         .ignoreExceptions() // a file may be deleted during the walk
         .until(
-            () -> storeFiles(member).stream().filter(file -> !before.contains(file)).count() >= 20);
+            () ->
+                storeFiles(member).stream().filter(file -> !before.contains(file)).count()
+                    >= MANY / 100_000);
   }
 
   private static Set<Path> storeFiles(MemberProcess member) throws IOException {
