@@ -29,9 +29,9 @@ extended_classes() {
   test_classes | xargs grep -lE "$more|extends ($contracts)\b" | grep -vE "/($separate)\.java"
 }
 
-# Depends on the commit alone, so that a failed run can be repeated.
+# Changes with every six hours of commit time, so that the fix of a failure usually reruns its shard.
 rotating_shard() {
-  echo "extended-$(($(git rev-parse HEAD | cksum | cut -d " " -f 1) % extended_shards + 1))"
+  echo "extended-$(($(git log -1 --format=%ct) / 21600 % extended_shards + 1))"
 }
 
 has_changed() {

@@ -5,7 +5,7 @@
 scripts=tools/system-tests/scripts
 process_modules='^(chaos-tests|tools/system-tests)/'
 
-commit_shards=(quick full console compose)
+commit_shards=(quick full-libraries full-processes console compose)
 # shellcheck disable=SC2034 # read by .ci/run
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}"
@@ -24,15 +24,15 @@ shard() {
       step 'static checks and quick tier' testing_all_modules ./dev test --checks -Dkeelson.tier=full -Dkeelson.strict=true
       built=yes
       ;;
-    full)
-      # Maven tests a module only after its dependencies, which would leave a core idle for long.
-      start_in_background step 'full tier: processes' java_tests full 'full & !extended' \
-        "$(full_classes | grep -E "$process_modules" | as_test_list)"
+    full-libraries)
+      start_in_background released_programs
       step 'full tier: libraries and commands' java_tests full 'full & !extended' \
         "$(full_classes | grep -vE "$process_modules" | as_test_list)"
-      step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
-      step 'API compatibility' "$scripts/api-compatibility.sh"
       await_background
+      ;;
+    full-processes)
+      step 'full tier: processes' java_tests full 'full & !extended' \
+        "$(full_classes | grep -E "$process_modules" | as_test_list)"
       ;;
     console) step 'console: browser tests' common/console/check.sh test ;;
     compose) step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true ;;
@@ -108,6 +108,11 @@ await_background() {
   wait "$background" || failed_steps=$((failed_steps + 1))
   cat "$background_log"
   rm "$background_log"
+}
+
+released_programs() {
+  step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
+  step 'API compatibility' "$scripts/api-compatibility.sh"
 }
 
 require_build() {
