@@ -273,7 +273,7 @@ class ArchitectureTest {
         knowsOnly("machine.time", "machine.time"),
         knowsOnly("machine.work", "machine.work"),
         knowsOnly("machine.testing", "machine", "raft"),
-        knowsOnly("member", "member", "machine"),
+        knowsOnly("member", "member", "machine", "testing"),
         knowsOnly("storage", "storage", "machine", "raft"),
         knowsOnly("lease", "lease"),
         knowsOnly("tls", "tls"),
