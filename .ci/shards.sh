@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What each shard runs. A shard takes at most 30 minutes on two cores, and builds what it needs.
+# What each shard runs. A shard builds what it needs. Split one that takes over 30 minutes on two cores.
 # Sourced by .ci/run.
 
 scripts=tools/system-tests/scripts
