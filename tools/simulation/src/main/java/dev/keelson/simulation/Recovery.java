@@ -108,11 +108,12 @@ final class Recovery {
   }
 
   /**
-   * A wiped member, or a damaged one that the majority can do without. Any other damaged one must
-   * serve, or stop.
+   * A wiped member, or one with a corrupt or lying disk that the majority can do without. Any other
+   * one must serve, or stop.
    */
   private boolean isOfNoMoreUse(SimulatedMember member) {
-    return member.isWiped() || (member.isDamaged() && world.canDecideWithout(member));
+    boolean unreliable = member.isDamaged() || member.mayRefuseToStart();
+    return member.isWiped() || (unreliable && world.canDecideWithout(member));
   }
 
   private boolean isThereOrWillBe(long id) {

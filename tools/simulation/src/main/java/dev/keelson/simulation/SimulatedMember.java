@@ -246,6 +246,11 @@ public final class SimulatedMember {
     return liedAndLostPower;
   }
 
+  /** Whether its disk has lied, and no start after a power loss has succeeded since. */
+  boolean mayRefuseToStart() {
+    return lies && (!liedAndLostPower || life().isEmpty());
+  }
+
   /** Whether the member may stop for this cause: its disk was faulty, and the exit code says so. */
   boolean mayStopFor(String worker, Throwable cause) {
     int code = new MemberStop.Failed(worker, cause).exitCode();
