@@ -8,9 +8,9 @@ import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.Machine;
 import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.testing.Seeds;
 import dev.keelson.testing.Tier;
 import java.io.IOException;
@@ -122,7 +122,7 @@ class RelocationComparedTest {
     run(RealEtcd.restorer(), "snapshot", "restore", "" + snapshot, "--data-dir=" + into.etcd);
     var config = ServerConfig.of("--data-dir=" + into.keelson);
     var machine = Machine.own(config);
-    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
     var _ = SnapshotRestore.run(tools, new SnapshotRestore.Source(snapshot, false, 0), config);
     return into;
   }

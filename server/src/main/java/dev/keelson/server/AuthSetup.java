@@ -20,8 +20,7 @@ final class AuthSetup {
   private AuthSetup() {}
 
   /** The passwords' worker is the caller's to close. */
-  static AuthDependencies open(
-      ServerConfig.Auth config, LiveStore store, MemberCore.Surroundings around)
+  static AuthDependencies open(ServerConfig.Auth config, LiveStore store, MemberEnvironment around)
       throws StartException {
     try {
       var machine = around.machine();

@@ -1,86 +1,117 @@
 package dev.keelson.server;
 
-import dev.keelson.server.cluster.version.DowngradeNotice;
+import dev.keelson.server.backup.Backups;
+import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.maintenance.compaction.AutoCompactor;
 import dev.keelson.server.maintenance.scrub.Scrub;
 import dev.keelson.server.maintenance.space.DiskWatch;
 import dev.keelson.server.maintenance.space.SpaceReclaimer;
+import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.replication.ClusterVersionUpdater;
+import dev.keelson.server.replication.DowngradeNotice;
 import dev.keelson.server.replication.QuotaCountProposer;
-import dev.keelson.server.replication.replica.MemberFailure;
-import dev.keelson.server.replication.transport.NettyPeerTransport;
-import dev.keelson.server.state.quota.QuotaRegister;
+import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.support.CloseStack;
+import java.util.Optional;
 
-/** Wires the periodic maintenance of a running member. */
-record BackgroundTasks(
-    ServerConfig config, Machine machine, MemberCore core, MemberFailure failure) {
+/** The periodic maintenance of a member. The server and the simulator both start it from here. */
+final class BackgroundTasks {
   private static final String DISK = "keelson-disk";
   private static final String SCRUB = "keelson-scrub";
 
-  /** Starts all tasks except the scrub. */
-  void start(NettyPeerTransport transport, CloseStack closeStack) {
-    watchDisk(closeStack);
-    closeStack.add(core.reclaimer());
-    core.reclaimer()
+  final SpaceReclaimer reclaimer;
+  final SpaceScan usage;
+  final Scrub scrub;
+  final Optional<Backups> backups;
+
+  private final ServerConfig config;
+  private final MemberEnvironment environment;
+  private final Machine machine;
+  private final MemberStorage storage;
+  private final LiveStore store;
+  private final WritePath writePath;
+  private final CloseStack closeStack;
+
+  /** Creates the tasks that have metrics or take requests, and starts none. */
+  BackgroundTasks(
+      ServerConfig config,
+      MemberEnvironment environment,
+      MemberStorage storage,
+      WritePath writePath,
+      CloseStack closeStack)
+      throws StartException {
+    this.config = config;
+    this.environment = environment;
+    this.machine = environment.machine();
+    this.storage = storage;
+    this.store = storage.store();
+    this.writePath = writePath;
+    this.closeStack = closeStack;
+    this.reclaimer =
+        new SpaceReclaimer(store, machine.space(), writePath::trimWal, machine.clock());
+    this.usage =
+        new SpaceScan(
+            store,
+            writePath.space::reportedBytes,
+            machine.clock(),
+            environment.failureOf(SpaceScan.WORKER));
+    var pace = config.resources().scrub();
+    this.scrub =
+        new Scrub(
+            store,
+            storage.wal()::audit,
+            new Scrub.Pace(pace.intervalNanos(), pace.bytesPerSecond()),
+            machine.clock(),
+            machine.random(),
+            environment.failureOf(SCRUB),
+            environment.worker(SCRUB));
+    this.backups = MemberBackups.open(config, environment, storage, writePath.inbox::status);
+  }
+
+  void start(ClusterVersionUpdater.Support support) {
+    var replica = writePath.inbox;
+    var events = environment.events();
+    own(new DiskWatch(
+            machine.space(),
+            writePath.space,
+            environment.failureOf(DISK),
+            environment.worker(DISK)))
+        .start();
+    own(reclaimer)
         .start(
-            machine.workers().worker(SpaceReclaimer.WORKER),
-            cause -> failure.memberFailed(SpaceReclaimer.WORKER, cause));
+            environment.worker(SpaceReclaimer.WORKER),
+            environment.failureOf(SpaceReclaimer.WORKER));
     closeStack.add(
         AutoCompactor.start(
             config.autoCompaction(),
-            core.replica(),
-            () -> core.store().current().revision(),
+            replica,
+            () -> store.current().revision(),
             machine.clock(),
-            cause -> failure.memberFailed("keelson-autocompact", cause),
+            environment.failureOf("keelson-autocompact"),
             machine.workers()));
-    agreeOnVersion(transport, closeStack);
+    var version = DowngradeNotice.logging(store.version()::current, storage.directory());
+    var versionWorker = environment.worker(ClusterVersionUpdater.WORKER);
+    own(new ClusterVersionUpdater(
+            storage.identity().memberId(),
+            store.members()::table,
+            version,
+            support,
+            replica,
+            events,
+            versionWorker))
+        .start();
     closeStack.add(
         QuotaCountProposer.start(
-            core.store().quotas(),
-            QuotaRegister.STEP_KEYS,
-            core.replica(),
-            failure,
-            machine.workers()));
+            store.quotas(), machine.tuning().quotaStepKeys(), replica, events, machine.workers()));
+    own(environment.worker(SpaceScan.WORKER)).start(usage);
+    own(scrub).start();
+    backups.ifPresent(task -> own(task).start());
   }
 
-  /** Creates the scrub, which starts once the member serves. */
-  Scrub scrub() {
-    var setting = config.resources().scrub();
-    return new Scrub(
-        core.store(),
-        core::auditLog,
-        new Scrub.Pace(setting.intervalNanos(), setting.bytesPerSecond()),
-        machine.clock(),
-        machine.random(),
-        cause -> failure.memberFailed(SCRUB, cause),
-        machine.workers().worker(SCRUB));
-  }
-
-  private void watchDisk(CloseStack closeStack) {
-    var watch =
-        new DiskWatch(
-            machine.space(),
-            core.space(),
-            cause -> failure.memberFailed(DISK, cause),
-            machine.workers().worker(DISK));
-    closeStack.add(watch);
-    watch.start();
-  }
-
-  private void agreeOnVersion(NettyPeerTransport transport, CloseStack closeStack) {
-    var agreement =
-        new ClusterVersionUpdater(
-            core.identity().memberId(),
-            core.store().members()::table,
-            DowngradeNotice.logging(
-                core.store().version()::current, machine.disk(), config.identity().dataDir()),
-            new ClusterVersionUpdater.Support(transport::spokenBy, core::usableCapabilities),
-            core.replica(),
-            failure,
-            machine.workers().worker(ClusterVersionUpdater.WORKER));
-    closeStack.add(agreement);
-    agreement.start();
+  /** Closes the task with the member. */
+  private <T extends AutoCloseable> T own(T task) {
+    closeStack.add(task);
+    return task;
   }
 }

@@ -11,8 +11,9 @@ import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.bootstrap.MemberLookup;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.bootstrap.StartupContext;
-import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.maintenance.space.DiskSpace;
 import dev.keelson.server.maintenance.space.FileSystemSpace;
 import dev.keelson.server.replication.transport.PeerFilter;
@@ -100,13 +101,18 @@ public record Machine(
         new PosixDisk(),
         new RocksEngines(MemberStorage.engineConfig(config)),
         new FileSystemSpace(
-            MemberDirectory.places(config.identity().dataDir(), config.identity().walDir())),
+            DataDirectory.volumes(config.identity().dataDir(), config.identity().walDir())),
         peers);
   }
 
   /** The parts of this machine that startup needs, with the member's lookup and events. */
   public StartupContext startupContext(MemberLookup lookup, MemberEvents events) {
     return new StartupContext(tuning, clock, random, workers, disk, engines, lookup, events);
+  }
+
+  /** For commands that read or write a stopped member's data. */
+  public StorageEnvironment storage() {
+    return new StorageEnvironment(disk, engines, random);
   }
 
   /** The same machine with other workers. */

@@ -1,90 +1,77 @@
 package dev.keelson.server;
 
-import dev.keelson.machine.work.LowPriority;
 import dev.keelson.raft.RaftStatus;
-import dev.keelson.server.backup.BackupPlace;
 import dev.keelson.server.backup.BackupPlaces;
+import dev.keelson.server.backup.BackupSource;
+import dev.keelson.server.backup.BackupWriters;
 import dev.keelson.server.backup.Backups;
 import dev.keelson.server.backup.ReadRate;
 import dev.keelson.server.backup.RestoreTrial;
-import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.state.apply.LiveStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /** Wires the backups of a member. */
 final class MemberBackups {
-  static final String WORKER = "keelson-backup";
-
+  private static final String WORKER = "keelson-backup";
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private MemberBackups() {}
 
-  /**
-   * The backups, not started yet; empty if none are wanted.
-   *
-   * @param failed is told why the worker ended before it was closed
-   */
+  /** The backups, not started yet; empty if none are configured. */
   static Optional<Backups> open(
-      ServerConfig config, MemberCore core, Machine machine, Consumer<Throwable> failed)
+      ServerConfig config,
+      MemberEnvironment environment,
+      MemberStorage storage,
+      Supplier<RaftStatus> status)
       throws StartException {
     var rule = config.resources().backup();
     if (rule.isEmpty()) {
       return Optional.empty();
     }
+    var machine = environment.machine();
+    var store = storage.store();
     var source =
-        new Backups.Source(
-            core.store()::openView,
-            () -> termAs(RaftStatus::isLeader, core),
-            () -> termAs(status -> status.hasLeader() && !status.isLeader(), core),
-            disks(core),
+        new BackupSource(
+            store::openView,
+            () -> termAs(true, status.get(), store),
+            () -> termAs(false, status.get(), store),
+            disks(storage),
             new ReadRate(config.limits().snapshotSaveBytesPerSecond(), machine.clock()),
             machine.clock(),
             machine.epochSeconds(),
             machine.random());
-    var place = place(rule.get().location(), machine);
-    var backups =
-        new Backups(
-            rule.get(),
-            place,
-            source,
-            new RestoreTrial(place, machine.disk(), config.identity().dataDir()),
-            failed,
-            // Unwatched, since a round lasts as long as a backup.
-            machine
-                .workers()
-                .wrapping((unused, round) -> LowPriority.round(round))
-                .abandonable(WORKER, CLOSE_TIMEOUT));
-    core.store().removeIf(backups::letsGo);
-    return Optional.of(backups);
+    try {
+      var place = BackupPlaces.open(rule.get().location(), machine.disk());
+      var trial = new RestoreTrial(place, machine.disk(), config.identity().dataDir());
+      var worker = machine.workers().abandonable(WORKER, CLOSE_TIMEOUT);
+      var backups =
+          new Backups(rule.get(), place, source, trial, environment.failureOf(WORKER), worker);
+      store.removeIf(backups::letsGo);
+      return Optional.of(backups);
+    } catch (IOException e) {
+      throw new StartException("--backup-dir: " + e.getMessage(), e);
+    }
   }
 
   /** 0 until an entry of the term is applied: before that the store may be empty or far behind. */
-  private static long termAs(Predicate<RaftStatus> role, MemberCore core) {
-    var status = core.replica().status();
-    boolean isCurrent = core.store().current().applied().term() == status.term();
-    return isCurrent && role.test(status) ? status.term() : 0;
+  private static long termAs(boolean leader, RaftStatus status, LiveStore store) {
+    boolean hasRole = status.hasLeader() && status.isLeader() == leader;
+    return hasRole && store.current().applied().term() == status.term() ? status.term() : 0;
   }
 
-  /** A very old data directory has no number. The member's id stands in for it. */
-  private static Backups.Disks disks(MemberCore core) {
-    var identity = core.identity();
-    var peers = core.peerDisks();
-    return new Backups.Disks(
+  /** A very old data directory has no incarnation. The member's ID stands in for it. */
+  private static BackupWriters disks(MemberStorage storage) {
+    var identity = storage.identity();
+    var peers = storage.peerIncarnations();
+    return new BackupWriters(
         identity.incarnation() != 0 ? identity.incarnation() : identity.memberId(),
         disk ->
             peers.isOfMember(disk)
                 || peers.membersAsMet().find(disk).filter(m -> m.incarnation() == 0).isPresent());
-  }
-
-  private static BackupPlace place(BackupLocation location, Machine machine) throws StartException {
-    try {
-      return BackupPlaces.open(location, machine.disk());
-    } catch (IOException e) {
-      throw new StartException("--backup-dir: " + e.getMessage(), e);
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.keelson.server;
 
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.config.HeapShare;
+import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.server.state.watch.WatchLimits;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.wal.WalConfig;
@@ -15,6 +16,7 @@ import dev.keelson.storage.wal.WalConfig;
  * @param maxLaggingBytes of log kept for a member that is behind
  * @param waitingEntryBytes of entries in memory that are not committed, and again of those not
  *     applied
+ * @param quotaStepKeys counted by one log entry for a new quota
  */
 public record MemberTuning(
     MvccConfig store,
@@ -23,7 +25,8 @@ public record MemberTuning(
     long flushBytes,
     long flushAgeNanos,
     long maxLaggingBytes,
-    long waitingEntryBytes) {
+    long waitingEntryBytes,
+    int quotaStepKeys) {
 
   /** What a member in production has, with so much heap. */
   public static MemberTuning of(long heapBytes) {
@@ -37,6 +40,7 @@ public record MemberTuning(
         64L << 20,
         30_000_000_000L,
         512L << 20,
-        waitingBytes);
+        waitingBytes,
+        QuotaRegister.STEP_KEYS);
   }
 }

@@ -8,12 +8,14 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.bootstrap.BootstrapChecks;
 import dev.keelson.server.bootstrap.ExclusionHandler;
 import dev.keelson.server.bootstrap.rejoin.ReturningMembers;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.lease.LeaseLoop;
 import dev.keelson.server.replication.PeerSurvey;
 import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.transport.PeerListener;
 import java.util.List;
+import java.util.Optional;
 
 /** Hands messages of peers to the replica or the leases. */
 record PeerMessageRouter(
@@ -67,7 +69,7 @@ record PeerMessageRouter(
   }
 
   @Override
-  public String onReturning(Returning process) {
+  public Optional<NotReadyReason> onReturning(Returning process) {
     return returning.heard(process);
   }
 

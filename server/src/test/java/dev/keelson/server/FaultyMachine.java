@@ -73,7 +73,8 @@ public final class FaultyMachine implements PeerFilter {
         tuning.flushBytes(),
         tuning.flushAgeNanos(),
         tuning.maxLaggingBytes(),
-        tuning.waitingEntryBytes());
+        tuning.waitingEntryBytes(),
+        tuning.quotaStepKeys());
   }
 
   @Override

@@ -94,7 +94,9 @@ public final class SimulatedEnvironment implements Environment, DirectCluster {
   }
 
   static SimulatedEnvironment of(Scenario scenario, long seed, Path directory, Planted planted) {
-    var settings = new Settings(scenario.members(), SIZES, SPEEDS, Map.of(), NONE, 0);
+    var settings =
+        new Settings(
+            scenario.members(), SIZES, SPEEDS, Map.of(), NONE, Settings.Tasks.ONLY_NEEDED, 0);
     var world = new World(new Plan(seed, settings, List.of()), planted, scenario.flags());
     return new SimulatedEnvironment(world, directory);
   }

@@ -1,10 +1,13 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.cli.ctl.print.RawText;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DirectoryState;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A command with which scripts keep the data directory of a stopped etcd in order. Ours needs no
@@ -53,13 +56,14 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
     if (directory.isEmpty()) {
       throw new CtlException(CtlException.FAILED, "required flag(s) \"data-dir\" not set");
     }
-    Path member = RawText.path(directory).resolve("member");
-    if (Files.exists(member.resolve("snap").resolve("db"))) {
+    var state = inspect(directory);
+    if (state instanceof DirectoryState.Etcd) {
       throw new CtlException(
           CtlException.FAILED,
           directory + " is an etcd data directory: use etcd's own etcdutl, or start Keelson on it");
     }
-    if (!Files.exists(member.resolve("MEMBER"))) {
+    if (!(state instanceof DirectoryState.MemberData
+        || state instanceof DirectoryState.Unreadable)) {
       throw new CtlException(CtlException.FAILED, directory + " is not a member's data directory");
     }
     session.terminal().say(directory + ": nothing to do, " + instead);
@@ -68,5 +72,14 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
           session, "finished defragmenting directory", json -> json.text("path", directory));
     }
     return 0;
+  }
+
+  private static DirectoryState inspect(String directory) throws CtlException {
+    try {
+      return DataDirectory.of(new PosixDisk(), RawText.path(directory), Optional.empty()).inspect();
+    } catch (IOException e) {
+      throw new CtlException(
+          CtlException.FAILED, directory + " is not a member's data directory: " + e);
+    }
   }
 }

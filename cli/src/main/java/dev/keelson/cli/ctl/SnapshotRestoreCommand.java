@@ -3,12 +3,11 @@ package dev.keelson.cli.ctl;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.server.Machine;
+import dev.keelson.server.admin.DirectoryRestore;
+import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.backup.PlainSnapshot;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
-import dev.keelson.server.bootstrap.recovery.DirectoryRestore;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
@@ -159,8 +158,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
       Arguments arguments, SavedStore.Request request, long bump, ServerConfig config)
       throws CtlException, IOException {
     String from = arguments.words().getFirst();
-    var machine = Machine.own(config);
-    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    var tools = Machine.own(config).storage();
     boolean isPointInTime =
         !(request.wanted() instanceof Wanted.Newest) || request.history().isPresent();
     // A data directory that is also the member's --backup-dir has the newer data itself.

@@ -1,12 +1,13 @@
 package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.doctor.StoredMember.Stage;
+import dev.keelson.server.admin.StoredMember;
+import dev.keelson.server.admin.StoredMember.Stage;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.ClusterView;
 import dev.keelson.server.maintenance.diagnosis.ExaminedMember;
 import dev.keelson.server.maintenance.diagnosis.Finding;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.maintenance.diagnosis.Probe;
-import dev.keelson.server.maintenance.diagnosis.Waiting;
 import dev.keelson.server.maintenance.diagnosis.Words;
 import java.util.List;
 import java.util.Optional;
@@ -51,11 +52,6 @@ public final class DirectoryDiagnosis {
         .or(() -> own.isEmpty() ? diagnosis.notCompared(probes) : Optional.empty());
   }
 
-  /** Quotes a path for a command in advice. */
-  public static String forShell(String path) {
-    return Words.forShell(path);
-  }
-
   private Optional<Finding> find(Level level, String problem, String advice) {
     return Optional.of(new Finding(level, stored.dataDir(), problem, advice));
   }
@@ -74,7 +70,7 @@ public final class DirectoryDiagnosis {
                     Level.ACT_NOW,
                     "was restored from revision %d, but %s from revision %d"
                         .formatted(stored.revision(), newer.dataDir(), newer.revision()),
-                    Waiting.RESTORE_ALL));
+                    NotReadyReason.RESTORE_ALL));
   }
 
   /** It formed a cluster without a member that was restored, and clients have written to it. */
@@ -93,7 +89,7 @@ public final class DirectoryDiagnosis {
                     Level.ACT_NOW,
                     "started empty, but %s was restored from revision %d"
                         .formatted(restored.dataDir(), restored.revision()),
-                    "It holds new writes, so keep a copy. " + Waiting.RESTORE_ALL));
+                    "It holds new writes, so keep a copy. " + NotReadyReason.RESTORE_ALL));
   }
 
   private Optional<Finding> compare(ClusterView cluster) {
@@ -109,9 +105,9 @@ public final class DirectoryDiagnosis {
           "has data that the cluster lacks: it is at revision %d, the running members at %d"
               .formatted(stored.revision(), revision),
           stored.stage() == Stage.RESTORED
-              ? Waiting.RESTORE_ALL
+              ? NotReadyReason.RESTORE_ALL
               : "Keep this directory. Stop all members, and run `keelson recover %s`."
-                  .formatted(forShell(stored.dataDir())));
+                  .formatted(Words.forShell(stored.dataDir())));
     }
     if (cluster.members().stream().anyMatch(member -> member.member().getID() == stored.id())) {
       return Optional.empty();

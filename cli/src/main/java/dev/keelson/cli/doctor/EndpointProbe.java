@@ -20,10 +20,10 @@ import dev.keelson.server.maintenance.diagnosis.Failure;
 import dev.keelson.server.maintenance.diagnosis.Failure.Kind;
 import dev.keelson.server.maintenance.diagnosis.MetricsPage;
 import dev.keelson.server.maintenance.diagnosis.Probe;
-import dev.keelson.server.maintenance.diagnosis.Waiting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -37,7 +37,8 @@ final class EndpointProbe {
   private static final String HEALTH = "/health?serializable=true&exclude=NOSPACE&exclude=CORRUPT";
 
   private static final Pattern REASON =
-      Pattern.compile("\"health\":\"false\",\"reason\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
+      Pattern.compile(
+          "\"health\":\"false\",\"reason\":\"((?:[^\"\\\\]++|\\\\.)*+)\"(?:,\"code\":\"(\\w+)\")?");
 
   private final String endpoint;
   private final Session session;
@@ -75,7 +76,7 @@ final class EndpointProbe {
    * user only reveals its member ID, and one that waits to join may have new IDs.
    */
   private static boolean isOfOtherCluster(Probe probe, List<Probe> given) {
-    if (Waiting.isReason(probe.pages().unhealthy())) {
+    if (probe.pages().health().waitsFor().isPresent()) {
       return false;
     }
     if (probe.status().isPresent()) {
@@ -112,14 +113,17 @@ final class EndpointProbe {
         .toList();
   }
 
-  /** Why a process does not serve, by its {@code /health}; empty if it serves or does not say. */
-  static String unhealthy(String endpoint, Session session) throws CtlException {
+  static Probe.Health health(String endpoint, Session session) throws CtlException {
     return reasonIn(new MemberPages(session.settings()).getOrEmpty(endpoint, HEALTH));
   }
 
-  private static String reasonIn(String health) {
+  private static Probe.Health reasonIn(String health) {
     var reason = REASON.matcher(health);
-    return reason.find() ? reason.group(1).replaceAll("\\\\([\"\\\\])", "$1") : "";
+    return reason.find()
+        ? new Probe.Health(
+            reason.group(1).replaceAll("\\\\([\"\\\\])", "$1"),
+            Objects.toString(reason.group(2), ""))
+        : Probe.Pages.NONE.health();
   }
 
   private Probe run() throws CtlException {
@@ -134,8 +138,10 @@ final class EndpointProbe {
     }
     var pages = pages(reasonIn(health.body()));
     boolean holdsCalls =
-        Waiting.isReason(pages.unhealthy())
-            && Waiting.isReason(reasonIn(http.getOrEmpty(endpoint, HEALTH + "&exclude=STALLED")));
+        pages.health().waitsFor().isPresent()
+            && reasonIn(http.getOrEmpty(endpoint, HEALTH + "&exclude=STALLED"))
+                .waitsFor()
+                .isPresent();
     return holdsCalls
         ? new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.empty())
         : call(pages);
@@ -156,7 +162,7 @@ final class EndpointProbe {
     return called.responds() ? called : failed;
   }
 
-  private Probe.Pages pages(String unhealthy) throws CtlException {
+  private Probe.Pages pages(Probe.Health health) throws CtlException {
     long before = System.currentTimeMillis();
     var metrics = MetricsPage.parse(http.getOrEmpty(endpoint, "/metrics"));
     long after = System.currentTimeMillis();
@@ -164,11 +170,11 @@ final class EndpointProbe {
     double there = metrics.values("keelson_clock_seconds").findFirst().orElse(after / 1e3);
     double here = Math.clamp(there, Math.min(before, after) / 1e3, after / 1e3);
     return new Probe.Pages(
-        unhealthy,
+        health,
         metrics,
         Builds.of(http.getOrEmpty(endpoint, "/version")),
         // The JSON API holds requests until the member has joined.
-        !Waiting.isReason(unhealthy) && http.allowsAnyOrigin(endpoint),
+        health.waitsFor().isEmpty() && http.allowsAnyOrigin(endpoint),
         there - here);
   }
 

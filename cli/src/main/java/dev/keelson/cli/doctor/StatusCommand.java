@@ -19,7 +19,7 @@ import dev.keelson.cli.ctl.print.Overview;
 import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.server.maintenance.diagnosis.Builds;
-import dev.keelson.server.maintenance.diagnosis.Waiting;
+import dev.keelson.server.maintenance.diagnosis.Probe;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -110,8 +110,10 @@ public final class StatusCommand implements CtlCommand {
   /** What the processes at these endpoints wait for, by endpoint. */
   private static Map<String, String> waitingReasons(List<String> endpoints, Session session) {
     var reasons = new LinkedHashMap<String, String>();
-    for (var one : Endpoints.askAll(endpoints, session, EndpointProbe::unhealthy)) {
-      one.answer().filter(Waiting::isReason).ifPresent(why -> reasons.put(one.endpoint(), why));
+    for (var one : Endpoints.askAll(endpoints, session, EndpointProbe::health)) {
+      one.answer()
+          .flatMap(Probe.Health::waitsFor)
+          .ifPresent(why -> reasons.put(one.endpoint(), why.healthText()));
     }
     return reasons;
   }

@@ -2,8 +2,8 @@ package dev.keelson.cli.pod;
 
 import dev.keelson.api.net.Hosts;
 import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.admin.PeerMembers;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
 import java.io.IOException;
@@ -156,7 +156,7 @@ public final class PodCommand {
       return new PodState.Unknown();
     }
     var pods = flags.pods();
-    return MemberQuery.ask(pods.peerUrl(ordinal), ASK, tls)
+    return PeerMembers.query(pods.peerUrl(ordinal), ASK, tls)
         .<PodState>map(table -> new PodState.Running(pods.generationOf(table.clusterId()), table))
         .orElseGet(() -> StatusPort.ask(pods, ordinal, statusPort));
   }

@@ -102,7 +102,6 @@ record PodPlan(
 
   /** A member that was replaced, rather than removed, rejoins without help. */
   private boolean hasRemovedThisPod(MemberTable members) {
-    return members.isRemoved(own.memberId())
-        && Lineage.successor(members, own.memberId()).isEmpty();
+    return Lineage.isRemovedByOperator(members, own.memberId());
   }
 }

@@ -2,9 +2,8 @@ package dev.keelson.cli.pod;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.server.bootstrap.rejoin.FormerData;
-import dev.keelson.server.cluster.MemberDirectory;
-import dev.keelson.server.cluster.MemberFile;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DirectoryState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -22,7 +21,8 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
   record Content(int generation, long memberId, int promised) {}
 
   Content read() throws IOException {
-    if (disk.exists(home().resolve("snap"))) {
+    var state = directory().inspect();
+    if (state instanceof DirectoryState.Etcd) {
       throw new IOException(
           dataDir + " holds etcd's data. Install Keelson as a new release, and migrate the data");
     }
@@ -32,18 +32,25 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
             .mapToInt(name -> Integer.parseInt(name.substring(PROMISE.length())))
             .max()
             .orElse(Pods.NONE);
-    var member = MemberFile.read(disk, home()).map(MemberFile::identity);
-    if (member.isEmpty()) {
+    if (state instanceof DirectoryState.Unreadable(var cause)) {
+      throw cause;
+    }
+    if (state instanceof DirectoryState.OtherFiles(String name)) {
+      throw new IOException(
+          "%s contains '%s' and is not a Keelson data directory; use an empty or new directory"
+              .formatted(directory().home(), name));
+    }
+    if (!(state instanceof DirectoryState.MemberData member)) {
       return new Content(Pods.NONE, 0, promised);
     }
-    int generation = pods.generationOf(member.get().clusterId());
+    int generation = pods.generationOf(member.file().identity().clusterId());
     if (generation == Pods.NONE) {
       throw new IOException(
           ("%s holds data of a cluster that was not created at %s. The release's name, namespace,"
                   + " cluster domain and peer TLS cannot change after the installation")
               .formatted(dataDir, pods.peerUrl(0)));
     }
-    return new Content(generation, member.get().memberId(), promised);
+    return new Content(generation, member.file().identity().memberId(), promised);
   }
 
   /** Records durably that this pod agrees to a restore. */
@@ -67,18 +74,22 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
   }
 
   void moveDataAside() throws IOException {
-    FormerData.moveAside(disk, dataDir, MemberDirectory.of(disk, dataDir, Optional.empty()));
+    directory().moveAside();
+  }
+
+  private DataDirectory directory() throws IOException {
+    return DataDirectory.of(disk, dataDir, Optional.empty());
   }
 
   /** Makes the prepared cluster current. Until the rename, no other pod knows of it. */
   void commitStaging() throws IOException {
     moveDataAside();
     disk.deleteTree(home()); // at most a lock file
-    disk.rename(staging().resolve(MemberDirectory.HOME), home());
+    disk.rename(staging().resolve(DataDirectory.HOME), home());
     disk.syncDirectory(dataDir);
   }
 
   private Path home() {
-    return dataDir.resolve(MemberDirectory.HOME);
+    return dataDir.resolve(DataDirectory.HOME);
   }
 }

@@ -7,9 +7,8 @@ import dev.keelson.cli.ctl.LocalCommand;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Columns;
 import dev.keelson.server.Machine;
-import dev.keelson.server.bootstrap.recovery.StoppedMember;
-import dev.keelson.server.bootstrap.recovery.Survivors;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
@@ -71,7 +70,8 @@ public final class RecoverCommand implements LocalCommand {
     check(arguments);
     var members = new ArrayList<StoppedMember>();
     try {
-      var tools = tools(arguments.words().getFirst());
+      var tools =
+          Machine.own(ServerConfig.of("--data-dir=" + arguments.words().getFirst())).storage();
       String walDir = arguments.text(WAL_DIR.name());
       for (String dataDir : arguments.words()) {
         members.add(
@@ -90,7 +90,7 @@ public final class RecoverCommand implements LocalCommand {
     } catch (IOException | UncheckedIOException e) {
       throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
     } finally {
-      members.forEach(RecoverCommand::close);
+      members.forEach(StoppedMember::close);
     }
   }
 
@@ -109,24 +109,11 @@ public final class RecoverCommand implements LocalCommand {
     }
   }
 
-  private static Tools tools(String dataDir) throws ConfigException {
-    var machine = Machine.own(ServerConfig.of("--data-dir=" + dataDir));
-    return new Tools(machine.disk(), machine.engines(), machine.random());
-  }
-
-  private static void close(StoppedMember member) {
-    try {
-      member.close();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
   private static void show(Session session, List<StoppedMember> members) throws IOException {
     var rows = new ArrayList<List<String>>();
     rows.add(List.of("MEMBER", "TERM", "INDEX", "REVISION", "LAST WRITE", "DIRECTORY"));
     for (var member : members) {
-      var content = member.content();
+      var content = member.latest();
       rows.add(
           List.of(
               member.name(),
@@ -248,7 +235,7 @@ public final class RecoverCommand implements LocalCommand {
                   .formatted(newest.name())
               + " at a time:");
       say("");
-      newest.content().members().find(newest.id()).stream()
+      newest.latest().members().find(newest.id()).stream()
           .flatMap(member -> member.clientUrls().stream())
           .limit(1)
           .forEach(url -> say("  export ETCDCTL_ENDPOINTS=" + url));

@@ -9,7 +9,8 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
 import dev.keelson.raft.HardState;
-import dev.keelson.server.cluster.MemberFile;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DirectoryState;
 import dev.keelson.server.model.RandomHistory;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -142,7 +144,11 @@ class DataDirectoryRestoreTest {
   /** Appends two puts, and marks the first as committed. */
   private static void appendPuts(Path home) throws IOException {
     var disk = new PosixDisk();
-    var member = MemberFile.read(disk, home).orElseThrow().identity();
+    var member =
+        ((DirectoryState.MemberData)
+                DataDirectory.of(disk, home.resolve(".."), Optional.empty()).inspect())
+            .file()
+            .identity();
     var identity = new WalIdentity(member.clusterId(), member.memberId());
     var put = Command.newBuilder();
     put.getPutBuilder().setKey(ByteString.copyFromUtf8("late"));

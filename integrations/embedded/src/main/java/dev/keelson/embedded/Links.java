@@ -116,6 +116,11 @@ final class Links implements PeerFilter {
     }
 
     @Override
+    public int spokenBy(long peer) {
+      return transport.spokenBy(peer);
+    }
+
+    @Override
     public boolean acceptsQueries(long peer) {
       return transport.acceptsQueries(peer);
     }

@@ -40,7 +40,8 @@ record MemoryMachine(MemoryDisk disk, long heapBytes) {
         flushBytes,
         usual.flushAgeNanos(),
         4 * flushBytes,
-        usual.waitingEntryBytes());
+        usual.waitingEntryBytes(),
+        usual.quotaStepKeys());
   }
 
   /**

@@ -1,13 +1,10 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.console.Trial;
-import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
-import dev.keelson.raft.RandomSource;
 import dev.keelson.server.backup.ChangeStream.Outcome;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
@@ -18,9 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +45,7 @@ public final class Backups implements Round, AutoCloseable {
 
   private final ServerConfig.Backup rule;
   private final BackupPlace place;
-  private final Source source;
+  private final BackupSource source;
   private final RestoreTrial trial;
   private final Consumer<Throwable> failed;
   private final Worker worker;
@@ -79,49 +73,6 @@ public final class Backups implements Round, AutoCloseable {
 
   /** When a full backup is retried; 0 unless the last attempt failed. */
   private long backupRetryEpochSeconds;
-
-  /**
-   * What backups are made of.
-   *
-   * @param leadsInTerm the term in which this member leads and has applied all earlier ones; or 0
-   * @param followsInTerm the term in which this member follows a leader and has caught up; or 0
-   */
-  public record Source(
-      Supplier<ReadView> views,
-      LongSupplier leadsInTerm,
-      LongSupplier followsInTerm,
-      Disks disks,
-      ReadRate rate,
-      Clock clock,
-      LongSupplier epochSeconds,
-      RandomSource random) {
-    /** Of a member that writes only while it leads. */
-    public Source(
-        Supplier<ReadView> views,
-        LongSupplier leadsInTerm,
-        Disks disks,
-        ReadRate rate,
-        Clock clock,
-        LongSupplier epochSeconds,
-        RandomSource random) {
-      this(views, leadsInTerm, () -> 0, disks, rate, clock, epochSeconds, random);
-    }
-  }
-
-  /**
-   * The numbers of data directories, by which the members of this cluster recognize their files.
-   *
-   * @param own that of this member; 0 if it has none
-   */
-  public record Disks(long own, LongPredicate ofPeer) {
-    boolean isKnown(long disk) {
-      return disk != 0 && (disk == own || ofPeer.test(disk));
-    }
-
-    boolean mayBePeer(long disk) {
-      return disk == 0 || (disk != own && ofPeer.test(disk));
-    }
-  }
 
   /**
    * The newest backup.
@@ -159,7 +110,7 @@ public final class Backups implements Round, AutoCloseable {
   public Backups(
       ServerConfig.Backup rule,
       BackupPlace place,
-      Source source,
+      BackupSource source,
       RestoreTrial trial,
       Consumer<Throwable> failed,
       Worker worker) {

@@ -4,7 +4,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
-import dev.keelson.server.backup.Backups.Source;
 import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.StoreContent;
@@ -48,7 +47,7 @@ final class ChangeStream {
   /** What a stream reads from and writes to. */
   record Context(
       BackupPlace place,
-      Source source,
+      BackupSource source,
       StoreAccess store,
       BackupHealth health,
       Recipients recipients) {}

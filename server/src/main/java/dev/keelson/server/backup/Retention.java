@@ -21,7 +21,7 @@ import java.util.Set;
  * @param progress runs after each deletion
  */
 record Retention(
-    BackupPlace place, ServerConfig.Backup rule, Backups.Disks disks, StoreAccess.Action progress) {
+    BackupPlace place, ServerConfig.Backup rule, BackupWriters disks, StoreAccess.Action progress) {
   /**
    * A stream has no backup while another member writes its first one. That member adds changes at
    * least once a minute.

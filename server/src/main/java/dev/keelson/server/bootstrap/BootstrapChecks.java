@@ -2,7 +2,8 @@ package dev.keelson.server.bootstrap;
 
 import dev.keelson.raft.Message;
 import dev.keelson.server.MemberStop;
-import dev.keelson.server.bootstrap.rejoin.Exclusion;
+import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.datadir.Exclusion;
 import dev.keelson.server.replication.replica.Replica;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,12 +34,12 @@ public final class BootstrapChecks implements AutoCloseable {
 
   /** Starts asking the initial members that have never joined. */
   public void watchPeers(Replica replica) {
-    if (!PeerDataWatch.appliesTo(storage.identity(), storage.peerDisks().members())) {
+    if (!PeerDataWatch.appliesTo(storage.identity(), storage.peerIncarnations().members())) {
       return;
     }
     var parts =
         new PeerDataWatch.Parts(
-            storage.peerDisks()::membersAsMet,
+            storage.peerIncarnations()::membersAsMet,
             url -> context.lookup().ask(url, ASK),
             () -> isEmpty(replica),
             this::stop,
@@ -71,14 +72,14 @@ public final class BootstrapChecks implements AutoCloseable {
     }
     try {
       new Exclusion(Exclusion.State.CONFLICT, reason, List.of())
-          .write(context.disk(), storage.files().home());
+          .write(context.disk(), storage.directory().home());
     } catch (IOException e) {
       log.warn("failed to record in the data directory why this member stops: {}", e.toString());
     }
     context.events().memberExpelled(new MemberStop.OtherData(reason));
   }
 
-  public Optional<String> waitsFor() {
+  public Optional<NotReadyReason> waitsFor() {
     return watch.flatMap(PeerDataWatch::waitsFor);
   }
 

@@ -75,7 +75,7 @@ record ClusterDiscovery(ServerConfig config, MemberLookup lookup, SrvRecords rec
   }
 
   private boolean isAdvertised(MemberUrl peer) {
-    var addresses = new PeerAddresses(lookup);
+    var addresses = new PeerAddresses(lookup::addresses);
     return config.listeners().advertisePeerUrls().stream()
         .filter(url -> url.isTls() == peer.isTls())
         .anyMatch(

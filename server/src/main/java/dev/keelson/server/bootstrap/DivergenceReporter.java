@@ -5,6 +5,7 @@ import dev.keelson.api.command.Command;
 import dev.keelson.api.command.StateClaim;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.StateComparison;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How the comparison of states speaks to the cluster, and to the next start. */
-public record DivergenceReporter(Replica replica, DivergedMarker marker)
+public record DivergenceReporter(Replica replica, DataDirectory directory)
     implements StateComparison.Actions {
   private static final Logger log = LoggerFactory.getLogger(DivergenceReporter.class);
 
@@ -48,7 +49,7 @@ public record DivergenceReporter(Replica replica, DivergedMarker marker)
   @Override
   public void diverged(String reason) {
     try {
-      marker.set(reason);
+      directory.recordDiverged(reason);
     } catch (IOException e) {
       // It stops all the same; its next start will be found out by the next comparison.
       log.error("failed to record in the data directory that the state has diverged", e);

@@ -3,14 +3,13 @@ package dev.keelson.server.bootstrap;
 import dev.keelson.raft.LostEntries;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.MemberStop;
-import dev.keelson.server.bootstrap.rejoin.Exclusion;
-import dev.keelson.server.bootstrap.rejoin.Exclusion.State;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
-import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.Exclusion;
+import dev.keelson.server.datadir.Exclusion.State;
 import dev.keelson.server.replication.replica.MemberFailure;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,7 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out why a running member can no longer take part in its cluster, records that in its data
- * directory, and stops it. {@link Readmission} acts on the record at the next start. Thread-safe.
+ * directory, and stops it. {@link ReadmissionPlanner} acts on the record at the next start.
+ * Thread-safe.
  */
 public final class ExclusionHandler implements MemberFailure {
   private static final Logger log = LoggerFactory.getLogger(ExclusionHandler.class);
@@ -97,8 +97,9 @@ public final class ExclusionHandler implements MemberFailure {
   }
 
   private void startedWithoutItsData(List<String> urls) {
-    if (storage.hasClientWrites()) {
-      stop(State.CONFLICT, Readmission.twoHistories(config, storage), urls);
+    long revision = storage.store().current().revision();
+    if (revision > 1) {
+      stop(State.CONFLICT, ReadmissionPlanner.twoHistories(name(), revision), urls);
     } else {
       stop(State.FALSE_START, "member " + name() + " started without the data that it had", urls);
     }
@@ -135,10 +136,9 @@ public final class ExclusionHandler implements MemberFailure {
   }
 
   private boolean isHere(Member member) {
-    var advertised =
-        config.listeners().advertisePeerUrls().stream().map(MemberUrl::toString).toList();
+    var advertised = new PeerUrlFlags(config).advertised();
     return !Collections.disjoint(member.peerUrls(), advertised)
-        || new PeerAddresses(context.lookup()).compare(member.peerUrls(), advertised)
+        || new PeerAddresses(context.lookup()::addresses).compare(member.peerUrls(), advertised)
             instanceof PeerAddresses.Likeness.Same;
   }
 
@@ -181,11 +181,11 @@ public final class ExclusionHandler implements MemberFailure {
     var known = Stream.concat(urls.stream(), table().peerUrls().stream()).distinct().toList();
     var exclusion = new Exclusion(state, reason, known);
     if (record(exclusion)) {
-      boolean heals = Readmission.heals(exclusion, config, storage);
+      boolean heals = ReadmissionPlanner.heals(exclusion, config, storage.directory());
       String next =
           heals
               ? "the next start moves its data aside and rejoins with a new ID"
-              : Readmission.advice(exclusion);
+              : ReadmissionPlanner.advice(exclusion);
       context
           .events()
           .memberExpelled(new MemberStop.Replaced(exclusion.reason() + ": " + next, heals));
@@ -198,7 +198,7 @@ public final class ExclusionHandler implements MemberFailure {
       return false;
     }
     try {
-      exclusion.write(context.disk(), storage.files().home());
+      exclusion.write(context.disk(), storage.directory().home());
     } catch (IOException e) {
       log.warn("failed to record in the data directory why this member stops: {}", e.toString());
     }

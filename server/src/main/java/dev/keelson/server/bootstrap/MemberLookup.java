@@ -1,7 +1,7 @@
 package dev.keelson.server.bootstrap;
 
 import dev.keelson.server.StartException;
-import dev.keelson.server.bootstrap.restore.EtcdCompanions;
+import dev.keelson.server.bootstrap.restore.ImportPeers;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
@@ -27,7 +27,8 @@ public interface MemberLookup {
 
   /** The same for a process that wants to be a member again: what the peer answers to that. */
   default Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
-    return ask(peerUrl, timeout).map(members -> new MemberQuery.Answer(0, members, ""));
+    return ask(peerUrl, timeout)
+        .map(members -> new MemberQuery.Answer(0, members, Optional.empty()));
   }
 
   /** Whether a process with this cluster ID and member ID responds at the URL. */
@@ -46,8 +47,8 @@ public interface MemberLookup {
   }
 
   /** The way to the other members of a stopped etcd cluster; empty if there is none. */
-  default Optional<EtcdCompanions> companions(ServerConfig config) {
-    return EtcdCompanions.none();
+  default Optional<ImportPeers> importPeers(ServerConfig config) {
+    return ImportPeers.none();
   }
 
   /** Listens for a member of this cluster, and returns the peer URLs that it claims to have. */

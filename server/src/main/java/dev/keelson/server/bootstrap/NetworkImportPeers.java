@@ -4,9 +4,10 @@ import dev.keelson.machine.time.SystemClock;
 import dev.keelson.server.api.port.ListenAddress;
 import dev.keelson.server.api.port.PortSecurity;
 import dev.keelson.server.api.port.WaitingPort;
-import dev.keelson.server.bootstrap.restore.EtcdCompanions;
+import dev.keelson.server.bootstrap.restore.ImportPeers;
 import dev.keelson.server.cluster.EtcdData;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.config.MemberUrl;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.MemberQuery;
@@ -26,8 +27,7 @@ import org.slf4j.LoggerFactory;
  * The other members of a stopped etcd cluster over the network. While this one waits for them, its
  * ports tell what for.
  */
-record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup)
-    implements EtcdCompanions {
+record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup) implements ImportPeers {
   private static final Logger log = LoggerFactory.getLogger(NetworkImportPeers.class);
   private static final Duration ASK = Duration.ofSeconds(1);
   private static final Duration BETWEEN_ROUNDS = Duration.ofMillis(500);
@@ -45,20 +45,15 @@ record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup)
   }
 
   private List<String> ownUrls() {
-    return config.listeners().advertisePeerUrls().stream()
-        .map(MemberUrl::toString)
-        .sorted()
-        .toList();
+    return new PeerUrlFlags(config).advertised();
   }
 
   @Override
   public List<MemberQuery.Answer> ask(List<String> peerUrls) {
-    var own =
-        Stream.concat(ownUrls().stream(), BootstrapPlan.ownPeerUrls(config).stream()).toList();
-    var told = config.initialCluster().peerUrls().values().stream().flatMap(List::stream);
-    return Stream.concat(peerUrls.stream(), told)
+    var flags = new PeerUrlFlags(config);
+    return Stream.concat(peerUrls.stream(), flags.others().stream())
         .distinct()
-        .filter(url -> !own.contains(url))
+        .filter(url -> !flags.own().contains(url) && !ownUrls().contains(url))
         .map(url -> MemberQuery.ask(url, Optional.empty(), ASK, lookup.tls()))
         .flatMap(Optional::stream)
         .toList();
@@ -66,7 +61,7 @@ record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup)
 
   @Override
   public Announcement announce(EtcdData data, List<Member> members) throws IOException {
-    var reason = new AtomicReference<>("the other members");
+    var reason = new AtomicReference<>(NotReadyReason.Code.IMPORT_STARTING.with());
     var clients =
         WaitingPort.start(
             ListenAddress.of(config.listeners()),
@@ -83,7 +78,7 @@ record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup)
               NetworkImportPeers::report);
       return new Announcement() {
         @Override
-        public void waitsFor(String what) {
+        public void waitsFor(NotReadyReason what) {
           reason.set(what);
         }
 

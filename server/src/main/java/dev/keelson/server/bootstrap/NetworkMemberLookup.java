@@ -2,7 +2,7 @@ package dev.keelson.server.bootstrap;
 
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.discovery.SrvRecords;
-import dev.keelson.server.bootstrap.restore.EtcdCompanions;
+import dev.keelson.server.bootstrap.restore.ImportPeers;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
@@ -57,7 +57,7 @@ public record NetworkMemberLookup(Optional<TlsContexts> tls, SrvRecords records)
   }
 
   @Override
-  public Optional<EtcdCompanions> companions(ServerConfig config) {
+  public Optional<ImportPeers> importPeers(ServerConfig config) {
     return Optional.of(new NetworkImportPeers(config, this));
   }
 

@@ -1,17 +1,20 @@
 package dev.keelson.server.bootstrap;
 
+import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.PeerUrl;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * Compares peer URLs by where they lead: one member may have a name in its flags, another the
  * address.
  */
-record PeerAddresses(MemberLookup lookup) {
+record PeerAddresses(Function<String, Set<String>> addresses) {
   /** What is known of two lists of URLs. */
   sealed interface Likeness {
     /** Each URL leads to a place of the other list. */
@@ -22,6 +25,13 @@ record PeerAddresses(MemberLookup lookup) {
 
     /** No address of this host is known at the moment. */
     record Unknown(String host) implements Likeness {}
+  }
+
+  /** The member that is reached at these URLs. */
+  Optional<Member> find(MemberTable table, List<String> urls) {
+    return table.members().stream()
+        .filter(member -> compare(member.peerUrls(), urls) instanceof Likeness.Same)
+        .findFirst();
   }
 
   Likeness compare(List<String> one, List<String> other) {
@@ -56,8 +66,8 @@ record PeerAddresses(MemberLookup lookup) {
           || url.get().port() != candidate.get().port()) {
         continue;
       }
-      Set<String> here = lookup.addresses(url.get().host());
-      Set<String> there = lookup.addresses(candidate.get().host());
+      Set<String> here = addresses.apply(url.get().host());
+      Set<String> there = addresses.apply(candidate.get().host());
       if (!Collections.disjoint(here, there)) {
         return new Likeness.Same();
       }

@@ -4,6 +4,7 @@ import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.replication.replica.MemberFailure;
 import java.util.List;
@@ -73,10 +74,8 @@ public final class PeerDataWatch implements Round, AutoCloseable {
   }
 
   /** Why this member is unhealthy; empty if no peer holds other data. Thread-safe. */
-  public Optional<String> waitsFor() {
-    return urlWithData.map(
-        "an operator: this cluster started empty, but the member at %s holds other data"
-            ::formatted);
+  public Optional<NotReadyReason> waitsFor() {
+    return urlWithData.map(NotReadyReason.Code.STARTED_EMPTY::with);
   }
 
   @Override

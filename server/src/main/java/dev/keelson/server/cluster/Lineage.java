@@ -37,6 +37,11 @@ public final class Lineage {
     return relatives(table, removed).stream().findFirst();
   }
 
+  /** Whether the ID was removed, and not replaced. */
+  public static boolean isRemovedByOperator(MemberTable table, long id) {
+    return table.isRemoved(id) && successor(table, id).isEmpty();
+  }
+
   /** Whether this id has replaced a voter, even if it has not been promoted yet. */
   public static boolean replacedVoter(MemberTable table, long id) {
     return (id & VOTER) != 0 && table.removed().stream().anyMatch(old -> areRelated(old, id));

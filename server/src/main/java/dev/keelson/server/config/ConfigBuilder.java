@@ -1,6 +1,7 @@
 package dev.keelson.server.config;
 
 import dev.keelson.server.config.ServerConfig.AutoCompaction;
+import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.state.auth.TokenSetting;
 import dev.keelson.server.support.age.Recipients;
 import java.nio.file.Path;
@@ -106,7 +107,7 @@ final class ConfigBuilder {
             ? typed.path(Flag.NAME, name + ".keelson")
             : typed.path(Flag.DATA_DIR, given);
     var walDir = typed.file(Flag.WAL_DIR);
-    var taken = List.of(dataDir, dataDir.resolve(ServerConfig.Identity.HOME));
+    var taken = List.of(dataDir, dataDir.resolve(DataDirectory.HOME));
     if (walDir.isPresent() && taken.contains(walDir.get())) {
       throw settings.refuse(Flag.WAL_DIR, "must not be the data directory itself");
     }

@@ -1,6 +1,5 @@
 package dev.keelson.server.config;
 
-import dev.keelson.server.cluster.MemberDirectory;
 import dev.keelson.server.state.auth.TokenSetting;
 import dev.keelson.server.support.age.Recipients;
 import dev.keelson.tls.TlsSettings;
@@ -65,16 +64,7 @@ public record ServerConfig(
    *
    * @param walDir the log's, if it has a place of its own
    */
-  public record Identity(String name, Path dataDir, Optional<Path> walDir) {
-    /** The member's own directory within the data directory. */
-    public static final String HOME = MemberDirectory.HOME;
-
-    /** The store within the member's directory. */
-    public static final String STATE = MemberDirectory.STATE;
-
-    /** The log within the member's directory, if it has no place of its own. */
-    public static final String LOG = MemberDirectory.LOG;
-  }
+  public record Identity(String name, Path dataDir, Optional<Path> walDir) {}
 
   /**
    * The addresses that the member listens on and those that it advertises. Listen URLs hold an IP

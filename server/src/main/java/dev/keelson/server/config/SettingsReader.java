@@ -1,15 +1,17 @@
 package dev.keelson.server.config;
 
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DirectoryState;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * Reads a member's settings from flags, environment and file.
@@ -79,8 +81,15 @@ final class SettingsReader {
 
   /** Whether a data directory holds a member of Keelson or of etcd. */
   private static boolean holdsMember(Path dataDir) {
-    return Stream.of("member/MEMBER", "MEMBER", "member/snap/db")
-        .anyMatch(file -> Files.exists(dataDir.resolve(file)));
+    try {
+      var state = DataDirectory.of(new PosixDisk(), dataDir, Optional.empty()).inspect();
+      return state instanceof DirectoryState.MemberData
+          || state instanceof DirectoryState.Unreadable
+          || state instanceof DirectoryState.Etcd
+          || state instanceof DirectoryState.InterruptedImport;
+    } catch (IOException e) {
+      return false; // the start reports it
+    }
   }
 
   /** Defaults that differ from those of {@code keelson server}. */

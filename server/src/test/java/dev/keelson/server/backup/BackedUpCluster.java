@@ -131,10 +131,10 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
                   Setup.INTERVAL_SECONDS * setup.keep,
                   recipients),
               place,
-              new Backups.Source(
+              new BackupSource(
                   store::openView,
                   () -> leader == number ? term : 0,
-                  new Backups.Disks(first + number, id -> id >= first && id < first + MEMBERS),
+                  new BackupWriters(first + number, id -> id >= first && id < first + MEMBERS),
                   new ReadRate(0, clock),
                   seen,
                   () -> now,

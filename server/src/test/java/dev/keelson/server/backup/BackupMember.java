@@ -70,11 +70,11 @@ final class BackupMember {
   private Backups start() {
     var place = intercepted(new BackupDirectory(new PosixDisk(), directory));
     var source =
-        new Backups.Source(
+        new BackupSource(
             this::openView,
             () -> leadsInTerm,
             () -> followsInTerm,
-            new Backups.Disks(disk, other -> other / 10 == disk / 10),
+            new BackupWriters(disk, other -> other / 10 == disk / 10),
             new ReadRate(0, clock),
             clock,
             this::now,

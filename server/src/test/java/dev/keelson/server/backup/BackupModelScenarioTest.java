@@ -10,10 +10,10 @@ import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.bootstrap.recovery.DirectoryRestore;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.DirectoryRestore;
+import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.model.ModelClient;
 import dev.keelson.server.model.RandomHistory;
 import dev.keelson.server.model.StoreImage;
@@ -160,14 +160,14 @@ class BackupModelScenarioTest {
 
   @FunctionalInterface
   private interface Restore {
-    SnapshotRestore.Restored run(Tools tools, ServerConfig config) throws IOException;
+    SnapshotRestore.Restored run(StorageEnvironment tools, ServerConfig config) throws IOException;
   }
 
   /** Restores a member, starts it, and returns what it holds. */
   private StoreImage served(String name, Restore restore) throws IOException, StartException {
     try (var cluster = new TestCluster(directory.resolve(name), 1, "--bcrypt-cost=4")) {
       var machine = Machine.own(cluster.config(0));
-      var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+      var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
       assertThat(restore.run(tools, cluster.config(0)).warnings()).isEmpty();
       return snapshot(cluster.startAll(), 0);
     }

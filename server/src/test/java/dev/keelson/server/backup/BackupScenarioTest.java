@@ -11,9 +11,9 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +112,7 @@ class BackupScenarioTest {
 
   private static long restore(Path backups, Wanted wanted, ServerConfig config) throws IOException {
     var machine = Machine.own(config);
-    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
     var place = new BackupDirectory(machine.disk(), backups);
     return SnapshotRestore.run(tools, place, wanted, 0, config).revision();
   }

@@ -62,10 +62,10 @@ class BackupsTest {
         new Backups(
             new ServerConfig.Backup(new BackupLocation.Directory(directory), HOUR, keep),
             place,
-            new Backups.Source(
+            new BackupSource(
                 this::openView,
                 () -> leadsInTerm,
-                new Backups.Disks(7, _ -> false),
+                new BackupWriters(7, _ -> false),
                 new ReadRate(0, clock),
                 clock,
                 () -> now,

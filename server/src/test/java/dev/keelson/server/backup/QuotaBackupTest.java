@@ -16,9 +16,9 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.cluster.version.FeatureLevel;
+import dev.keelson.server.datadir.StorageEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,7 +100,7 @@ class QuotaBackupTest {
       cluster.wipe(0);
 
       var machine = Machine.own(cluster.config(0));
-      var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+      var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
       var _ =
           SnapshotRestore.run(
               tools, backups, new Wanted.AtRevision(revision), 0, cluster.config(0));

@@ -61,10 +61,10 @@ class SavedStoreTest {
     new Backups(
             new ServerConfig.Backup(location, HOUR, 100),
             place,
-            new Backups.Source(
+            new BackupSource(
                 store::openView,
                 () -> leads ? 1 : 0,
-                new Backups.Disks(7, _ -> false),
+                new BackupWriters(7, _ -> false),
                 new ReadRate(0, clock),
                 clock,
                 () -> now,

@@ -14,13 +14,13 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
+import dev.keelson.server.admin.SnapshotRestore;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlaces;
-import dev.keelson.server.bootstrap.recovery.StoppedMember;
-import dev.keelson.server.bootstrap.recovery.Survivors;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -299,9 +299,9 @@ class BootstrapScenarioTest {
     }
   }
 
-  private static Tools tools(ServerConfig config) {
+  private static StorageEnvironment tools(ServerConfig config) {
     var machine = Machine.own(config);
-    return new Tools(machine.disk(), machine.engines(), machine.random());
+    return new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
   }
 
   private static void restore(Path backup, ServerConfig config) throws IOException {

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
-import dev.keelson.machine.testing.FixedRandom;
 import dev.keelson.server.StartException;
 import dev.keelson.server.api.port.TestPort;
+import dev.keelson.server.bootstrap.StartupPlan.Bootstrap;
 import dev.keelson.server.bootstrap.discovery.NameServer;
 import dev.keelson.server.bootstrap.discovery.NameServer.Target;
 import dev.keelson.server.bootstrap.discovery.SrvRecords;
@@ -61,9 +61,8 @@ class ClusterDiscoveryTest {
     return ServerConfig.of(flags.toArray(String[]::new));
   }
 
-  private static BootstrapPlan enter(ServerConfig config, SrvRecords records)
-      throws StartException {
-    return BootstrapPlan.of(config, new FixedRandom(1), new Lookup(records));
+  private static Bootstrap enter(ServerConfig config, SrvRecords records) throws StartException {
+    return (Bootstrap) NewMemberPlannerTest.plan(config, new Lookup(records));
   }
 
   @Test
@@ -74,8 +73,8 @@ class ClusterDiscoveryTest {
       var byAddress =
           enter(member("http://10.0.0.2:2380", "--discovery-srv=example"), names.client());
 
-      assertThat(byName.birth()).isEqualTo(byAddress.birth());
-      assertThat(byName.birth().members())
+      assertThat(byName.cluster()).isEqualTo(byAddress.cluster());
+      assertThat(byName.cluster().members())
           .flatExtracting(Member::peerUrls)
           .containsExactlyInAnyOrder(
               "http://db-0.example:2380", "http://db-1.example:2380", "http://db-2.example:2380");
@@ -84,8 +83,8 @@ class ClusterDiscoveryTest {
     }
   }
 
-  private static List<String> ownUrls(BootstrapPlan entry) {
-    return entry.birth().find(entry.identity().memberId()).orElseThrow().peerUrls();
+  private static List<String> ownUrls(Bootstrap entry) {
+    return entry.cluster().find(entry.id()).orElseThrow().peerUrls();
   }
 
   /** Kubernetes has records of both services for one port. */
@@ -102,7 +101,7 @@ class ClusterDiscoveryTest {
               "--listen-peer-urls=https://127.0.0.1:2380",
               "--peer-auto-tls");
 
-      assertThat(enter(config, names.client()).birth().members())
+      assertThat(enter(config, names.client()).cluster().members())
           .flatExtracting(Member::peerUrls)
           .hasSize(3)
           .allMatch(url -> url.startsWith("https://"));
@@ -142,26 +141,26 @@ class ClusterDiscoveryTest {
     try (var registry = TestPort.start();
         var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       announce(registry, "3");
-      var entries = new ArrayList<CompletableFuture<BootstrapPlan>>();
+      var entries = new ArrayList<CompletableFuture<Bootstrap>>();
       for (int i = 0; i < 3; i++) {
         var config = registering(registry, i);
         entries.add(CompletableFuture.supplyAsync(() -> join(config), threads));
       }
 
-      var births = entries.stream().map(CompletableFuture::join).map(BootstrapPlan::birth).toList();
+      var births = entries.stream().map(CompletableFuture::join).map(Bootstrap::cluster).toList();
 
       assertThat(Set.copyOf(births)).hasSize(1);
       assertThat(births.getFirst().members()).hasSize(3);
       var fourth = registering(registry, 4);
       assertThatThrownBy(() -> join(fourth))
           .hasMessageContaining("the cluster is full: 3 other members");
-      assertThat(join(registering(registry, 2)).birth())
+      assertThat(join(registering(registry, 2)).cluster())
           .as("one that died before it had data")
           .isEqualTo(births.getFirst());
     }
   }
 
-  private static BootstrapPlan join(ServerConfig config) {
+  private static Bootstrap join(ServerConfig config) {
     try {
       return enter(config, SrvRecords.OF_MACHINE);
     } catch (StartException e) {

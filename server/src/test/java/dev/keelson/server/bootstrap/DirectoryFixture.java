@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.command.Command;
@@ -325,7 +326,7 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
 
   private DirectoryFixture delete(String path) throws IOException {
     disk.deleteTree(dataDir().resolve(path));
-    disk.syncDirectory(dataDir().resolve(path).getParent());
+    disk.syncDirectory(requireNonNull(dataDir().resolve(path).getParent()));
     return this;
   }
 
@@ -335,12 +336,12 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
   }
 
   void write(Path path, byte[] bytes) throws IOException {
-    DataDirectoryLock.createDurably(disk, path.getParent());
+    DataDirectoryLock.createDurably(disk, requireNonNull(path.getParent()));
     disk.deleteTree(path);
     try (var file = disk.open(path, Disk.Mode.CREATE)) {
       file.write(ByteBuffer.wrap(bytes), 0);
       file.syncData();
     }
-    disk.syncDirectory(path.getParent());
+    disk.syncDirectory(requireNonNull(path.getParent()));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.machine.testing.SimulatedDisk;
+import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.replication.replica.RecordingReplica;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -16,7 +17,10 @@ class DivergenceReporterTest {
   @Test
   @Tag("MT24")
   void theAlarmIsRaisedInTheMembersName() {
-    new DivergenceReporter(replica, new DivergedMarker(new SimulatedDisk(1), Path.of("/data")))
+    new DivergenceReporter(
+            replica,
+            new DataDirectory(
+                new SimulatedDisk(1), Path.of("/"), Path.of("/data"), Path.of("/wal")))
         .undecided(1_000);
 
     assertThat(replica.commands).hasSize(1);

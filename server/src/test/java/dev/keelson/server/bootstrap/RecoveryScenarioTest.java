@@ -11,13 +11,13 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.bootstrap.recovery.StoppedMember;
-import dev.keelson.server.bootstrap.recovery.Survivors;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.snapshot.StateDirectory;
 import java.io.IOException;
@@ -87,7 +87,7 @@ class RecoveryScenarioTest {
 
   private StoppedMember open(Path dataDir) throws IOException {
     var machine = own(dataDir);
-    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
     var member = StoppedMember.open(tools, dataDir, Optional.empty());
     opened.add(member);
     return member;
@@ -176,7 +176,7 @@ class RecoveryScenarioTest {
     var survivors = compare(copy(2), copy(0));
 
     assertThat(survivors.newest().name()).isEqualTo("m0");
-    assertThat(survivors.newest().content().revision()).isEqualTo(revision);
+    assertThat(survivors.newest().latest().revision()).isEqualTo(revision);
     assertThat(survivors.areMajority()).isTrue();
     assertThat(survivors.mayLackWrites()).isFalse();
     assertThat(survivors.missing()).extracting(Member::name).containsExactly("m1");

@@ -17,9 +17,9 @@ import dev.keelson.server.TestClient;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.WatchClient;
 import dev.keelson.server.WatchClient.Seen;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore;
-import dev.keelson.server.bootstrap.restore.Tools;
+import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,7 +126,7 @@ class RestoreScenarioTest {
 
   private static void restore(Path backup, ServerConfig config) throws IOException {
     var machine = Machine.own(config);
-    var tools = new Tools(machine.disk(), machine.engines(), machine.random());
+    var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
     var _ = SnapshotRestore.run(tools, new SnapshotRestore.Source(backup, false, 0), config);
   }
 

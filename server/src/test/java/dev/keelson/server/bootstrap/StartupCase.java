@@ -9,19 +9,26 @@ import static dev.keelson.server.bootstrap.DirectoryFixture.initial;
 import static dev.keelson.server.bootstrap.DirectoryFixture.replaced;
 import static dev.keelson.server.bootstrap.DirectoryFixture.started;
 import static dev.keelson.server.bootstrap.DirectoryFixture.url;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.testing.SeededRandom;
 import dev.keelson.machine.testing.SimulatedDisk;
+import dev.keelson.machine.testing.Survival;
 import dev.keelson.server.MemberTuning;
+import dev.keelson.server.RemovedException;
 import dev.keelson.server.StartException;
+import dev.keelson.server.bootstrap.StartupPlan.Decision;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.engine.MemoryEngines;
 import java.io.IOException;
@@ -29,10 +36,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * One start of member a on a simulated disk: a directory state, flags, and what the peers respond.
@@ -54,7 +64,13 @@ record StartupCase(String directory, Flags flags, Peers peers) {
     NAMED_B,
     MOVED,
     BACKUPS,
-    ALONE_WITH_BACKUPS
+    ALONE_WITH_BACKUPS,
+    /** Not in the recorded table. */
+    MISADDRESSED;
+
+    static List<Flags> recorded() {
+      return List.copyOf(EnumSet.range(NEW, ALONE_WITH_BACKUPS));
+    }
   }
 
   /** What b and c know. */
@@ -78,15 +94,64 @@ record StartupCase(String directory, Flags flags, Peers peers) {
   SimulatedDisk createDisk(Path root, long seed) throws IOException {
     var disk = new SimulatedDisk(seed);
     var fixture = new DirectoryFixture(disk, new MemoryEngines(disk), root);
-    DirectoryFixture.states().get(directory).create(fixture);
+    requireNonNull(DirectoryFixture.states().get(directory)).create(fixture);
     Path backup = root.resolve("backups/keelson-20261223T233005Z-48211-3f9a12c7.db");
     fixture.write(backup, new byte[0]);
-    Files.createDirectories(backup.getParent());
+    Files.createDirectories(requireNonNull(backup.getParent()));
     Files.write(backup, new byte[0]);
+    disk.powerLoss(Survival.EVERYTHING); // makes the fixture durable
     return disk;
   }
 
-  MemberStorage start(SimulatedDisk disk, Path root) throws StartException {
+  /** The planner's first decision. */
+  Decision decide(SimulatedDisk disk, Path root) throws IOException, StartException {
+    try (var held = new CloseStack()) {
+      return new StartupObserver(config(root), context(disk, () -> {}), held).decide();
+    }
+  }
+
+  /**
+   * Starts the member, and describes the result.
+   *
+   * @param usesPeers runs whenever the start asks for a peer
+   */
+  String outcome(SimulatedDisk disk, Path root, Runnable usesPeers) throws IOException {
+    try (var storage = StartupExecutor.open(config(root), context(disk, usesPeers))) {
+      Path home = storage.directory().home();
+      var files = new TreeSet<>(disk.list(root.resolve("data")));
+      files.addAll(disk.list(home));
+      files.removeAll(List.of("LOCK", "MEMBER", "MEMBER.wal-created", "member", "state", "wal"));
+      return "starts as %s named %s: revision %d, WAL up to %d, %d members, files %s"
+          .formatted(
+              nameOf(storage.identity().memberId()),
+              new String(disk.contents(home.resolve("MEMBER")), UTF_8).lines().toList().get(3),
+              storage.store().current().revision(),
+              storage.wal().lastIndex(),
+              storage.store().members().table().members().size(),
+              files);
+    } catch (StartException e) {
+      return "exits with %d: %s"
+          .formatted(
+              e instanceof RemovedException ? 0 : e.exitCode(),
+              String.valueOf(e.getMessage()).replace(root + "/", ""));
+    }
+  }
+
+  /** The content of every file below a directory, apart from lock files. */
+  static Map<Path, ByteString> files(SimulatedDisk disk, Path directory) throws IOException {
+    var files = new TreeMap<Path, ByteString>();
+    for (String name : disk.list(directory)) {
+      Path path = directory.resolve(name);
+      if (disk.isDirectory(path)) {
+        files.putAll(files(disk, path));
+      } else if (!name.equals("LOCK")) {
+        files.put(path, ByteString.copyFrom(disk.contents(path)));
+      }
+    }
+    return files;
+  }
+
+  private StartupContext context(SimulatedDisk disk, Runnable usesPeers) {
     var usual = MemberTuning.of(1L << 28);
     var tuning =
         new MemberTuning(
@@ -96,22 +161,21 @@ record StartupCase(String directory, Flags flags, Peers peers) {
             1,
             1,
             1,
+            1,
             1);
     var clock = new ManualClock();
-    var context =
-        new StartupContext(
-            tuning,
-            clock,
-            new SeededRandom(1),
-            _ -> new ManualWorker(),
-            disk,
-            new MemoryEngines(disk),
-            new Lookup(peers, clock),
-            new UnexpectedEvents());
-    return MemberStorage.open(config(root), context);
+    return new StartupContext(
+        tuning,
+        clock,
+        new SeededRandom(1),
+        _ -> new ManualWorker(),
+        disk,
+        new MemoryEngines(disk),
+        new Lookup(peers, clock, usesPeers),
+        MemberEvents.NONE);
   }
 
-  ServerConfig config(Path root) {
+  private ServerConfig config(Path root) {
     String backups = "--backup-dir=" + root.resolve("backups");
     var args =
         new ArrayList<>(
@@ -134,6 +198,7 @@ record StartupCase(String directory, Flags flags, Peers peers) {
           case MOVED ->
               List.of(
                   "--initial-advertise-peer-urls=" + url("z"), THREE.replace(url("a"), url("z")));
+          case MISADDRESSED -> List.of("--initial-advertise-peer-urls=http://elsewhere:2380");
           case BACKUPS -> List.of(backups);
           case ALONE_WITH_BACKUPS -> List.of(backups, "--initial-cluster=a=" + url("a"));
         });
@@ -145,7 +210,7 @@ record StartupCase(String directory, Flags flags, Peers peers) {
   }
 
   /** Names the IDs of the fixtures; all others were drawn by the start. */
-  static String nameOf(long id) {
+  private static String nameOf(long id) {
     var names =
         Map.of(ID, "a", id("b"), "b", id("z"), "z", SUCCESSOR, "successor", ADDED_ID, "added");
     return names.getOrDefault(
@@ -155,9 +220,10 @@ record StartupCase(String directory, Flags flags, Peers peers) {
             : Lineage.areRelated(id, id("b")) ? "new for b" : "other");
   }
 
-  private record Lookup(Peers peers, ManualClock clock) implements MemberLookup {
+  private record Lookup(Peers peers, ManualClock clock, Runnable used) implements MemberLookup {
     @Override
     public Optional<MemberTable> ask(String peerUrl, Duration timeout) {
+      used.run();
       if (!peerUrl.equals(url("b"))
           && (!peerUrl.equals(url("c")) || peers == Peers.ONLY_B_KNOWS_A)) {
         return Optional.empty();
@@ -179,11 +245,13 @@ record StartupCase(String directory, Flags flags, Peers peers) {
 
     @Override
     public boolean isRunning(ServerIdentity member, String peerUrl, Duration timeout) {
+      used.run();
       return peers == Peers.A_IS_RUNNING && peerUrl.equals(url("a"));
     }
 
     @Override
     public List<String> awaitCaller(ServerConfig config, long clusterId, Duration timeout) {
+      used.run();
       return peers == Peers.SILENT ? List.of() : List.of(url("b"));
     }
 

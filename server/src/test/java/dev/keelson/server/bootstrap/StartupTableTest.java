@@ -1,9 +1,8 @@
 package dev.keelson.server.bootstrap;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.server.Recorded;
-import dev.keelson.server.RemovedException;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.StartupCase.Flags;
 import dev.keelson.server.bootstrap.StartupCase.Peers;
@@ -14,7 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,16 +26,21 @@ class StartupTableTest {
   @TempDir private Path temporary;
 
   @Test
-  void outcomesAreAsRecorded() throws IOException {
+  void outcomesAreAsRecordedAndRefusalsChangeNothing() throws IOException, StartException {
     var table = new StringBuilder();
     for (String directory : DirectoryFixture.states().keySet()) {
       Path root = Files.createTempDirectory(temporary, "case");
       var outcomes = new LinkedHashMap<String, Map<Flags, List<Peers>>>();
-      for (var flags : Flags.values()) {
+      for (var flags : Flags.recorded()) {
+        var usesPeers = new AtomicBoolean(true);
+        String outcome = "";
         for (var peers : Peers.values()) {
-          String outcome = outcome(new StartupCase(directory, flags, peers), root);
+          // A start that asks no peer has the same outcome for all of them.
+          if (usesPeers.getAndSet(false)) {
+            outcome = start(new StartupCase(directory, flags, peers), root, usesPeers);
+          }
           outcomes
-              .computeIfAbsent(outcome.replace(root + "/", ""), _ -> new LinkedHashMap<>())
+              .computeIfAbsent(outcome, _ -> new LinkedHashMap<>())
               .computeIfAbsent(flags, _ -> new ArrayList<>())
               .add(peers);
         }
@@ -48,25 +52,26 @@ class StartupTableTest {
     Recorded.assertMatches("server/src/test/resources/startup-outcomes.txt", table.toString());
   }
 
-  private static String outcome(StartupCase start, Path root) throws IOException {
+  private static String start(StartupCase start, Path root, AtomicBoolean usesPeers)
+      throws IOException, StartException {
     var disk = start.createDisk(root, 1);
-    try (var storage = start.start(disk, root)) {
-      Path home = storage.files().home();
-      var files = new TreeSet<>(disk.list(root.resolve("data")));
-      files.addAll(disk.list(home));
-      files.removeAll(List.of("LOCK", "MEMBER", "MEMBER.wal-created", "member", "state", "wal"));
-      return "starts as %s named %s: revision %d, WAL up to %d, %d members, files %s"
-          .formatted(
-              StartupCase.nameOf(storage.identity().memberId()),
-              new String(disk.contents(home.resolve("MEMBER")), UTF_8).lines().toList().get(3),
-              storage.store().current().revision(),
-              storage.wal().lastIndex(),
-              storage.store().members().table().members().size(),
-              files);
-    } catch (StartException e) {
-      return "exits with %d: %s"
-          .formatted(e instanceof RemovedException ? 0 : e.exitCode(), e.getMessage());
+    var before = StartupCase.files(disk, root);
+    String outcome = start.outcome(disk, root, () -> usesPeers.set(true));
+    if (outcome.startsWith("exits") && !completesDataFirst(start, root)) {
+      assertThat(StartupCase.files(disk, root))
+          .as("files after %s %s", start, outcome)
+          .isEqualTo(before);
     }
+    return outcome;
+  }
+
+  /** These steps finish the data, which may then be refused like any other. */
+  private static boolean completesDataFirst(StartupCase start, Path root)
+      throws IOException, StartException {
+    if (!start.directory().matches("etcd|interrupted import|interrupted after MEMBER|store lost")) {
+      return false;
+    }
+    return !(start.decide(start.createDisk(root, 1), root) instanceof StartupPlan.Refuse);
   }
 
   private static String describe(Map<Flags, List<Peers>> cases) {
@@ -78,7 +83,7 @@ class StartupTableTest {
             group ->
                 "    flags %s, peers %s\n"
                     .formatted(
-                        list(group.getValue(), Flags.values()),
+                        list(group.getValue(), Flags.recorded().toArray()),
                         list(group.getKey(), Peers.values())))
         .collect(Collectors.joining());
   }

@@ -7,7 +7,7 @@ import dev.keelson.raft.LogPosition;
 import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,11 +79,11 @@ class WalLocationTest {
     try (var cluster = new TestCluster(directory, 1, flags)) {
       var config = cluster.config(0);
       var context =
-          Machine.own(config).startupContext((_, _) -> Optional.empty(), new UnexpectedEvents());
-      try (var storage = MemberStorage.open(config, context)) {
+          Machine.own(config).startupContext((_, _) -> Optional.empty(), MemberEvents.NONE);
+      try (var storage = StartupExecutor.open(config, context)) {
         assertThat(storage.store().current().applied()).isEqualTo(LogPosition.ZERO);
       }
-      Path state = cluster.home(0).resolve(ServerConfig.Identity.STATE);
+      Path state = cluster.home(0).resolve(DataDirectory.STORE);
       Path unflushed = directory.resolve("unflushed");
       TestCluster.copy(state, unflushed);
 

@@ -49,7 +49,7 @@ public final class StateDirectory {
     DataDirectoryLock.createDurably(disk, root);
     Path current = root.resolve(CURRENT);
     var state =
-        disk.exists(current)
+        exists(disk, root)
             ? new StateDirectory(disk, root, readCurrent(disk, current))
             : create(disk, root);
     // The process before us may have died between the switch and the sync: what we trust from now
@@ -79,13 +79,25 @@ public final class StateDirectory {
     return live;
   }
 
-  private static StateDirectory create(Disk disk, Path root) throws IOException {
+  /**
+   * Whether a store was ever created here; changes nothing.
+   *
+   * @throws SnapshotException if a store is there but nothing says that it is the live one
+   */
+  public static boolean exists(Disk disk, Path root) throws IOException {
+    if (disk.exists(root.resolve(CURRENT))) {
+      return true;
+    }
     for (String name : disk.list(root)) {
       if (name.startsWith(STORE) && !disk.list(root.resolve(name)).isEmpty()) {
         throw new SnapshotException(
             root.resolve(CURRENT) + " is missing, but " + name + " holds a store");
       }
     }
+    return false;
+  }
+
+  private static StateDirectory create(Disk disk, Path root) throws IOException {
     var state = new StateDirectory(disk, root, 1);
     // The directory first: a name in CURRENT always has one.
     DataDirectoryLock.createDurably(disk, state.live());

@@ -1,5 +1,6 @@
 package dev.keelson.storage.wal;
 
+import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
@@ -16,12 +17,19 @@ import java.util.List;
  * thread-safe.
  */
 public final class StoppedLog implements LogReader, AutoCloseable {
+  private final Disk disk;
+  private final Path directory;
+  private final WalConfig config;
+  private final WalRecovery.Found found;
   private final LogView view;
-  private final HardState hardState;
+  private boolean repaired;
 
-  private StoppedLog(WalRecovery.Found found) {
+  private StoppedLog(Disk disk, Path directory, WalConfig config, WalRecovery.Found found) {
+    this.disk = disk;
+    this.directory = directory;
+    this.config = config;
+    this.found = found;
     this.view = found.view();
-    this.hardState = found.hardState();
   }
 
   /**
@@ -29,16 +37,31 @@ public final class StoppedLog implements LogReader, AutoCloseable {
    *
    * @throws WalException if there is none, or it cannot be trusted
    */
-  public static StoppedLog open(Disk disk, Path directory, WalIdentity identity)
+  public static StoppedLog open(Disk disk, Path directory, WalIdentity identity, WalConfig config)
       throws IOException {
-    var config = WalConfig.DEFAULT;
     var setup = new WalSetup(identity, config, WriteBuffers.allocate(config));
-    return new StoppedLog(new WalRecovery(disk, directory, setup).read());
+    return new StoppedLog(disk, directory, config, new WalRecovery(disk, directory, setup).read());
+  }
+
+  /**
+   * As {@link Wal#open}, without reading the log again. The directory must have stayed locked, and
+   * this object must not be read afterwards.
+   */
+  public Wal openForWriting() throws IOException {
+    DataDirectoryLock.createDurably(disk, directory.toAbsolutePath());
+    var wal = new Wal(disk, directory, config, found.repair().run());
+    repaired = true;
+    return wal;
+  }
+
+  /** The position before the first entry. */
+  public LogPosition base() {
+    return view.base();
   }
 
   /** The last hard state that was appended. */
   public HardState hardState() {
-    return hardState;
+    return found.hardState();
   }
 
   /** The position of the last entry. */
@@ -68,6 +91,8 @@ public final class StoppedLog implements LogReader, AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    view.close();
+    if (!repaired) {
+      view.close();
+    }
   }
 }

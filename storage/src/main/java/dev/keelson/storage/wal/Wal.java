@@ -29,7 +29,7 @@ public final class Wal implements LogReader, AutoCloseable {
   private final LogWriter writer;
   private HardState hardState;
 
-  private Wal(Disk disk, Path directory, WalConfig config, WalRecovery.Opened opened) {
+  Wal(Disk disk, Path directory, WalConfig config, WalRecovery.Opened opened) {
     this.disk = disk;
     this.directory = directory;
     this.config = config;

@@ -37,18 +37,11 @@ final class WalRecovery {
   record Opened(LogView view, LogWriter writer) {}
 
   /** What was found in a log that stays as it is. */
-  record Found(LogView view, HardState hardState) {}
+  record Found(LogView view, HardState hardState, Repair repair) {}
 
-  /** Goes on where the last record of a log was read. */
-  private interface Ending<T> {
-    T reached(
-        SegmentList segments,
-        List<SegmentHeader> unused,
-        LogView view,
-        SegmentHeader header,
-        SegmentScan scan,
-        HardState found)
-        throws IOException;
+  /** Finishes opening a log that was read. */
+  interface Repair {
+    Opened run() throws IOException;
   }
 
   WalRecovery(Disk disk, Path directory, WalSetup setup) {
@@ -61,7 +54,7 @@ final class WalRecovery {
   Opened open() throws IOException {
     DataDirectoryLock.createDurably(disk, directory.toAbsolutePath());
     SegmentList segments = SegmentList.read(disk, directory, setup.identity());
-    return segments.live().isEmpty() ? create() : recover(segments, this::mend);
+    return segments.live().isEmpty() ? create() : recover(segments).repair().run();
   }
 
   /** Reads and checks a log as {@link #open} does, and changes nothing. */
@@ -70,9 +63,7 @@ final class WalRecovery {
     if (segments.live().isEmpty()) {
       throw new WalException.SegmentMissing(directory, 1, "the directory has no segments");
     }
-    return recover(
-        segments,
-        (unused, ignored, view, unused2, unused3, hardState) -> new Found(view, hardState));
+    return recover(segments);
   }
 
   private Opened create() throws IOException {
@@ -86,7 +77,7 @@ final class WalRecovery {
     return opened(view, header, output, header.chain(), SegmentHeader.BYTES, header.hardState());
   }
 
-  private <T> T recover(SegmentList segments, Ending<T> ending) throws IOException {
+  private Found recover(SegmentList segments) throws IOException {
     List<SegmentHeader> live = segments.live();
     SegmentHeader first = live.getFirst();
     var view = new LogView(reader, setup.config().tailBytes(), first.last());
@@ -101,7 +92,11 @@ final class WalRecovery {
         if (scan.sealedFor() == 0 && (i == last || isAbortedRoll(scan, live, i + 1))) {
           judgeTail(scan);
           List<SegmentHeader> unused = live.subList(i + 1, live.size());
-          return ending.reached(segments, unused, view, header, scan, replay.hardState());
+          HardState hardState = replay.hardState();
+          // The repair runs when the file is closed, so it cannot scan any further.
+          boolean torn = !scan.isZeroAfter(scan.completeEnd());
+          return new Found(
+              view, hardState, () -> mend(segments, unused, view, header, scan, hardState, torn));
         }
         if (i == last) {
           throw new WalException.SegmentMissing(
@@ -159,7 +154,8 @@ final class WalRecovery {
       LogView view,
       SegmentHeader header,
       SegmentScan scan,
-      HardState found)
+      HardState found,
+      boolean torn)
       throws IOException {
     for (SegmentName overtaken : segments.overtaken()) {
       disk.delete(directory.resolve(overtaken.fileName()));
@@ -178,7 +174,6 @@ final class WalRecovery {
     var hardState =
         new HardState(
             found.term(), found.votedFor(), Math.max(found.commit(), view.base().index()));
-    boolean torn = !scan.isZeroAfter(scan.completeEnd());
     boolean oneMark = scan.completeEnd() - scan.dataEnd() <= RecordHeader.BYTES;
     if (torn || !scan.isProven() || !oneMark) {
       return copyTail(view, header, scan, hardState, torn);

@@ -182,6 +182,34 @@ class WalDamageTest {
   }
 
   @Test
+  void aLogThatWasOnlyReadOpensForWritingInTheSameState() throws IOException {
+    for (long seed = 0; seed < 50; seed++) {
+      var torn = new SimulatedDisk(seed);
+      Wal wal = Wal.open(torn, DIRECTORY, IDENTITY, SMALL);
+      wal.append(entries(1, 1, 12, 100), new HardState(1, 2, 0));
+      wal.sync();
+      wal.append(entries(1, 13, 15, 400), new HardState(1, 2, 12));
+      torn.powerLoss(Survival.TORN);
+
+      Wal reopened;
+      try (var read = StoppedLog.open(torn, DIRECTORY, IDENTITY, SMALL)) {
+        long last = read.lastIndex();
+        reopened = read.openForWriting();
+        assertThat(reopened.lastIndex()).as("seed %d", seed).isEqualTo(last);
+      }
+      long next = reopened.lastIndex() + 1;
+      reopened.append(entries(1, next, next, 100), new HardState(1, 2, 12));
+      reopened.sync();
+      LogState synced = LogState.of(reopened);
+      torn.powerLoss(Survival.TORN);
+
+      assertThat(LogState.of(Wal.open(torn, DIRECTORY, IDENTITY, SMALL)))
+          .as("seed %d", seed)
+          .isEqualTo(synced);
+    }
+  }
+
+  @Test
   void tornFileIsKeptAside() throws IOException {
     Wal wal = openLarge();
     append(wal, entries(1, 1, 3, 50), new HardState(1, 2, 0));

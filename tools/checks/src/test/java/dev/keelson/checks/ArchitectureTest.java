@@ -59,6 +59,7 @@ class ArchitectureTest {
           "support",
           "cluster",
           "state",
+          "datadir",
           "config",
           "replication",
           "lease",
@@ -66,7 +67,8 @@ class ArchitectureTest {
           "backup",
           "api",
           "bootstrap",
-          "observability");
+          "observability",
+          "admin");
 
   /**
    * The classes of the server's root package that layers may use: how a member starts and stops.
@@ -132,6 +134,7 @@ class ArchitectureTest {
             "server.api.port",
             "server.api.service",
             "server.api.http",
+            "server.bootstrap",
             "server.replication.transport")
         .map(
             name ->
@@ -295,6 +298,13 @@ class ArchitectureTest {
             "storage",
             "tls",
             "etcd"),
+        noClasses()
+            .that(resideInAPackage(BASE + "cli.."))
+            .should()
+            .dependOnClassesThat(
+                resideInAnyPackage(BASE + "server.bootstrap..", BASE + "server.replication.."))
+            .as("commands use neither startup nor replication")
+            .because("server.admin offers what they may do with a member's data"),
         knowsOnly("embedded", "embedded", "server", "api", "raft", "machine", "storage", "tls"),
         knowsOnly("testkit", "testkit", "embedded", "client"),
         knowsOnly("spring.boot", "spring", "client", "api", "embedded", "testcontainers"),
@@ -318,6 +328,9 @@ class ArchitectureTest {
     for (String layer : SERVER_LAYERS) {
       var inLayer = resideInAPackage(BASE + "server." + layer + "..");
       allowed = allowed.or(inLayer);
+      if (layer.equals("admin")) {
+        allowed = allowed.or(HasName.Predicates.name(BASE + "server.Machine"));
+      }
       rules.add(
           classes()
               .that(inLayer)

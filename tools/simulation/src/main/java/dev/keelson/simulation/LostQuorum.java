@@ -1,8 +1,8 @@
 package dev.keelson.simulation;
 
 import dev.keelson.machine.testing.Survival;
-import dev.keelson.server.bootstrap.recovery.StoppedMember;
-import dev.keelson.server.bootstrap.recovery.Survivors;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.testing.SimulatedCrash;
-import dev.keelson.server.MemberCore;
+import dev.keelson.server.MemberRuntime;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallBudget;
@@ -13,7 +13,10 @@ import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.Monitoring;
-import dev.keelson.server.maintenance.space.DiskWatch;
+import dev.keelson.server.bootstrap.PeerDataWatch;
+import dev.keelson.server.maintenance.space.SpaceReclaimer;
+import dev.keelson.server.maintenance.usage.SpaceScan;
+import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.replication.snapshot.IncomingSnapshots;
 import dev.keelson.server.replication.transport.PeerListener;
 import io.grpc.MethodDescriptor;
@@ -30,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * of the invariants.
  */
 public final class MemberLife {
-  private static final String DISKS = "keelson-disk";
 
   private final World world;
   private final SimulatedMember member;
@@ -38,7 +40,7 @@ public final class MemberLife {
   private final Pace pace;
   private final List<Runnable> atEnd = new ArrayList<>();
   private final Map<String, Long> stalledUntil = new HashMap<>();
-  private @Nullable MemberCore core;
+  private @Nullable MemberRuntime core;
   private @Nullable PeerListener router;
   private @Nullable ClientServices services;
   private @Nullable SimulatedTransfer heard;
@@ -59,7 +61,7 @@ public final class MemberLife {
     this.pace = pace;
   }
 
-  void begin(MemberCore opened) {
+  void begin(MemberRuntime opened) {
     core = opened;
     router = opened.router();
     var monitoring = new Monitoring(new CallMeasures(), new HealthMeasures(), exchange -> {});
@@ -70,16 +72,24 @@ public final class MemberLife {
             member.config().limits(),
             new Admission(CallBudget.DEFAULT));
     opened.publish(() -> {});
-    if (world.lowDisks().areWatched()) {
-      new DiskWatch(
-              member.space(),
-              opened.space(),
-              cause -> failed(DISKS, cause),
-              new SimulatedWorkers(this).worker(DISKS))
-          .start();
+    opened.startTasks();
+  }
+
+  /** Whether this process starts the worker; see {@link Settings.Tasks}. */
+  boolean starts(String worker) {
+    boolean all = world.settings().tasks().all() != 0;
+    boolean starts =
+        switch (worker) {
+          case "keelson-disk" -> all || world.lowDisks().areWatched();
+          case "keelson-quota" -> all || world.quotas().isActive();
+          case ClusterVersionUpdater.WORKER -> world.upgrades().runsVersionTask(member, all);
+          case PeerDataWatch.WORKER, SpaceReclaimer.WORKER, SpaceScan.WORKER -> all;
+          default -> true;
+        };
+    if (starts) {
+      world.startedWorkers().add(worker);
     }
-    world.upgrades().begins(this);
-    world.quotas().begins(this);
+    return starts;
   }
 
   /** The process has read or chosen its id, which a later process of the machine may not have. */
@@ -132,7 +142,7 @@ public final class MemberLife {
     return pace;
   }
 
-  public MemberCore core() {
+  public MemberRuntime core() {
     if (core == null) {
       throw new IllegalStateException("not begun");
     }
@@ -246,6 +256,9 @@ public final class MemberLife {
 
   private void look() {
     try {
+      if (world.settings().tasks().retentionNanos() > 0 && !isWiped()) {
+        world.chronicle().mayCompact(core().store().current().compactRevision());
+      }
       world.quotas().look(this);
       world.monitor().look(this);
       world.upgrades().look(this);

@@ -10,19 +10,23 @@ import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.wal.WalConfig;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The flags and limits of the members of one run.
  *
  * @param flags of every member; they override the settings
  */
-record MemberSetup(Settings settings, List<String> flags) {
+record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.Backup> backup) {
   static final String TOKEN = "simulation";
 
   private static final long SECOND = 1_000_000_000;
 
+  private static final long SCRUB_BYTES_PER_SECOND = 256 << 10;
+
   ServerConfig config(int number, String url, String... born) {
     var sizes = settings.sizes();
+    var tasks = settings.tasks();
     var flags =
         new ArrayList<>(
             List.of(
@@ -60,11 +64,20 @@ record MemberSetup(Settings settings, List<String> flags) {
           config.timing(),
           config.limits(),
           config.connections(),
-          config.autoCompaction(),
+          tasks.retentionNanos() > 0
+              ? new ServerConfig.AutoCompaction.Periodic(tasks.retentionNanos())
+              : config.autoCompaction(),
           config.auth(),
           config.http(),
           config.security(),
-          new Resources(sizes.segmentBytes(), sizes.walTailBytes(), 0, 0, 0),
+          new Resources(
+              sizes.segmentBytes(),
+              sizes.walTailBytes(),
+              0,
+              0,
+              0,
+              new ServerConfig.Scrub(tasks.scrubSeconds() * SECOND, SCRUB_BYTES_PER_SECOND),
+              backup),
           config.log(),
           config.warnings(),
           config.metrics(),
@@ -97,6 +110,7 @@ record MemberSetup(Settings settings, List<String> flags) {
         1L << 16,
         5 * SECOND,
         1L << 20,
-        RaftConfig.MAX_WAITING_BYTES);
+        RaftConfig.MAX_WAITING_BYTES,
+        QuotaRecount.STEP_KEYS);
   }
 }

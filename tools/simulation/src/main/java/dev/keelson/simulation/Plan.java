@@ -64,6 +64,7 @@ public final class Plan {
     lines.add("sizes " + NumberText.of(settings.sizes()));
     lines.add("speeds " + NumberText.of(settings.speeds()));
     lines.add("load " + NumberText.of(settings.load()));
+    lines.add("tasks " + NumberText.of(settings.tasks()));
     for (var fault : faults) {
       lines.add(
           "fault %d %s %s %d %d"
@@ -109,6 +110,9 @@ public final class Plan {
             NumberText.read(Settings.Speeds.class, one(lines, "speeds")),
             Map.of(),
             NumberText.read(Settings.Load.class, one(lines, "load")),
+            lines.stream().anyMatch(words -> words.getFirst().equals("tasks"))
+                ? NumberText.read(Settings.Tasks.class, one(lines, "tasks"))
+                : Settings.Tasks.ONLY_NEEDED,
             cluster.horizonNanos),
         faults);
   }

@@ -9,10 +9,10 @@ import dev.keelson.machine.testing.FaultPlan;
 import dev.keelson.raft.Consensus;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.RaftNode;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.service.ServiceDependencies;
-import dev.keelson.server.bootstrap.recovery.StoppedMember;
-import dev.keelson.server.bootstrap.recovery.Survivors;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 
@@ -86,6 +86,11 @@ public interface Planted {
   /** The survivor with which a cluster goes on that has lost its quorum. */
   default StoppedMember recoversOn(Survivors survivors) {
     return survivors.newest();
+  }
+
+  /** The bytes that a member appends to a change file of its backups. */
+  default byte[] backedUp(byte[] part) {
+    return part;
   }
 
   /** The faults of the disk while no other fault is active. */

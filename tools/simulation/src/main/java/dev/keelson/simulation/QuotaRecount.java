@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.keelson.api.quota.QuotaStatus;
 import dev.keelson.raft.Bytes;
-import dev.keelson.server.replication.QuotaCountProposer;
 import dev.keelson.server.state.quota.QuotaReport;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.ReadView;
@@ -37,21 +36,8 @@ final class QuotaRecount {
     this.world = world;
   }
 
-  private boolean isActive() {
+  boolean isActive() {
     return world.settings().load().tenants() > 0;
-  }
-
-  void begins(MemberLife life) {
-    if (isActive()) {
-      var core = life.core();
-      var _ =
-          QuotaCountProposer.start(
-              core.store().quotas(),
-              STEP_KEYS,
-              core.replica(),
-              life::failed,
-              new SimulatedWorkers(life));
-    }
   }
 
   void look(MemberLife life) {

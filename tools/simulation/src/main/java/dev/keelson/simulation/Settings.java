@@ -13,7 +13,27 @@ public record Settings(
     Speeds speeds,
     Map<Fault.Kind, Double> faultsPerSecond,
     Load load,
+    Tasks tasks,
     long horizonNanos) {
+
+  /**
+   * The background tasks of the members. 0 turns one off.
+   *
+   * @param all 1 to start every task, as a server does. With 0 a task starts only if the faults or
+   *     the load need it, so that runs saved without this setting keep their schedules
+   * @param retentionNanos of automatic compaction
+   */
+  public record Tasks(int all, int backupSeconds, int scrubSeconds, long retentionNanos) {
+    public static final Tasks ONLY_NEEDED = new Tasks(0, 0, 0, 0);
+
+    private static Tasks draw(Chance chance) {
+      return new Tasks(
+          1,
+          chance.happens(0.4) ? chance.between(3, 20) : 0,
+          chance.happens(0.3) ? chance.between(3, 20) : 0,
+          chance.happens(0.3) ? chance.magnitude(500_000_000, 10_000_000_000L) : 0);
+    }
+  }
 
   /**
    * Limits of the members.
@@ -156,19 +176,23 @@ public record Settings(
   }
 
   Settings with(Load other) {
-    return new Settings(voters, sizes, speeds, faultsPerSecond, other, horizonNanos);
+    return new Settings(voters, sizes, speeds, faultsPerSecond, other, tasks, horizonNanos);
   }
 
   Settings with(Speeds other) {
-    return new Settings(voters, sizes, other, faultsPerSecond, load, horizonNanos);
+    return new Settings(voters, sizes, other, faultsPerSecond, load, tasks, horizonNanos);
   }
 
   Settings with(Sizes other) {
-    return new Settings(voters, other, speeds, faultsPerSecond, load, horizonNanos);
+    return new Settings(voters, other, speeds, faultsPerSecond, load, tasks, horizonNanos);
+  }
+
+  Settings with(Tasks other) {
+    return new Settings(voters, sizes, speeds, faultsPerSecond, load, other, horizonNanos);
   }
 
   Settings withVoters(int count) {
-    return new Settings(count, sizes, speeds, faultsPerSecond, load, horizonNanos);
+    return new Settings(count, sizes, speeds, faultsPerSecond, load, tasks, horizonNanos);
   }
 
   static Settings draw(Chance chance, long horizonNanos) {
@@ -232,7 +256,13 @@ public record Settings(
     // Members of the oldest version have no quotas.
     boolean hasTenants = !faults.containsKey(Fault.Kind.EXCHANGE) && chance.happens(0.05);
     return new Settings(
-        voters, sizes, speeds, faults, all.withTenants(hasTenants ? 2 : 0), horizonNanos);
+        voters,
+        sizes,
+        speeds,
+        faults,
+        all.withTenants(hasTenants ? 2 : 0),
+        Tasks.draw(chance),
+        horizonNanos);
   }
 
   private static void drawMishaps(Chance chance, int voters, Map<Fault.Kind, Double> faults) {

@@ -109,6 +109,10 @@ final class Shrinker {
         worst = tried(worst, plan.with(plan.settings().with(load)));
       }
     }
+    if (worst.plan().settings().tasks().all() != 0) {
+      worst =
+          tried(worst, worst.plan().with(worst.plan().settings().with(Settings.Tasks.ONLY_NEEDED)));
+    }
     var plan = worst.plan();
     var speeds = plan.settings().speeds();
     if (speeds.drop() > 0 || speeds.twice() > 0) {

@@ -6,17 +6,19 @@ import dev.keelson.machine.testing.SimulatedCrash;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
 import dev.keelson.server.Machine;
-import dev.keelson.server.MemberCore;
+import dev.keelson.server.MemberEnvironment;
+import dev.keelson.server.MemberRuntime;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.MemberTuning;
 import dev.keelson.server.RemovedException;
 import dev.keelson.server.StartException;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.bootstrap.MemberLookup;
-import dev.keelson.server.bootstrap.recovery.StoppedMember;
-import dev.keelson.server.bootstrap.restore.Tools;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.maintenance.space.DiskSpace;
 import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.server.replication.transport.PeerFilter;
@@ -287,6 +289,9 @@ public final class SimulatedMember {
       }
     } else if (troubled && (e.exitCode() == DATA_DAMAGED || mayStopFor("start", e))) {
       stopOverItsDisk();
+    } else if (!entered && !joins() && world.backups().rule().isPresent() && e.exitCode() == 1) {
+      world.count("first starts refused because of backups");
+      kill(10 * RESTART_NANOS);
     } else if (joins() && !entered) {
       world.count("starts refused before the first");
       world.log("%s may not start yet: %s", name(), String.valueOf(e.getMessage()));
@@ -308,12 +313,12 @@ public final class SimulatedMember {
     return false;
   }
 
-  private MemberCore open(MemberLife starting) throws StartException {
+  private MemberRuntime open(MemberLife starting) throws StartException {
     var transport = new SimulatedTransport(world, starting);
     starting.plan(0, transport::dial);
-    return MemberCore.open(
+    return MemberRuntime.open(
         config,
-        new MemberCore.Surroundings(
+        new MemberEnvironment(
             machine(starting),
             world.planted().consensus(this),
             new Lookup(),
@@ -326,7 +331,7 @@ public final class SimulatedMember {
               world.entered(this, formerId);
               return transport;
             },
-            new MemberCore.Events() {
+            new MemberEvents() {
               @Override
               public void memberFailed(String worker, Throwable cause) {
                 starting.failed(worker, cause);
@@ -351,7 +356,7 @@ public final class SimulatedMember {
         () -> world.wallSeconds() + wallOffsetSeconds,
         chance.split(),
         new SimulatedWorkers(starting),
-        disk,
+        world.backups().mountOn(disk),
         world.planted().engines(this, new MemoryEngines(disk)),
         space(),
         PeerFilter.OPEN);
@@ -418,7 +423,7 @@ public final class SimulatedMember {
     var engines = world.planted().engines(this, new MemoryEngines(disk));
     var place = config.identity();
     return StoppedMember.open(
-        new Tools(disk, engines, chance.split()), place.dataDir(), place.walDir());
+        new StorageEnvironment(disk, engines, chance.split()), place.dataDir(), place.walDir());
   }
 
   /** Whether its disk is not the one that its peers know. */

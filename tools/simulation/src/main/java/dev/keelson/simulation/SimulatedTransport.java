@@ -7,7 +7,7 @@ import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.Effect;
 import dev.keelson.raft.Message;
 import dev.keelson.raft.Proposal;
-import dev.keelson.server.cluster.PeerDisks;
+import dev.keelson.server.datadir.PeerIncarnations;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.replication.transport.PeerFrames;
 import dev.keelson.server.replication.transport.TransferListener;
@@ -196,7 +196,8 @@ final class SimulatedTransport implements MemberTransport {
     }
     if (there.id() != addressee) {
       long disk = life.core().identity().incarnation();
-      if (there.core().peerDisks().matchOf(life.id(), disk) == PeerDisks.Match.REPLACED) {
+      if (there.core().peerIncarnations().matchOf(life.id(), disk)
+          == PeerIncarnations.Match.REPLACED) {
         expel(there, true, "lost its data");
       }
       return false;
@@ -220,16 +221,17 @@ final class SimulatedTransport implements MemberTransport {
       return true;
     }
     var match = matchWith(there);
-    if (match == PeerDisks.Match.NEW) {
+    if (match == PeerIncarnations.Match.NEW) {
       return false;
     }
-    if (match == PeerDisks.Match.REPLACED) {
+    if (match == PeerIncarnations.Match.REPLACED) {
       expel(there, true, "lost its data");
       return false;
     }
     // The caller too refuses a peer that answers from another disk.
     long theirDisk = there.core().identity().incarnation();
-    if (life.core().peerDisks().matchOf(there.id(), theirDisk) == PeerDisks.Match.REPLACED) {
+    if (life.core().peerIncarnations().matchOf(there.id(), theirDisk)
+        == PeerIncarnations.Match.REPLACED) {
       return false;
     }
     connected.put(there.id(), connectionWith(there));
@@ -240,10 +242,10 @@ final class SimulatedTransport implements MemberTransport {
    * Remains {@code NEW} only while the peer cannot store our incarnation: it is paused, or its disk
    * is full.
    */
-  private PeerDisks.Match matchWith(MemberLife there) {
+  private PeerIncarnations.Match matchWith(MemberLife there) {
     long ours = life.core().identity().incarnation();
-    var disks = there.core().peerDisks();
-    if (disks.matchOf(life.id(), ours) == PeerDisks.Match.NEW) {
+    var disks = there.core().peerIncarnations();
+    if (disks.matchOf(life.id(), ours) == PeerIncarnations.Match.NEW) {
       there.enter(
           () -> {
             try {
@@ -283,6 +285,11 @@ final class SimulatedTransport implements MemberTransport {
         && !world.network().isCut(peer, life.id())
         && !isLockedOut(peer)
         && world.processOf(peer).filter(one -> !one.isAside()).isPresent();
+  }
+
+  @Override
+  public int spokenBy(long peer) {
+    return world.planted().spoken(world.upgrades().heard(life, peer));
   }
 
   @Override

@@ -38,8 +38,10 @@ final class SimulatedWorkers implements Workers {
 
     @Override
     public void start(Round started) {
-      round = started;
-      arrange(life.pace().beforeRound(name));
+      if (life.starts(name)) {
+        round = started;
+        arrange(life.pace().beforeRound(name));
+      }
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.server.cluster.version.ClusterVersion;
-import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.state.apply.VersionRegister;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,27 +55,17 @@ final class Upgrades {
   }
 
   private int spokenBy(SimulatedMember member) {
-    return upgraded.contains(member) ? ClusterVersion.NEWEST : ClusterVersion.OLDEST;
+    return !areUnderWay || upgraded.contains(member)
+        ? ClusterVersion.NEWEST
+        : ClusterVersion.OLDEST;
   }
 
-  void begins(MemberLife life) {
-    if (!areUnderWay || !upgraded.contains(life.member())) {
-      return;
-    }
-    var core = life.core();
-    new ClusterVersionUpdater(
-            life.id(),
-            core.store().members()::table,
-            core.store().version()::current,
-            new ClusterVersionUpdater.Support(
-                peer -> world.planted().spoken(heard(life, peer)), core::usableCapabilities),
-            core.replica(),
-            life::failed,
-            new SimulatedWorkers(life).worker(ClusterVersionUpdater.WORKER))
-        .start();
+  /** The oldest release has no task that agrees on a cluster version. */
+  boolean runsVersionTask(SimulatedMember member, boolean allTasks) {
+    return areUnderWay ? upgraded.contains(member) : allTasks;
   }
 
-  private int heard(MemberLife by, long peer) {
+  int heard(MemberLife by, long peer) {
     boolean isCut = world.network().isCut(by.id(), peer) || world.network().isCut(peer, by.id());
     return world
         .find(peer)

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -54,6 +55,8 @@ public final class World {
   private final List<Client> clients = new ArrayList<>();
   private final Map<String, Long> counts = new TreeMap<>();
   private final ArrayDeque<Line> trace = new ArrayDeque<>();
+  private final Set<String> startedWorkers = new TreeSet<>();
+  private final BackupVolume backups;
   private final Chance later;
   private final Session session;
   private final Janitor janitor;
@@ -85,7 +88,8 @@ public final class World {
       all.add("--rejoin=true");
       dataWasLost = true; // no other fault may take a second disk
     }
-    this.setup = new MemberSetup(settings, List.copyOf(all));
+    this.backups = new BackupVolume(this, new Chance(plan.seed() ^ 0x6A09E667F3BCC908L));
+    this.setup = new MemberSetup(settings, List.copyOf(all), backups.rule());
     this.lowDisks = new LowDisks(this, faults);
     this.upgrades = new Upgrades(this, faults);
     this.chance = new Chance(plan.seed() ^ 0x5DEECE66DL);
@@ -174,6 +178,15 @@ public final class World {
         this, FIRST_TWIN + count, 0, url, config, setup.tuning(), chance.split());
   }
 
+  BackupVolume backups() {
+    return backups;
+  }
+
+  /** The names of all workers that members have started. */
+  Set<String> startedWorkers() {
+    return startedWorkers;
+  }
+
   LowDisks lowDisks() {
     return lowDisks;
   }
@@ -239,6 +252,12 @@ public final class World {
 
   /** Runs faults and load up to the horizon, then the recovery. */
   void run() {
+    try (backups) {
+      runToTheEnd();
+    }
+  }
+
+  private void runToTheEnd() {
     members.forEach(member -> timeline.plan(0, member.actor(), member::start));
     clients.forEach(client -> timeline.plan(SECOND / 10, CLIENTS, client::begin));
     var nemesis = new Nemesis(this);
@@ -252,7 +271,11 @@ public final class World {
     replacedDisks.count();
     faultsAreOver = true;
     if (goesOn) {
+      backups.check();
       new Recovery(this, chance.split()).run();
+    }
+    if (!beyondThePromise) {
+      backups.check();
     }
   }
 
@@ -446,7 +469,8 @@ public final class World {
             other ->
                 other
                     .life()
-                    .flatMap(life -> life.core().peerDisks().membersAsMet().find(member.id()))
+                    .flatMap(
+                        life -> life.core().peerIncarnations().membersAsMet().find(member.id()))
                     .filter(known -> known.incarnation() != 0)
                     .isPresent());
   }
@@ -485,7 +509,7 @@ public final class World {
    */
   Optional<MemberTable> ask(SimulatedMember asking, String url) {
     return planted.isDiskKnown()
-        ? lifeAt(asking, url).map(life -> life.core().peerDisks().membersAsMet())
+        ? lifeAt(asking, url).map(life -> life.core().peerIncarnations().membersAsMet())
         : Optional.empty();
   }
 
@@ -494,8 +518,8 @@ public final class World {
     return lifeAt(asking, url)
         .map(
             life -> {
-              String waitsFor = life.router().onReturning(returning);
-              var members = life.core().peerDisks().membersAsMet();
+              var waitsFor = life.router().onReturning(returning);
+              var members = life.core().peerIncarnations().membersAsMet();
               return new MemberQuery.Answer(life.id(), members, waitsFor);
             });
   }

@@ -20,17 +20,27 @@ record Hunt(LongFunction<Plan> plans, long first) {
 
   /** In the plans that seeds draw. */
   static Hunt from(long first) {
-    return new Hunt(Plan::draw, first);
+    return withFixedSchedule(Plan::draw, first);
   }
 
   /** In the plans of a template. */
   static Hunt in(Template template, long first) {
-    return new Hunt(template::plan, first);
+    return withFixedSchedule(template::plan, first);
   }
 
   /** In the plans of an ordeal. */
   static Hunt through(Ordeal ordeal, long first) {
-    return new Hunt(ordeal::plan, first);
+    return withFixedSchedule(ordeal::plan, first);
+  }
+
+  /** Without optional tasks, which would change the schedule for which the seed is known. */
+  private static Hunt withFixedSchedule(LongFunction<Plan> plans, long first) {
+    return new Hunt(
+        seed -> {
+          var plan = plans.apply(seed);
+          return plan.with(plan.settings().with(Settings.Tasks.ONLY_NEEDED));
+        },
+        first);
   }
 
   /** Fails unless one of these invariants finds the bug; other failures do not count. */

@@ -87,6 +87,7 @@ record Ordeal(
             speeds,
             drawn.faultsPerSecond(),
             load,
+            Settings.Tasks.ONLY_NEEDED,
             end * MILLI);
     return new Plan(seed, settings, faults(end, new Chance(seed)));
   }

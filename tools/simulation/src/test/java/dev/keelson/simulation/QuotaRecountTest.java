@@ -44,6 +44,7 @@ class QuotaRecountTest {
             new Settings.Speeds(500_000, 500_000, drawn.speeds().threadNanos(), 0, 0),
             faults,
             load,
+            Settings.Tasks.ONLY_NEEDED,
             15_000_000_000L);
     return new Plan(seed, settings, Fault.plan(settings, new Chance(seed)));
   }

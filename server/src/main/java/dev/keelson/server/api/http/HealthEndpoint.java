@@ -1,6 +1,7 @@
 package dev.keelson.server.api.http;
 
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.server.cluster.NotReadyReason;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -43,11 +44,11 @@ public final class HealthEndpoint implements HttpEndpoint {
     }
     var standstill = reads.standstill();
     if (standstill.isPresent() && !excluded.contains(STALLED)) {
-      query.reply().accept(reply(standstill));
+      query.reply().accept(notReady(standstill.get()));
     } else if (!reads.hasLeader() && !query.isTrue("serializable")) {
       query.reply().accept(reply(Optional.of("RAFT NO LEADER")));
     } else if (!reads.hasJoined()) {
-      query.reply().accept(reply(Optional.of("NOT JOINED")));
+      query.reply().accept(notReady(NotReadyReason.Code.NOT_JOINED.with()));
     } else if (query.isTrue("serializable")) {
       query.reply().accept(reply(reads.serializable().map(HealthEndpoint::rangeError)));
     } else {
@@ -61,16 +62,27 @@ public final class HealthEndpoint implements HttpEndpoint {
     return "RANGE ERROR:" + error;
   }
 
-  /** The body for a member that does not serve. A reason may quote names that peers have chosen. */
-  public static String unhealthy(String reason) {
-    String escaped = reason.replaceAll("[\"\\\\]", "\\\\$0").replaceAll("\\p{Cntrl}", " ");
-    return "{\"health\":\"false\",\"reason\":\"%s\"}%n".formatted(escaped);
+  /** The body for a member that does not serve. */
+  public static String unhealthy(NotReadyReason reason) {
+    return unhealthy(reason.healthText(), ",\"code\":\"" + reason.code().id() + "\"");
   }
 
+  /** A reason may quote names that peers have chosen. */
+  private static String unhealthy(String reason, String moreFields) {
+    String escaped = reason.replaceAll("[\"\\\\]", "\\\\$0").replaceAll("\\p{Cntrl}", " ");
+    return "{\"health\":\"false\",\"reason\":\"%s\"%s}%n".formatted(escaped, moreFields);
+  }
+
+  private HttpReply notReady(NotReadyReason reason) {
+    measures.answered(false);
+    return HttpReply.plain(503, unhealthy(reason));
+  }
+
+  /** For the reasons that etcd has too, with exactly its body. */
   private HttpReply reply(Optional<String> reason) {
     measures.answered(reason.isEmpty());
     return reason
-        .map(text -> HttpReply.plain(503, unhealthy(text)))
+        .map(text -> HttpReply.plain(503, unhealthy(text, "")))
         .orElseGet(
             () ->
                 HttpReply.text(

@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.Outcome;
@@ -31,7 +32,7 @@ public final class HealthReads {
   private final Supplier<ReadView> views;
   private final Supplier<List<AlarmMember>> alarms;
   private final MemberFailure failure;
-  private final Supplier<Optional<String>> standstill;
+  private final Supplier<Optional<NotReadyReason>> standstill;
   private final BooleanSupplier joined;
 
   /**
@@ -47,7 +48,7 @@ public final class HealthReads {
       Supplier<ReadView> views,
       Supplier<List<AlarmMember>> alarms,
       MemberFailure failure,
-      Supplier<Optional<String>> standstill,
+      Supplier<Optional<NotReadyReason>> standstill,
       BooleanSupplier joined) {
     this.replica = replica;
     this.views = views;
@@ -73,8 +74,8 @@ public final class HealthReads {
     return joined.getAsBoolean();
   }
 
-  /** The vital worker that makes no progress; empty if all do. */
-  Optional<String> standstill() {
+  /** Why this member cannot serve although it runs; empty if it can. */
+  Optional<NotReadyReason> standstill() {
     return standstill.get();
   }
 

@@ -1,6 +1,7 @@
 package dev.keelson.server.api.http;
 
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.server.cluster.NotReadyReason;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -49,7 +50,10 @@ public final class ProbeEndpoint implements HttpEndpoint {
                             ? Optional.empty()
                             : Optional.of("not caught up with the cluster yet"))),
             serializableRead(reads),
-            new Named("progress", (connection, result) -> result.accept(reads.standstill())),
+            new Named(
+                "progress",
+                (connection, result) ->
+                    result.accept(reads.standstill().map(NotReadyReason::healthText))),
             new Named("linearizable_read", reads::linearizable),
             new Named(
                 "non_learner",

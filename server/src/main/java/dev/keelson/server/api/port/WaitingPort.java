@@ -7,6 +7,7 @@ import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.ConnectionMeter;
 import dev.keelson.server.api.http.HealthEndpoint;
 import dev.keelson.server.api.http.HttpHeads;
+import dev.keelson.server.cluster.NotReadyReason;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -58,7 +59,7 @@ public final class WaitingPort implements AutoCloseable {
   public static WaitingPort start(
       List<ListenAddress> addresses,
       Optional<PortSecurity> tls,
-      Supplier<String> reason,
+      Supplier<NotReadyReason> reason,
       UncaughtExceptionHandler bugs)
       throws IOException {
     var port = new WaitingPort(EventLoops.start(1, bugs));
@@ -78,7 +79,7 @@ public final class WaitingPort implements AutoCloseable {
   }
 
   private ServerBootstrap bootstrap(
-      Listener listener, Optional<PortSecurity> tls, Supplier<String> reason) {
+      Listener listener, Optional<PortSecurity> tls, Supplier<NotReadyReason> reason) {
     return new ServerBootstrap()
         .group(loops.group())
         .channel(loops.channelType())
@@ -96,7 +97,8 @@ public final class WaitingPort implements AutoCloseable {
             });
   }
 
-  private static void serve(Channel channel, Optional<PortSecurity> tls, Supplier<String> reason) {
+  private static void serve(
+      Channel channel, Optional<PortSecurity> tls, Supplier<NotReadyReason> reason) {
     var pipeline = channel.pipeline();
     tls.ifPresent(
         security -> pipeline.addLast(security.contexts().get().newHandler(channel.alloc())));
@@ -113,16 +115,16 @@ public final class WaitingPort implements AutoCloseable {
 
   /** Of one connection, which ends with it. */
   private static final class Answer extends SimpleChannelInboundHandler<HttpRequest> {
-    private final Supplier<String> reason;
+    private final Supplier<NotReadyReason> reason;
 
-    Answer(Supplier<String> reason) {
+    Answer(Supplier<NotReadyReason> reason) {
       this.reason = reason;
     }
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpRequest request) {
       boolean isProbeOfLife = request.uri().startsWith("/livez");
-      var text = isProbeOfLife ? "ok\n" : HealthEndpoint.unhealthy("WAITS FOR " + reason.get());
+      var text = isProbeOfLife ? "ok\n" : HealthEndpoint.unhealthy(reason.get());
       var response =
           new DefaultFullHttpResponse(
               HttpVersion.HTTP_1_1,

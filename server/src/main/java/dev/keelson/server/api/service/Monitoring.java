@@ -5,6 +5,7 @@ import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.http.HttpEndpoint;
 import dev.keelson.server.api.inspect.ClusterInsight;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.usage.MemberUsage;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -21,7 +22,7 @@ public record Monitoring(
     CallMeasures calls,
     HealthMeasures health,
     HttpEndpoint endpoint,
-    Supplier<Optional<String>> standstill,
+    Supplier<Optional<NotReadyReason>> standstill,
     Optional<ClusterInsight> cluster,
     CallAudit audit,
     Optional<MemberUsage> usage) {

@@ -5,8 +5,11 @@ import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.cluster.MemberPlan;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.cluster.NotReadyReason.Code;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.datadir.RejoinMarker;
 import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.MembershipLog;
 import dev.keelson.server.replication.replica.Outcome;
@@ -33,9 +36,6 @@ import org.slf4j.LoggerFactory;
 public final class Rejoin implements Round, AutoCloseable {
   public static final String WORKER = "keelson-rejoin";
 
-  /** What a member without a leader answers. */
-  static final String A_LEADER = "a leader";
-
   private static final Logger log = LoggerFactory.getLogger(Rejoin.class);
   private static final long PAUSE_NANOS = 1_000_000_000;
 
@@ -60,7 +60,7 @@ public final class Rejoin implements Round, AutoCloseable {
   private List<String> learnedUrls = List.of();
 
   private volatile boolean promoting;
-  private volatile Optional<String> waitsFor = Optional.empty();
+  private volatile Optional<NotReadyReason> waitsFor = Optional.empty();
 
   /**
    * What it works with.
@@ -69,7 +69,7 @@ public final class Rejoin implements Round, AutoCloseable {
    *     a second
    */
   public record Parts(
-      RejoinNote note,
+      RejoinMarker marker,
       Function<String, Optional<MemberQuery.Answer>> ask,
       Supplier<MemberTable> members,
       Replica replica,
@@ -98,7 +98,7 @@ public final class Rejoin implements Round, AutoCloseable {
   }
 
   /** What keeps this member from serving; empty if nothing does. Thread-safe. */
-  public Optional<String> waitsFor() {
+  public Optional<NotReadyReason> waitsFor() {
     return waitsFor;
   }
 
@@ -136,13 +136,13 @@ public final class Rejoin implements Round, AutoCloseable {
     // One that was added, and has no data yet, does not even know itself.
     var known = parts.members.get().find(self.self().id());
     if (known.isEmpty() || (known.get().learner() && shallVote)) {
-      tell("the data of the others");
+      report(Code.CATCHING_UP.with());
       if (known.isPresent()) {
         voteOnceCaughtUp();
       }
       return false;
     }
-    parts.note.clear();
+    parts.marker.clear();
     log.info(
         "this member {} a {} member={} name={}",
         isReturned ? "has rejoined as" : "is now",
@@ -168,7 +168,7 @@ public final class Rejoin implements Round, AutoCloseable {
     if (known.get().peerUrls().stream().anyMatch(this::leadsHere)) {
       return true;
     }
-    tell(ReturningMembers.needsUpdate(known.get(), self.self()));
+    report(ReturningMembers.needsUpdate(known.get(), self.self()));
     return false;
   }
 
@@ -188,7 +188,7 @@ public final class Rejoin implements Round, AutoCloseable {
             .filter(answer -> answer.members().clusterId() == clusterId)
             .toList();
     if (answers.isEmpty()) {
-      tell("another member to answer");
+      report(Code.NO_PEER.with());
       return;
     }
     var latest =
@@ -197,11 +197,11 @@ public final class Rejoin implements Round, AutoCloseable {
             .max(Comparator.comparingLong(MemberTable::version))
             .orElseThrow();
     learnedUrls = latest.peerUrls();
-    tell(reasonIn(answers, latest));
+    report(reasonIn(answers, latest));
   }
 
-  private String reasonIn(List<MemberQuery.Answer> answers, MemberTable latest) {
-    var told = answers.stream().map(MemberQuery.Answer::waitsFor).toList();
+  private NotReadyReason reasonIn(List<MemberQuery.Answer> answers, MemberTable latest) {
+
     long silentVoters =
         latest.voters().stream()
             .filter(
@@ -210,20 +210,22 @@ public final class Rejoin implements Round, AutoCloseable {
                         .anyMatch(one -> one.by() == voter.id() && one.waitsFor().isEmpty()))
             .count();
     var reason =
-        told.stream().filter(text -> !text.isEmpty() && !text.equals(A_LEADER)).findFirst();
+        answers.stream()
+            .flatMap(one -> one.waitsFor().stream())
+            .filter(one -> one.code() != Code.NO_LEADER)
+            .findFirst();
     boolean isIgnored = reason.isEmpty() && silentVoters > latest.voters().size() / 2;
     roundsIgnored = isIgnored ? roundsIgnored + 1 : 0;
     if (reason.isPresent()) {
       return reason.get();
     }
     if (latest.find(self.self().id()).isPresent()) {
-      return "the data of the others";
+      return Code.CATCHING_UP.with();
     }
     // The first release answers the query, but does not know the request in it.
     return roundsIgnored > ROUNDS_TO_BE_REACHED
-        ? "a leader that can take it back: a majority answers, but the leader is unreachable or"
-            + " runs a release without rejoin; upgrade the leader, or replace this member by hand"
-        : A_LEADER;
+        ? Code.LEADER_IGNORES_REJOIN.with()
+        : Code.NO_LEADER.with();
   }
 
   /**
@@ -259,10 +261,10 @@ public final class Rejoin implements Round, AutoCloseable {
     }
   }
 
-  private void tell(String reason) {
+  private void report(NotReadyReason reason) {
     if (!waitsFor.equals(Optional.of(reason))) {
       waitsFor = Optional.of(reason);
-      log.warn("this member is not ready to serve: waiting for {}", reason);
+      log.warn("this member is not ready to serve: waiting for {}", reason.text());
     }
   }
 

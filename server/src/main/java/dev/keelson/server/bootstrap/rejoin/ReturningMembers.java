@@ -4,6 +4,8 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberPlan;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.cluster.NotReadyReason.Code;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.replication.replica.MembershipLog;
@@ -36,8 +38,6 @@ public final class ReturningMembers {
 
   /** A process that did not ask for so long has gone. */
   private static final long GONE_NANOS = 2 * SETTLED_NANOS;
-
-  private static final String SETTLES = "the others to take it back";
 
   private final Replica replica;
   private final Supplier<MemberTable> members;
@@ -86,45 +86,43 @@ public final class ReturningMembers {
    *
    * @return what it waits for; empty if for nothing but its data, or if another member leads
    */
-  public synchronized String heard(Returning returning) {
+  public synchronized Optional<NotReadyReason> heard(Returning returning) {
     var status = replica.status();
     if (!status.isLeader()) {
-      return status.hasLeader() ? "" : Rejoin.A_LEADER;
+      return status.hasLeader() ? Optional.empty() : Optional.of(Code.NO_LEADER.with());
     }
     var table = members.get();
     var self = returning.self();
     if (table.isRemoved(self.id())) {
-      return "an operator: it was removed from the cluster";
+      return Optional.of(Code.REMOVED.with());
     }
     if (returning.lost().isEmpty()) {
       // The previous release asks to be moved like this.
       return table
           .find(self.id())
           .filter(known -> !known.peerUrls().equals(self.peerUrls()))
-          .map(known -> needsUpdate(known, self))
-          .orElse("");
+          .map(known -> needsUpdate(known, self));
     }
     var lost = table.members().stream().filter(returning::wasFormerly).toList();
     if (lost.isEmpty()) {
       return table.find(self.id()).isPresent()
-          ? ""
-          : "an operator: the member that it was is not in the cluster any more";
+          ? Optional.empty()
+          : Optional.of(
+              Code.CANNOT_REJOIN.with("the member that it was is not in the cluster any more"));
     }
-    return conflict(table, returning, lost).orElseGet(() -> replace(table, returning, lost));
+    return conflict(table, returning, lost).or(() -> Optional.of(replace(table, returning, lost)));
   }
 
   /** What a process waits for that is not at the address on record. */
-  static String needsUpdate(Member recorded, Member process) {
-    return ("an operator: the cluster has %s at %s, where this process does not answer; if the"
-            + " member has moved, run keelson member update %x --peer-urls=%s")
-        .formatted(
-            recorded.nameOrId(),
-            String.join(",", recorded.peerUrls()),
-            recorded.id(),
-            String.join(",", process.peerUrls()));
+  static NotReadyReason needsUpdate(Member recorded, Member process) {
+    return Code.MOVED.with(
+        recorded.nameOrId(),
+        String.join(",", recorded.peerUrls()),
+        recorded.id(),
+        String.join(",", process.peerUrls()));
   }
 
-  private static Optional<String> conflict(
+  private static Optional<NotReadyReason> conflict(
       MemberTable table, Returning returning, List<Member> lost) {
     var self = returning.self();
     var urls = Set.copyOf(lost.getFirst().peerUrls());
@@ -135,49 +133,47 @@ public final class ReturningMembers {
     if (lost.stream().anyMatch(one -> !one.name().equals(self.name()))
         || lost.stream().anyMatch(one -> !urls.equals(Set.copyOf(one.peerUrls())))
         || others.stream().anyMatch(one -> one.name().equals(self.name()))) {
-      return Optional.of("an operator: another member has its name");
+      return Optional.of(Code.CANNOT_REJOIN.with("another member has its name"));
     }
     return others.stream().anyMatch(one -> !Collections.disjoint(one.peerUrls(), self.peerUrls()))
-        ? Optional.of("an operator: another member has its address")
+        ? Optional.of(Code.CANNOT_REJOIN.with("another member has its address"))
         : Optional.empty();
   }
 
   /** Makes the next change once nothing has stood against it for a while. */
-  private String replace(MemberTable table, Returning returning, List<Member> lost) {
+  private NotReadyReason replace(MemberTable table, Returning returning, List<Member> lost) {
     var self = returning.self();
     var former = lost.getFirst();
     boolean claimsOtherUrls = Collections.disjoint(former.peerUrls(), self.peerUrls());
     if (lost.stream().anyMatch(member -> isHere(member.id()))) {
       claims.remove(self.name());
-      return claimsOtherUrls
-          ? refuse(former, self)
-          : "the end of another process that serves under its name";
+      return claimsOtherUrls ? refuse(former, self) : Code.NAME_IN_USE.with();
     }
     if (!rules.hasMajority(table)) {
       claims.remove(self.name());
-      return "a majority of the members";
+      return Code.NO_QUORUM.with();
     }
     // Before the claim: a process that has proved nothing must not hold up the real member.
     var result = proof.check(returning, former, table.clusterId());
     if (result == AddressProof.Result.NOT_THERE) {
       return claimsOtherUrls
           ? refuse(former, self)
-          : "the leader to reach it at " + String.join(",", former.peerUrls());
+          : Code.UNREACHABLE.with(String.join(",", former.peerUrls()));
     }
     if (result == AddressProof.Result.NOT_CHECKED_YET) {
-      return SETTLES;
+      return Code.REJOINING.with();
     }
     long settled = claim(self);
     if (settled < 0) {
-      return "the end of another process that wants its name";
+      return Code.NAME_CONTESTED.with();
     }
     if (settled >= SETTLED_NANOS && !underWay) {
       change(table, returning, former);
     }
-    return SETTLES;
+    return Code.REJOINING.with();
   }
 
-  private String refuse(Member recorded, Member process) {
+  private NotReadyReason refuse(Member recorded, Member process) {
     limiter
         .admit(recorded.name())
         .ifPresent(
@@ -226,7 +222,7 @@ public final class ReturningMembers {
             return;
           }
           if (plan.change().hasAdd()) {
-            heard(returning); // at once: if the old disk returned now, both ids would stay
+            var _ = heard(returning); // at once: if the old disk returned now, both ids would stay
           } else {
             replaced(former, self);
           }

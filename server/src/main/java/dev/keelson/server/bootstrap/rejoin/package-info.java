@@ -1,7 +1,4 @@
-/**
- * Lets a member rejoin after it loses its data, and records why the cluster excluded a data
- * directory.
- */
+/** Replaces the ID of a member that lost its data, on that member and on the leader. */
 @NullMarked
 package dev.keelson.server.bootstrap.rejoin;
 

@@ -18,7 +18,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Copies a store into a new one: all revisions that it still has, and what is beside the keys. */
-final class EtcdImport {
+public final class EtcdImport {
   /** Above it no number is left to add to, nor for writes. */
   private static final long MAX_REVISION = Long.MAX_VALUE >> 2;
 
@@ -33,7 +33,7 @@ final class EtcdImport {
   }
 
   /** Fills the store with a database of etcd's. */
-  static StateImport run(Path file, EtcdStore from, MvccStore into, MemberTable members)
+  public static StateImport run(Path file, EtcdStore from, MvccStore into, MemberTable members)
       throws IOException {
     return run(file.toString(), new StoreOrigin.Database(from), into, members);
   }
@@ -43,7 +43,7 @@ final class EtcdImport {
    *
    * @param name of the data, for messages
    */
-  static StateImport run(String name, StoreOrigin from, MvccStore into, MemberTable members)
+  public static StateImport run(String name, StoreOrigin from, MvccStore into, MemberTable members)
       throws IOException {
     var run = new EtcdImport(name, from, into);
     run.copyHistory();

@@ -8,6 +8,7 @@ import dev.keelson.etcd.wal.EtcdRequest;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.RandomSource;
+import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.state.apply.StateImport;
 import dev.keelson.server.state.auth.Passwords;
 import java.io.IOException;
@@ -18,9 +19,8 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 /** The directory of an etcd member that was stopped: its database, and what its log has beyond. */
-final class EtcdMember {
+public final class EtcdMember {
   private static final String SNAPSHOTS = "snap";
-  private static final String DATABASE = "snap/db";
 
   /** A database from the leader, named by its index, until etcd renames it. */
   private static final String RECEIVED = ".snap.db";
@@ -52,13 +52,9 @@ final class EtcdMember {
     this.members = members;
   }
 
-  static boolean isAt(Disk disk, Path home) throws IOException {
-    return disk.exists(home.resolve(DATABASE));
-  }
-
   /** The database that etcd would start from: its own, or one from the leader that replaces it. */
-  static Path database(Path home) throws IOException {
-    Path own = home.resolve(DATABASE);
+  public static Path database(Path home) throws IOException {
+    Path own = home.resolve(DataDirectory.ETCD_DATABASE);
     Path snapshots = home.resolve(SNAPSHOTS);
     try (var files = Files.list(snapshots)) {
       if (files.noneMatch(file -> file.toString().endsWith(RECEIVED))
@@ -80,7 +76,7 @@ final class EtcdMember {
    * @param database of the same member
    * @throws Disk.DirectoryLockedException if etcd runs there
    */
-  static EtcdMember open(Disk disk, Path home, EtcdStore database) throws IOException {
+  public static EtcdMember open(Disk disk, Path home, EtcdStore database) throws IOException {
     Path wal = home.resolve(LOG);
     if (segments(disk, wal).isEmpty()) {
       throw new RestoreException(
@@ -133,7 +129,7 @@ final class EtcdMember {
   }
 
   /** Up to here the log is known to be committed. A later entry may be committed, too. */
-  long committed() {
+  public long committed() {
     return members.committed();
   }
 
@@ -146,7 +142,7 @@ final class EtcdMember {
   }
 
   /** Runs the requests of the log up to this index on a copy of the database. */
-  void replay(StateImport copy, int bcryptCost, long last) throws IOException {
+  public void replay(StateImport copy, int bcryptCost, long last) throws IOException {
     // Members that are made of the same data must come to the same hashes. A salt is no secret.
     var salts = new Salts(new SplittableRandom(log.clusterId()));
     var translation = new RequestTranslation(new Passwords(bcryptCost, salts));

@@ -2,14 +2,17 @@ package dev.keelson.server.bootstrap.restore;
 
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.server.bootstrap.rejoin.Loss;
-import dev.keelson.server.bootstrap.rejoin.RejoinNote;
 import dev.keelson.server.cluster.EtcdData;
 import dev.keelson.server.cluster.Member;
-import dev.keelson.server.cluster.MemberFile;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.MemberFile;
+import dev.keelson.server.datadir.PartialDirectory;
+import dev.keelson.server.datadir.PreviousIdentity;
+import dev.keelson.server.datadir.RejoinMarker;
+import dev.keelson.server.datadir.StorageEnvironment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,70 +28,37 @@ import org.slf4j.LoggerFactory;
 public final class EtcdTakeover {
   private static final Logger log = LoggerFactory.getLogger(EtcdTakeover.class);
 
-  private final Tools tools;
+  private final StorageEnvironment tools;
   private final Disk disk;
   private final ServerConfig config;
-  private final Optional<EtcdCompanions> companions;
+  private final Optional<ImportPeers> companions;
   private final Path home;
   private final Path original;
 
-  private EtcdTakeover(Tools tools, ServerConfig config, Optional<EtcdCompanions> companions) {
+  private EtcdTakeover(
+      StorageEnvironment tools, ServerConfig config, Optional<ImportPeers> companions) {
     Path dataDir = config.identity().dataDir();
     this.tools = tools;
     this.disk = tools.disk();
     this.config = config;
     this.companions = companions;
-    this.home = dataDir.resolve(ServerConfig.Identity.HOME);
-    this.original = dataDir.resolve(ServerConfig.Identity.HOME + ".etcd");
+    this.home = dataDir.resolve(DataDirectory.HOME);
+    this.original = dataDir.resolve(DataDirectory.ETCD_ORIGINAL);
   }
 
   /**
-   * Takes the data over if a member finds etcd's instead of its own; otherwise does nothing. One of
-   * several waits for the others, as long as it takes.
+   * Converts the data. One of several members waits for the others, as long as it takes.
    *
    * @param companions empty if only a member alone can be taken over
    * @throws IOException with one line for the operator; etcd's data was not changed
    */
-  public static void runIfNeeded(
-      Tools tools, ServerConfig config, Optional<EtcdCompanions> companions) throws IOException {
-    var takeover = new EtcdTakeover(tools, config, companions);
-    takeover.requireWhole();
-    if (EtcdMember.isAt(takeover.disk, takeover.home)
-        && !MemberFile.exists(takeover.disk, takeover.home)) {
-      takeover.run();
-    }
-  }
-
-  /** A member without a directory begins anew: not where one was to come out of other data. */
-  private void requireWhole() throws IOException {
-    if (disk.exists(home)) {
-      return;
-    }
-    Path part = config.identity().dataDir().resolve(PartialDirectory.NAME);
-    boolean begun = disk.exists(part);
-    boolean takenOver = disk.exists(original);
-    if (begun && takenOver) {
-      // It was whole before etcd's directory made room for it.
-      disk.rename(part, home);
-      disk.syncDirectory(config.identity().dataDir());
-    } else if (begun) {
-      throw new RestoreException(
-          part + " was left by an interrupted restore: run the restore again, or delete it");
-    } else if (takenOver) {
-      throw new RestoreException(
-          ("%s contains the data of an etcd member, but %s is missing: rename the first"
-                  + " directory to the second, or delete it")
-              .formatted(original, home));
-    }
+  public static void run(
+      StorageEnvironment tools, ServerConfig config, Optional<ImportPeers> companions)
+      throws IOException {
+    new EtcdTakeover(tools, config, companions).run();
   }
 
   private void run() throws IOException {
-    if (disk.exists(original)) {
-      throw new RestoreException(
-          ("%s contains the data of an etcd member, and so does %s from an earlier"
-                  + " start: delete one of them")
-              .formatted(home, original));
-    }
     Path database = EtcdMember.database(home);
     try (var from = EtcdStore.open(database)) {
       var etcd = EtcdMember.open(disk, home, from);
@@ -129,7 +99,7 @@ public final class EtcdTakeover {
     try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
       long revision = write(directory.path(), from, etcd, members, last);
       etcd.requireStopped();
-      directory.replace(original);
+      directory.replaceEtcdData();
       log.info(
           "imported etcd data member={} revision={}: the original is kept in {}; delete"
               + " it when you no longer need to roll back to etcd",
@@ -148,40 +118,40 @@ public final class EtcdTakeover {
     var members = etcd.members().table();
     var own =
         new EtcdData(etcd.clusterId(), self, etcd.lastTerm(), etcd.lastIndex(), members.removed());
-    var founding = new Founding(own, etcd.members());
+    var planner = new ImportPlanner(own, etcd.members());
     try (var announcement = others.announce(own, members.members())) {
-      switch (awaitTurn(founding, others, announcement)) {
-        case Founding.Step.Found(var all, var cluster) -> {
+      switch (awaitTurn(planner, others, announcement)) {
+        case ImportPlanner.Step.Found(var all, var cluster) -> {
           log.info(
               "this member bootstraps the new cluster because it has the newest etcd data: {}",
               all.stream().map(EtcdTakeover::describe).collect(Collectors.joining(", ")));
           // All of the log: as after an election, what the newest voter has is committed.
           begin(from, etcd, cluster, etcd.lastIndex());
         }
-        case Founding.Step.Join(var cluster) -> join(cluster, etcd);
-        case Founding.Step.Wait unused ->
+        case ImportPlanner.Step.Join(var cluster) -> join(cluster, etcd);
+        case ImportPlanner.Step.Wait unused ->
             throw new IllegalStateException("the import is still waiting for other members");
       }
     }
   }
 
-  private static Founding.Step awaitTurn(
-      Founding founding, EtcdCompanions others, EtcdCompanions.Announcement announcement) {
+  private static ImportPlanner.Step awaitTurn(
+      ImportPlanner planner, ImportPeers others, ImportPeers.Announcement announcement) {
     var urls =
-        founding.view().table().members().stream()
-            .filter(member -> member.id() != founding.own().self().id())
+        planner.view().table().members().stream()
+            .filter(member -> member.id() != planner.own().self().id())
             .flatMap(member -> member.peerUrls().stream())
             .toList();
-    String told = "";
+    String logged = "";
     while (true) {
-      var step = founding.next(others.ask(urls));
-      if (!(step instanceof Founding.Step.Wait(var reason))) {
+      var step = planner.next(others.ask(urls));
+      if (!(step instanceof ImportPlanner.Step.Wait(var reason))) {
         return step;
       }
-      if (!reason.equals(told)) {
+      if (!reason.text().equals(logged)) {
         announcement.waitsFor(reason);
-        log.warn("this member is not ready to serve: waiting for {}", reason);
-        told = reason;
+        log.warn("this member is not ready to serve: waiting for {}", reason.text());
+        logged = reason.text();
       }
       others.rest();
     }
@@ -196,14 +166,14 @@ public final class EtcdTakeover {
     try (var directory = PartialDirectory.begin(disk, config.identity().dataDir())) {
       Path part = directory.path();
       MemberWriter.writeEmpty(tools, part, cluster.atBirth());
-      if (etcd.isVoter() || Founding.shallVote(cluster, etcd.id())) {
-        new RejoinNote(disk, part).write(new Loss(List.of(), true));
+      if (etcd.isVoter() || ImportPlanner.shallVote(cluster, etcd.id())) {
+        new RejoinMarker(disk, part).write(new PreviousIdentity(List.of(), true));
       }
       var identity =
           new ServerIdentity(cluster.clusterId(), etcd.id(), tools.random().nextLong() | 1);
       new MemberFile(identity, config.identity().name()).write(disk, part);
       etcd.requireStopped();
-      directory.replace(original);
+      directory.replaceEtcdData();
     }
     log.info(
         "this member receives its data from {}, which bootstrapped the new cluster:"
@@ -226,8 +196,7 @@ public final class EtcdTakeover {
       Path directory, EtcdStore from, EtcdMember etcd, MemberTable members, long last)
       throws IOException {
     var identity = new ServerIdentity(etcd.clusterId(), etcd.id(), tools.random().nextLong() | 1);
-    var wal =
-        config.identity().walDir().orElseGet(() -> directory.resolve(ServerConfig.Identity.LOG));
+    var wal = config.identity().walDir().orElseGet(() -> directory.resolve(DataDirectory.WAL));
     return new MemberWriter(tools, directory, wal)
         .write(
             new MemberFile(identity, config.identity().name()),

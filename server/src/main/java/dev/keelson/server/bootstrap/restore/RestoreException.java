@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class RestoreException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  RestoreException(String message) {
+  public RestoreException(String message) {
     super(message);
   }
 }

@@ -12,7 +12,7 @@ import java.io.IOException;
 import java.util.function.LongPredicate;
 
 /** The store that a new one is made of. It is asked in the order of these methods. */
-interface StoreOrigin {
+public interface StoreOrigin {
   long revision() throws IOException;
 
   /** 0 if nothing was ever compacted. */

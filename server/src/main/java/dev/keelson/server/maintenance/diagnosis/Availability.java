@@ -1,5 +1,6 @@
 package dev.keelson.server.maintenance.diagnosis;
 
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +156,7 @@ final class Availability {
             member.name(),
             "has data that the cluster lacks: %s is at revision %d, the serving members at %d"
                 .formatted(probe.endpoint(), probe.revision(), served.getAsLong()),
-            "Keep its data. " + Waiting.RESTORE_ALL));
+            "Keep its data. " + NotReadyReason.RESTORE_ALL));
   }
 
   /** Explains a process that does not serve. */

@@ -1,6 +1,7 @@
 package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,12 +51,12 @@ final class MemberChecks {
           "If it has just started or is busy, run doctor again. Otherwise check that /metrics is"
               + " reachable at %s.".formatted(probe.endpoint()));
     }
-    String unhealthy = probe.pages().unhealthy();
+    String unhealthy = probe.pages().health().reason();
     if (metrics.values("keelson_stalled_workers").sum() > 0) {
       find(
           Level.ACT_NOW,
           "has a stalled thread",
-          "Check its disk and its server log. If the disk works, restart the member.");
+          NotReadyReason.Code.STALLED.advice().orElseThrow());
     } else if (probe.serves() && !unhealthy.isEmpty()) {
       find(Level.ACT_NOW, "fails its health check: " + unhealthy, "Check its server log.");
     }

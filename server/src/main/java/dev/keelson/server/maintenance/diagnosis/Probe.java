@@ -3,6 +3,7 @@ package dev.keelson.server.maintenance.diagnosis;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.usage.Forecast;
+import dev.keelson.server.cluster.NotReadyReason;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -26,17 +27,29 @@ public record Probe(
   /**
    * What the endpoint serves over HTTP, which needs no user.
    *
-   * @param unhealthy the reason that {@code /health} gives, apart from alarms; empty if none
    * @param build of the program, as {@link Builds#of} names it; empty if unknown
    * @param clockSkewSeconds by which its clock is ahead of the local one
    */
   public record Pages(
-      String unhealthy,
+      Health health,
       MetricsPage metrics,
       String build,
       boolean allowsAnyOrigin,
       double clockSkewSeconds) {
-    public static final Pages NONE = new Pages("", MetricsPage.EMPTY, "", false, 0);
+    public static final Pages NONE = new Pages(new Health("", ""), MetricsPage.EMPTY, "", false, 0);
+  }
+
+  /**
+   * The fields of {@code /health}, apart from alarms.
+   *
+   * @param reason empty if the process is healthy
+   */
+  public record Health(String reason, String code) {
+    /** Why the process is not part of its cluster; empty if it is. */
+    public Optional<NotReadyReason> waitsFor() {
+      return NotReadyReason.parseHealth(code, reason)
+          .filter(one -> one.code() != NotReadyReason.Code.STALLED);
+    }
   }
 
   public Probe {
@@ -90,7 +103,7 @@ public record Probe(
   }
 
   boolean isWaiting() {
-    return Waiting.isReason(pages.unhealthy);
+    return pages.health.waitsFor().isPresent();
   }
 
   private boolean hasLeader() {

@@ -71,7 +71,7 @@ public final class Scrub implements Round, AutoCloseable {
     this.pace = pace;
     this.failed = failed;
     this.worker = worker;
-    double share = random.nextInt(DRAWS) / (double) DRAWS;
+    double share = pace.intervalNanos() == 0 ? 0 : random.nextInt(DRAWS) / (double) DRAWS;
     this.dueNanos = clock.nanoTime() + (long) ((double) pace.intervalNanos() / SPREAD * share);
   }
 

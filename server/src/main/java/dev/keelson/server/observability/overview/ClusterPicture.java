@@ -243,7 +243,7 @@ final class ClusterPicture {
             .collect(Collectors.joining("", "", "up 1\n"));
     var pages =
         new Probe.Pages(
-            report.getUnhealthy(),
+            new Probe.Health(report.getUnhealthy(), report.getUnhealthyCode()),
             MetricsPage.parse(report.getMetrics() + links),
             report.getState().getVersion(),
             report.getAllowsAnyOrigin(),

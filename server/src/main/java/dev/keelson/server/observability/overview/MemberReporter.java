@@ -8,6 +8,7 @@ import dev.keelson.api.console.MemberState;
 import dev.keelson.server.api.call.MethodMeasures;
 import dev.keelson.server.backup.BackupOutline;
 import dev.keelson.server.backup.Backups;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.version.BuildVersion;
 import dev.keelson.server.config.HttpPolicy;
 import dev.keelson.server.observability.metrics.MetricSources;
@@ -71,6 +72,7 @@ final class MemberReporter {
     long now = sources.epochMillis().getAsLong();
     events.sample(now);
     var http = sources.http();
+    var notReady = sources.unhealthy().get();
     var report =
         MemberReport.newBuilder()
             .setState(state(request, now).setStatus(status))
@@ -78,7 +80,8 @@ final class MemberReporter {
             .setLeaderSinceMillis(events.leaderSinceMillis())
             .setMetrics(text.orElse(""))
             .setMetricsPending(text.isEmpty())
-            .setUnhealthy(sources.unhealthy().get().orElse(""))
+            .setUnhealthy(notReady.map(NotReadyReason::healthText).orElse(""))
+            .setUnhealthyCode(notReady.map(reason -> reason.code().id()).orElse(""))
             .setAllowsAnyOrigin(http.gateway() && http.origins().contains(HttpPolicy.ANY))
             .addAllLoad(load.steps(request.getSeriesSeconds(), now / 1_000));
     member.usage().forecast().ifPresent(report::setForecast);

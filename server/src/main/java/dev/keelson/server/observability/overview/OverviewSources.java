@@ -4,6 +4,7 @@ import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.server.api.http.HttpEndpoint;
 import dev.keelson.server.backup.BackupOutline;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.config.HttpPolicy;
 import dev.keelson.server.maintenance.space.DiskSpace;
 import dev.keelson.server.observability.metrics.MetricSources;
@@ -23,7 +24,7 @@ public record OverviewSources(
     MetricSources member,
     HttpEndpoint metrics,
     Supplier<StatusResponse> status,
-    Supplier<Optional<String>> unhealthy,
+    Supplier<Optional<NotReadyReason>> unhealthy,
     WatchHub watches,
     Optional<BackupOutline> backupOutline,
     DiskSpace disk,

@@ -2,6 +2,7 @@ package dev.keelson.server.observability.watchdog;
 
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
+import dev.keelson.server.cluster.NotReadyReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -68,13 +69,15 @@ public final class Watchdog implements Round, AutoCloseable {
   }
 
   /** Why this member cannot serve now; empty if it can. Thread-safe. */
-  public Optional<String> reason() {
+  public Optional<NotReadyReason> reason() {
     var names =
         stalls.stream()
             .filter(Stall::core)
             .map(stalled -> stalled.worker() + " for " + stalled.seconds() + " s")
             .collect(Collectors.joining(", "));
-    return names.isEmpty() ? Optional.empty() : Optional.of("no progress: " + names);
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(NotReadyReason.Code.STALLED.with(names));
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.keelson.server.observability.watchdog;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
+import dev.keelson.server.maintenance.usage.SpaceScan;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,12 +27,19 @@ public final class WatchedWorkers implements Workers {
 
   @Override
   public Worker worker(String name) {
-    return workers.wrapping(this::watch).worker(name);
+    // A member can serve without the usage scan.
+    return (name.equals(SpaceScan.WORKER) ? workers : workers.wrapping(this::watch)).worker(name);
   }
 
   @Override
   public Worker worker(String name, ScheduledExecutorService loop) {
     return workers.wrapping(this::watch).worker(name, loop);
+  }
+
+  /** Unwatched, because one round may last as long as a whole backup. */
+  @Override
+  public Worker abandonable(String name, Duration closeTimeout) {
+    return workers.abandonable(name, closeTimeout);
   }
 
   /** The workers that have been started and have not ended. */

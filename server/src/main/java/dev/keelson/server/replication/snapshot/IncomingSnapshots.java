@@ -4,6 +4,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
 import dev.keelson.raft.SnapshotDescriptor;
+import dev.keelson.server.datadir.InstallMarker;
 import dev.keelson.server.replication.replica.ApplyStage;
 import dev.keelson.server.replication.transport.SnapshotSink;
 import dev.keelson.server.state.apply.LiveStore;

@@ -1,7 +1,7 @@
 package dev.keelson.server.replication.transport;
 
 import dev.keelson.api.peer.Hello;
-import dev.keelson.server.cluster.PeerDisks;
+import dev.keelson.server.datadir.PeerIncarnations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.concurrent.Executor;
@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 /**
  * Remembers peers that call for the first time, away from the event loop: it waits for the disk.
  */
-record FirstContacts(PeerDisks disks, Executor diskThread, TransportContext context) {
+record FirstContacts(PeerIncarnations disks, Executor diskThread, TransportContext context) {
   /**
    * Remembers the caller's disk.
    *

@@ -7,11 +7,11 @@ import dev.keelson.api.peer.Welcome;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.cluster.version.Features;
+import dev.keelson.server.datadir.PeerIncarnations;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,13 +26,13 @@ final class Handshake {
   static final int PROTOCOL_VERSION = 1;
 
   private final ServerIdentity self;
-  private final PeerDisks disks;
+  private final PeerIncarnations disks;
   private final String serverVersion;
   private final Supplier<ClusterVersion> clusterVersion;
 
   Handshake(
       ServerIdentity self,
-      PeerDisks disks,
+      PeerIncarnations disks,
       String serverVersion,
       Supplier<ClusterVersion> clusterVersion) {
     this.clusterVersion = clusterVersion;
@@ -216,7 +216,8 @@ final class Handshake {
 
   /** Whether a caller's disk must be remembered before it is welcome. */
   boolean isFirst(Hello hello) {
-    return disks.matchOf(hello.getFromMember(), hello.getIncarnation()) == PeerDisks.Match.NEW;
+    return disks.matchOf(hello.getFromMember(), hello.getIncarnation())
+        == PeerIncarnations.Match.NEW;
   }
 
   /** Why we do not believe a welcome; empty if we do. The answerer has judged us by then. */

@@ -9,10 +9,12 @@ import dev.keelson.api.peer.MembersRequest;
 import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.server.cluster.MemberTableCodec;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.replication.transport.DisconnectReason.Cause;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * A connection that another process dialled: unknown first, then a peer that sends us messages.
@@ -144,7 +146,8 @@ final class InboundPeer implements FrameHandler {
     if (request.getMagic() != Handshake.MAGIC) {
       throw new FrameException("invalid magic number: " + Integer.toHexString(request.getMagic()));
     }
-    String waitsFor = request.hasReturning() ? onReturning(connection, request) : "";
+    Optional<NotReadyReason> waitsFor =
+        request.hasReturning() ? onReturning(connection, request) : Optional.empty();
     var members = firstContacts.disks().membersAsMet();
     connection.send(
         FrameKind.MEMBERS_ANSWER,
@@ -152,12 +155,13 @@ final class InboundPeer implements FrameHandler {
             .setMember(context.self().memberId())
             .setTable(MemberTableCodec.encode(members))
             .setVersion(members.version())
-            .setWaitsFor(waitsFor)
+            .setWaitsFor(waitsFor.map(NotReadyReason::text).orElse(""))
+            .setWaitsForCode(waitsFor.map(reason -> reason.code().id()).orElse(""))
             .build());
     connection.close(Cause.STRANGER, "answered");
   }
 
-  private String onReturning(FrameConnection connection, MembersRequest request)
+  private Optional<NotReadyReason> onReturning(FrameConnection connection, MembersRequest request)
       throws FrameException {
     var process =
         new Returning(MemberTableCodec.decode(request.getReturning()), request.getLostList());
@@ -166,10 +170,8 @@ final class InboundPeer implements FrameHandler {
     }
     return new CallerCheck(context, connection.certificate())
         .faultAsFormer(process, context.members().get())
-        .map(
-            fault ->
-                "an operator: " + fault + "; if the member has moved, run keelson member update")
-        .orElseGet(() -> context.listener().onReturning(process));
+        .map(NotReadyReason.Code.WRONG_CERTIFICATE::with)
+        .or(() -> context.listener().onReturning(process));
   }
 
   private void onHello(FrameConnection connection, Hello hello) throws FrameException {

@@ -6,6 +6,7 @@ import dev.keelson.api.peer.MembersRequest;
 import dev.keelson.server.cluster.EtcdData;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.MemberTableCodec;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.tls.TlsContexts;
@@ -37,9 +38,10 @@ public final class MemberQuery {
    * @param waitsFor why the process is no member again; empty if only the leader could tell
    * @param etcd of one that is no member yet itself, and was started on etcd's data
    */
-  public record Answer(long by, MemberTable members, String waitsFor, Optional<EtcdData> etcd) {
+  public record Answer(
+      long by, MemberTable members, Optional<NotReadyReason> waitsFor, Optional<EtcdData> etcd) {
     /** Of a member. */
-    public Answer(long by, MemberTable members, String waitsFor) {
+    public Answer(long by, MemberTable members, Optional<NotReadyReason> waitsFor) {
       this(by, members, waitsFor, Optional.empty());
     }
   }
@@ -74,7 +76,9 @@ public final class MemberQuery {
           new Answer(
               answer.getMember(),
               MemberTableCodec.decode(answer.getTable(), answer.getVersion()),
-              answer.getWaitsFor(),
+              Optional.of(answer.getWaitsFor())
+                  .filter(text -> !text.isEmpty())
+                  .map(text -> NotReadyReason.parse(answer.getWaitsForCode(), text)),
               answer.hasEtcd() ? Optional.of(decode(answer.getEtcd())) : Optional.empty()));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();

@@ -5,6 +5,7 @@ import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
+import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,6 +24,11 @@ public interface MemberTransport extends PeerTransport, LeaseMessages {
 
   /** Whether the connection to the peer has stood for so long without a break. */
   boolean isConnected(long peer, Duration atLeast);
+
+  /**
+   * The newest version that the peer supports; {@link ClusterVersion#AWAY} without a connection.
+   */
+  int spokenBy(long peer);
 
   /** What the peer announced in its handshake; empty without a connection. */
   default Optional<Capabilities> capabilitiesOf(long peer) {

@@ -14,10 +14,11 @@ import dev.keelson.raft.Message;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.PeerDisks;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
+import dev.keelson.server.datadir.PeerIncarnations;
 import dev.keelson.server.support.log.LogLimiter;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.io.IOException;
@@ -88,7 +89,7 @@ public final class NettyPeerTransport implements MemberTransport {
   public NettyPeerTransport(
       ServerIdentity self,
       TransportConfig config,
-      PeerDisks disks,
+      PeerIncarnations disks,
       Clock clock,
       RandomSource random,
       UncaughtExceptionHandler bugs) {
@@ -98,7 +99,7 @@ public final class NettyPeerTransport implements MemberTransport {
   NettyPeerTransport(
       ServerIdentity self,
       TransportConfig config,
-      PeerDisks disks,
+      PeerIncarnations disks,
       Clock clock,
       RandomSource random,
       UncaughtExceptionHandler bugs,
@@ -198,7 +199,7 @@ public final class NettyPeerTransport implements MemberTransport {
     return false;
   }
 
-  /** The newest version that the peer speaks; {@link ClusterVersion#AWAY} without a connection. */
+  @Override
   public int spokenBy(long peer) {
     return Arrays.stream(links)
         .filter(link -> link.peer() == peer)
@@ -531,7 +532,7 @@ public final class NettyPeerTransport implements MemberTransport {
     }
 
     @Override
-    public String onReturning(Returning process) {
+    public Optional<NotReadyReason> onReturning(Returning process) {
       return listener.onReturning(process);
     }
 

@@ -4,8 +4,10 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.raft.Message;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.Returning;
 import java.util.List;
+import java.util.Optional;
 
 /** Takes what peers send. Called on the transport's threads; must not block. */
 public interface PeerListener {
@@ -42,8 +44,8 @@ public interface PeerListener {
    *
    * @return what it waits for; empty if another member must tell
    */
-  default String onReturning(Returning process) {
-    return "";
+  default Optional<NotReadyReason> onReturning(Returning process) {
+    return Optional.empty();
   }
 
   /**

@@ -270,7 +270,9 @@ class ClientPortTest {
 
   private static void assertUnhealthy(HttpResponse<String> response, String reason) {
     assertThat(response.statusCode()).isEqualTo(503);
-    assertThat(response.body()).isEqualTo("{\"health\":\"false\",\"reason\":\"" + reason + "\"}\n");
+    String code = reason.equals("NOT JOINED") ? ",\"code\":\"not_joined\"" : "";
+    assertThat(response.body())
+        .isEqualTo("{\"health\":\"false\",\"reason\":\"" + reason + "\"" + code + "}\n");
     assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
   }
 

@@ -7,6 +7,7 @@ import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.server.api.call.TestAccess;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.tls.TlsContexts;
@@ -80,7 +81,12 @@ class MixedSchemesTest {
   void bothAreServedWhileTheMemberWaitsToStart() throws Exception {
     try (var reserved = ReservedPort.any()) {
       var addresses = addresses("http://@,https://@".replace("@", reserved.endpoint()), "");
-      try (var _ = WaitingPort.start(addresses, security, () -> "a peer", (_, _) -> {})) {
+      try (var _ =
+          WaitingPort.start(
+              addresses,
+              security,
+              () -> NotReadyReason.Code.UNKNOWN.with("a peer"),
+              (_, _) -> {})) {
         assertBothAreServed(reserved.endpoint());
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonParser;
 import dev.keelson.machine.net.ReservedPort;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.config.ServerConfig;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,7 +24,7 @@ class WaitingPortTest {
               WaitingPort.start(
                   ListenAddress.of(config.listeners()),
                   Optional.empty(),
-                  () -> reason,
+                  () -> NotReadyReason.parse("", reason),
                   (_, _) -> {});
           var http = HttpClient.newHttpClient()) {
         var request = HttpRequest.newBuilder(URI.create(url + "/health")).build();
@@ -32,6 +33,8 @@ class WaitingPortTest {
 
         assertThat(body.getAsJsonObject().get("reason").getAsString())
             .isEqualTo("WAITS FOR " + reason);
+        assertThat(body.getAsJsonObject().get("code").getAsString())
+            .isEqualTo("import_needs_members");
       }
     }
   }

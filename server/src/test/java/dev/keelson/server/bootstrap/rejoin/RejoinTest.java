@@ -14,8 +14,11 @@ import dev.keelson.raft.Role;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
+import dev.keelson.server.datadir.PreviousIdentity;
+import dev.keelson.server.datadir.RejoinMarker;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
@@ -54,12 +57,12 @@ class RejoinTest {
   private MemberTable table = BEFORE;
   private long leader;
   @TempDir private Path directory;
-  private RejoinNote note;
+  private RejoinMarker note;
 
   @BeforeEach
   void writeNote() throws IOException {
-    note = new RejoinNote(new PosixDisk(), directory);
-    note.write(new Loss(List.of(3L), true));
+    note = new RejoinMarker(new PosixDisk(), directory);
+    note.write(new PreviousIdentity(List.of(3L), true));
   }
 
   private Rejoin started(Returning self, boolean shallVote) {
@@ -87,7 +90,13 @@ class RejoinTest {
   }
 
   private static Optional<MemberQuery.Answer> says(long by, MemberTable members, String waitsFor) {
-    return Optional.of(new MemberQuery.Answer(by, members, waitsFor));
+    return Optional.of(
+        new MemberQuery.Answer(
+            by,
+            members,
+            Optional.of(waitsFor)
+                .filter(text -> !text.isEmpty())
+                .map(text -> NotReadyReason.parse("", text))));
   }
 
   @Test
@@ -95,16 +104,16 @@ class RejoinTest {
     var rejoin = started(new Returning(SELF, List.of(3L)), true);
 
     worker.run();
-    assertThat(rejoin.waitsFor()).contains("another member to answer");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("another member to answer");
     answer = says(1, BEFORE, "");
     worker.run();
-    assertThat(rejoin.waitsFor()).contains("a leader");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("a leader");
     answer = says(1, BEFORE, "a majority of the members");
     worker.run();
-    assertThat(rejoin.waitsFor()).contains("a majority of the members");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("a majority of the members");
     answer = says(1, TAKEN, "");
     worker.run();
-    assertThat(rejoin.waitsFor()).contains("the data of the others");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("the data of the others");
   }
 
   /** The leader that added it may have died before it removed the lost id. */
@@ -139,7 +148,7 @@ class RejoinTest {
 
     table = TAKEN.with(SELF.asVoter());
     assertThat(worker.run()).isEqualTo(Round.WHEN_WOKEN);
-    assertThat(rejoin.waitsFor()).isEmpty();
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).isEmpty();
     assertThat(note.read()).isEmpty();
   }
 
@@ -151,7 +160,7 @@ class RejoinTest {
     table = BEFORE;
 
     worker.run();
-    assertThat(rejoin.waitsFor()).contains("the data of the others");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("the data of the others");
     assertThat(reads).isEmpty();
     table = TAKEN;
     worker.run();
@@ -164,7 +173,7 @@ class RejoinTest {
     assertThat(asked).isEmpty();
     table = TAKEN.with(SELF.asVoter());
     assertThat(worker.run()).isEqualTo(Round.WHEN_WOKEN);
-    assertThat(rejoin.waitsFor()).isEmpty();
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).isEmpty();
   }
 
   @Test
@@ -221,12 +230,12 @@ class RejoinTest {
       worker.run();
     }
     assertThat(asked).containsOnly(OWN);
-    assertThat(rejoin.waitsFor().orElseThrow())
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text).orElseThrow())
         .endsWith("keelson member update 3 --peer-urls=http://new:2380");
 
     leader = 1;
     assertThat(worker.run()).isEqualTo(Round.WHEN_WOKEN);
-    assertThat(rejoin.waitsFor()).isEmpty();
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).isEmpty();
   }
 
   @Test
@@ -239,7 +248,7 @@ class RejoinTest {
     worker.run();
 
     assertThat(asked).contains("http://d:2380");
-    assertThat(rejoin.waitsFor()).contains("a leader");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("a leader");
   }
 
   @Test
@@ -252,18 +261,19 @@ class RejoinTest {
     for (int round = 0; round < 10; round++) {
       worker.run();
     }
-    assertThat(rejoin.waitsFor()).contains("a leader");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text)).contains("a leader");
 
     answer = says(1, onlyVoter, "");
     for (int round = 0; round < 10; round++) {
       worker.run();
     }
-    assertThat(rejoin.waitsFor().orElseThrow()).contains("upgrade the leader");
+    assertThat(rejoin.waitsFor().map(NotReadyReason::text).orElseThrow())
+        .contains("upgrade the leader");
   }
 
   @Test
   void theNoteIsReadAgain() throws IOException {
-    var loss = new Loss(List.of(-3L, 4L), false);
+    var loss = new PreviousIdentity(List.of(-3L, 4L), false);
 
     note.write(loss);
 

@@ -12,6 +12,7 @@ import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.MemberTableCodec;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ReconfigurationRules;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.replication.replica.Completion;
@@ -67,7 +68,7 @@ class ReturningMembersTest {
 
   private Optional<MemberQuery.Answer> answerAt(String url, Returning process) {
     return Optional.ofNullable(listening.get(url))
-        .map(id -> new MemberQuery.Answer(id, table.atBirth(), ""));
+        .map(id -> new MemberQuery.Answer(id, table.atBirth(), Optional.empty()));
   }
 
   private static Returning at(String url, long id) {
@@ -79,7 +80,7 @@ class ReturningMembersTest {
     process.self().peerUrls().forEach(url -> listening.put(url, process.self().id()));
     String told = "";
     for (int second = 0; second < seconds; second++) {
-      told = members.heard(process);
+      told = members.heard(process).map(NotReadyReason::text).orElse("");
       clock.advance(Duration.ofSeconds(1).toNanos());
     }
     return told;
@@ -106,7 +107,8 @@ class ReturningMembersTest {
     for (int second = 0; second < 20; second++) {
       ask(without(9, "c", 3L), 1);
       listening.put("http://c:2380", 10L);
-      assertThat(members.heard(without(10, "c", 3L))).contains("another process that wants");
+      assertThat(members.heard(without(10, "c", 3L)).map(NotReadyReason::text).orElse(""))
+          .contains("another process that wants");
     }
     assertThat(made).isEmpty();
 
@@ -203,7 +205,7 @@ class ReturningMembersTest {
   @Test
   void namingTheRecordedUrlIsNoProof() {
     for (int second = 0; second < 20; second++) {
-      assertThat(members.heard(without(9, "c", 3L)))
+      assertThat(members.heard(without(9, "c", 3L)).map(NotReadyReason::text).orElse(""))
           .isEqualTo("the leader to reach it at http://c:2380");
       clock.advance(Duration.ofSeconds(1).toNanos());
     }

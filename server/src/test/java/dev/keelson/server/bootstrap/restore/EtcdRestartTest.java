@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.keelson.etcd.wal.EtcdRequest;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.SeededRandom;
-import dev.keelson.server.bootstrap.rejoin.RejoinNote;
 import dev.keelson.server.cluster.EtcdData;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.RejoinMarker;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.replication.transport.MemberQuery.Answer;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.MvccConfig;
@@ -43,7 +45,7 @@ class EtcdRestartTest {
   private final Map<Long, String> waitsFor = new HashMap<>();
 
   /** Gives a process the answers so far, and cancels it when it would wait. */
-  private final class Companions implements EtcdCompanions, EtcdCompanions.Announcement {
+  private final class Companions implements ImportPeers, ImportPeers.Announcement {
     private final long id;
 
     Companions(long id) {
@@ -62,7 +64,7 @@ class EtcdRestartTest {
 
     @Override
     public Announcement announce(EtcdData data, List<Member> members) {
-      answers.put(id, new Answer(id, data.tableWith(members), "", Optional.of(data)));
+      answers.put(id, new Answer(id, data.tableWith(members), Optional.empty(), Optional.of(data)));
       return this;
     }
 
@@ -72,8 +74,8 @@ class EtcdRestartTest {
     }
 
     @Override
-    public void waitsFor(String what) {
-      waitsFor.put(id, what);
+    public void waitsFor(NotReadyReason what) {
+      waitsFor.put(id, what.text());
     }
 
     @Override
@@ -92,8 +94,9 @@ class EtcdRestartTest {
   private boolean start(EtcdDirectory member, String... flags) throws IOException {
     var all = Stream.concat(Stream.of("--data-dir=" + member.path), Stream.of(flags));
     try {
-      EtcdTakeover.runIfNeeded(
-          new Tools(new PosixDisk(), new RocksEngines(EngineConfig.small()), new SeededRandom(6)),
+      EtcdTakeover.run(
+          new StorageEnvironment(
+              new PosixDisk(), new RocksEngines(EngineConfig.small()), new SeededRandom(6)),
           ServerConfig.of(all.toArray(String[]::new)),
           Optional.of(new Companions(member.id)));
       return true;
@@ -134,9 +137,9 @@ class EtcdRestartTest {
   }
 
   private boolean joinsAsVoter(EtcdDirectory member, EtcdDirectory founder) throws IOException {
-    answers.put(founder.id, new Answer(founder.id, table(founder), ""));
+    answers.put(founder.id, new Answer(founder.id, table(founder), Optional.empty()));
     assertThat(start(member)).as("joins; waits for %s", waitsFor.get(member.id)).isTrue();
-    return new RejoinNote(new PosixDisk(), member.path.resolve("member")).read().isPresent();
+    return new RejoinMarker(new PosixDisk(), member.path.resolve("member")).read().isPresent();
   }
 
   private static List<String> rows(EtcdDirectory member, String kind) throws IOException {

@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.etcd.Samples;
-import dev.keelson.machine.disk.PosixDisk;
-import dev.keelson.machine.testing.SeededRandom;
+import dev.keelson.server.Machine;
+import dev.keelson.server.StartException;
+import dev.keelson.server.bootstrap.MemberEvents;
+import dev.keelson.server.bootstrap.StartupExecutor;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
-import dev.keelson.storage.mvcc.engine.EngineConfig;
-import dev.keelson.storage.mvcc.engine.RocksEngines;
+import dev.keelson.server.datadir.PartialDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -18,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,12 +36,13 @@ class EtcdTakeoverTest {
 
   private static void takeOver(Path dataDir) throws IOException {
     try {
-      EtcdTakeover.runIfNeeded(
-          new Tools(new PosixDisk(), new RocksEngines(EngineConfig.small()), new SeededRandom(6)),
-          ServerConfig.of("--data-dir=" + dataDir, "--bcrypt-cost=4"),
-          EtcdCompanions.none());
-    } catch (ConfigException e) {
-      throw new IllegalArgumentException(e);
+      var config = ServerConfig.of("--data-dir=" + dataDir, "--bcrypt-cost=4");
+      StartupExecutor.open(
+              config,
+              Machine.own(config).startupContext((_, _) -> Optional.empty(), MemberEvents.NONE))
+          .close();
+    } catch (ConfigException | StartException e) {
+      throw new IOException(e.getMessage(), e);
     }
   }
 

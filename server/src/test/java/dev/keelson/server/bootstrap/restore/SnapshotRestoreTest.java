@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.keelson.etcd.Samples;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.SeededRandom;
-import dev.keelson.server.bootstrap.restore.SnapshotRestore.Source;
+import dev.keelson.server.admin.SnapshotRestore;
+import dev.keelson.server.admin.SnapshotRestore.Source;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.RocksEngines;
 import java.io.IOException;
@@ -27,8 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class SnapshotRestoreTest {
   private static final String SAMPLE = "full-3.6.14";
-  private static final Tools TOOLS =
-      new Tools(new PosixDisk(), new RocksEngines(EngineConfig.small()), new SeededRandom(6));
+  private static final StorageEnvironment TOOLS =
+      new StorageEnvironment(
+          new PosixDisk(), new RocksEngines(EngineConfig.small()), new SeededRandom(6));
 
   @TempDir private Path folder;
   private Path dataDir;

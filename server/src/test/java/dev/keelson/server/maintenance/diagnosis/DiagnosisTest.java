@@ -8,6 +8,7 @@ import dev.keelson.api.etcdserverpb.DowngradeInfo;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.usage.Forecast;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.Failure.Kind;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
@@ -41,7 +42,8 @@ class DiagnosisTest {
   }
 
   private static Probe.Pages pages(String unhealthy, String metrics) {
-    return new Probe.Pages(unhealthy, MetricsPage.parse(metrics), "", false, 0);
+    return new Probe.Pages(
+        new Probe.Health(unhealthy, ""), MetricsPage.parse(metrics), "", false, 0);
   }
 
   private Probe probe(int id, Probe.Pages pages, UnaryOperator<StatusResponse.Builder> change) {
@@ -199,7 +201,8 @@ class DiagnosisTest {
 
   @Test
   void aCommandInAReasonIsQuotedForTheShell() {
-    String reason = "WAITS FOR an operator: run keelson member update 3 --peer-urls=http://a;$(b)";
+    String reason =
+        NotReadyReason.Code.MOVED.with("m3", "http://m3", 3, "http://a;$(b)").healthText();
 
     assertThat(diagnose(well(1), well(2), well(3), waiting(4, reason, METRICS)))
         .singleElement()
@@ -285,7 +288,9 @@ class DiagnosisTest {
             "404 page not found");
     var probes = new ArrayList<Probe>();
     for (String page : versionPages) {
-      var pages = new Probe.Pages("", MetricsPage.parse(METRICS), Builds.of(page), false, 0);
+      var pages =
+          new Probe.Pages(
+              new Probe.Health("", ""), MetricsPage.parse(METRICS), Builds.of(page), false, 0);
       probes.add(probe(probes.size() + 1, pages, status -> status));
     }
 
@@ -370,7 +375,7 @@ class DiagnosisTest {
 
   @Test
   void aClusterThatStartedEmptyMayOnlyLackItsVolumes() {
-    String reason = "WAITS FOR an operator: this cluster started empty, but ...";
+    String reason = NotReadyReason.Code.STARTED_EMPTY.with("http://m3").healthText();
 
     assertThat(diagnose(well(1), well(2), probe(3, pages(reason, METRICS), status -> status)))
         .singleElement()
@@ -391,6 +396,9 @@ class DiagnosisTest {
 
   private Probe ahead(int id, double seconds) {
     var metrics = MetricsPage.parse("keelson_clock_seconds 1.0");
-    return probe(id, new Probe.Pages("", metrics, "", false, seconds), status -> status);
+    return probe(
+        id,
+        new Probe.Pages(new Probe.Health("", ""), metrics, "", false, seconds),
+        status -> status);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.work.Round;
+import dev.keelson.server.cluster.NotReadyReason;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +50,7 @@ class WatchdogTest {
           look(PATIENCE + 2);
           assertThat(watchdog.stalls())
               .containsExactly(new Stall("keelson-apply", true, PATIENCE + 1));
-          assertThat(watchdog.reason())
+          assertThat(watchdog.reason().map(NotReadyReason::healthText))
               .hasValue("no progress: keelson-apply for " + (PATIENCE + 1) + " s");
         };
     apply.worker.run();

@@ -11,6 +11,7 @@ import dev.keelson.raft.SnapshotDescriptor;
 import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.datadir.InstallMarker;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.storage.mvcc.MvccConfig;

@@ -4,6 +4,7 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.Message;
+import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,11 @@ public final class RecordingTransport implements MemberTransport {
 
   /** What peers tell of themselves. */
   public final Map<Long, Ping.Condition> conditions = new HashMap<>();
+
+  @Override
+  public int spokenBy(long peer) {
+    return ClusterVersion.AWAY;
+  }
 
   @Override
   public Ping.Condition conditionOf(long peer) {

@@ -9,8 +9,8 @@ import dev.keelson.machine.testing.SeededRandom;
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.PeerDisks;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.datadir.PeerIncarnations;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -114,9 +114,9 @@ final class TestCluster implements AutoCloseable {
   }
 
   /** What a member without a disk of its own remembers of the others. */
-  static PeerDisks disks(Supplier<MemberTable> members) {
+  static PeerIncarnations disks(Supplier<MemberTable> members) {
     try {
-      return PeerDisks.open(new MemoryDisk(1 << 20), Path.of("/"), members, false);
+      return PeerIncarnations.open(new MemoryDisk(1 << 20), Path.of("/"), members, false);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

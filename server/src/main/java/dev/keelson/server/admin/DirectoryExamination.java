@@ -1,0 +1,259 @@
+package dev.keelson.server.admin;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.keelson.machine.disk.Disk;
+import dev.keelson.raft.LogPosition;
+import dev.keelson.server.Machine;
+import dev.keelson.server.StartException;
+import dev.keelson.server.admin.StoredMember.Stage;
+import dev.keelson.server.bootstrap.MemberEvents;
+import dev.keelson.server.bootstrap.StartupObserver;
+import dev.keelson.server.bootstrap.StartupPlan.Create;
+import dev.keelson.server.bootstrap.StartupPlan.CreateStore;
+import dev.keelson.server.bootstrap.StartupPlan.Decision;
+import dev.keelson.server.bootstrap.StartupPlan.FinishImport;
+import dev.keelson.server.bootstrap.StartupPlan.ForceNewCluster;
+import dev.keelson.server.bootstrap.StartupPlan.ImportEtcd;
+import dev.keelson.server.bootstrap.StartupPlan.MoveAside;
+import dev.keelson.server.bootstrap.StartupPlan.Refuse;
+import dev.keelson.server.bootstrap.StartupPlan.Restart;
+import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
+import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.config.ConfigException;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DirectoryState.Empty;
+import dev.keelson.server.datadir.DirectoryState.Etcd;
+import dev.keelson.server.datadir.DirectoryState.MemberData;
+import dev.keelson.server.datadir.DirectoryState.WalState;
+import dev.keelson.server.datadir.Exclusion;
+import dev.keelson.server.maintenance.diagnosis.Finding;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import dev.keelson.server.maintenance.diagnosis.Words;
+import dev.keelson.server.support.CloseStack;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.wal.StoppedLog;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains what the startup planner decides for a data directory, if the member is started with its
+ * recorded name and no peer responds. Changes nothing.
+ *
+ * @param member present if the data is intact and can be compared with its cluster
+ */
+public record DirectoryExamination(List<Finding> findings, Optional<StoredMember> member) {
+  /** No leader writes in the term in which a restored WAL begins. */
+  private static final long RESTORE_TERM = 1;
+
+  private static final String REPLACE =
+      "Do not delete or edit its files. While a majority of the other members is running, move the"
+          + " directory aside and start the member with an empty one.";
+
+  /**
+   * Examines a directory.
+   *
+   * @param dataDir as the user wrote it
+   * @throws Disk.DirectoryLockedException if a member runs there
+   * @throws AccessDeniedException if this user may not read it
+   */
+  public static DirectoryExamination of(String dataDir, Optional<Path> walDir)
+      throws ConfigException, Disk.DirectoryLockedException, AccessDeniedException {
+    var flags = new ArrayList<>(List.of("--data-dir=" + dataDir));
+    walDir.ifPresent(path -> flags.add("--wal-dir=" + path));
+    var machine = Machine.own(ServerConfig.of(flags.toArray(String[]::new)));
+    try (var held = new CloseStack()) {
+      var directory = DataDirectory.of(machine.disk(), Path.of(dataDir), walDir);
+      for (Path path : List.of(directory.root(), directory.home())) {
+        if (Files.exists(path) && !Files.isReadable(path)) {
+          throw new AccessDeniedException(path.toString());
+        }
+      }
+      if (directory.inspect() instanceof MemberData data) {
+        flags.add("--name=" + data.file().name());
+      }
+      var context = machine.startupContext((_, _) -> Optional.empty(), MemberEvents.NONE);
+      var observer =
+          new StartupObserver(ServerConfig.of(flags.toArray(String[]::new)), context, held);
+      return new Explanation(dataDir, observer).of(observer.decide());
+    } catch (Disk.DirectoryLockedException | AccessDeniedException e) {
+      throw e;
+    } catch (EngineException e) {
+      return finding(
+          Level.ACT_NOW, dataDir, "cannot use %s: %s".formatted(dataDir, e.getMessage()), REPLACE);
+    } catch (IOException | UncheckedIOException | StartException e) {
+      return finding(Level.ACT_NOW, dataDir, String.valueOf(e.getMessage()), REPLACE);
+    }
+  }
+
+  private static DirectoryExamination finding(
+      Level level, String dataDir, String problem, String advice) {
+    String withoutSubject = problem.replaceFirst("^" + Pattern.quote(dataDir) + " ", "");
+    return new DirectoryExamination(
+        List.of(new Finding(level, dataDir, withoutSubject, advice)), Optional.empty());
+  }
+
+  private record Explanation(String dataDir, StartupObserver observer) {
+    private static final String NO_MEMBER = "contains no member data: the file MEMBER is missing";
+
+    DirectoryExamination of(Decision decision) throws IOException {
+      return switch (decision) {
+        case Restart _, StartRestored _, ForceNewCluster _, MoveAside _ -> intact(false);
+        case Refuse refusal -> of(refusal);
+        case Create _ when observer.state() instanceof Empty ->
+            urgent(
+                NO_MEMBER,
+                "Check the path, and that its volume is mounted. If the data is lost, start the"
+                    + " member while a majority of the others is running. If all members have lost"
+                    + " their data, move their directories aside and run `keelson snapshot restore`"
+                    + " for each.");
+        case Create _, CreateStore _ ->
+            warning(
+                "has no store",
+                "Start the member. It creates the store, and receives its data from its WAL or its"
+                    + " peers.");
+        case ImportEtcd() ->
+            warning(
+                "was not checked: it is an etcd data directory",
+                "Keelson imports the data when you start a member on it.");
+        case FinishImport() ->
+            warning(
+                "was not checked: an import from etcd was interrupted",
+                "Start the member, which completes the import.");
+      };
+    }
+
+    private DirectoryExamination of(Refuse refusal) throws IOException {
+      var directory = observer.directory();
+      var exception = refusal.exception();
+      String again = "`keelson doctor %s --wal-dir=WAL_DIR`".formatted(Words.forShell(dataDir));
+      if (observer.state() instanceof MemberData data && data.wal() != WalState.PRESENT) {
+        if (data.wal() == WalState.FLAG_MISSING) {
+          return warning(
+              "was not checked: its WAL is in a separate directory",
+              "Run %s with the member's --wal-dir.".formatted(again));
+        }
+        return urgent(
+            "has no WAL in " + directory.wal(),
+            ("If the WAL is elsewhere, mount it and run %s. If it is lost, move this"
+                    + " directory aside and start the member while a majority of the others is"
+                    + " running.")
+                .formatted(again));
+      }
+      return switch (refusal.reason()) {
+        case REMOVED -> intact(true);
+        case EXCLUDED, CANNOT_REJOIN_YET ->
+            recoveryError().isEmpty()
+                ? intact(false)
+                : urgent(
+                    "has a store and a WAL from different IDs of its member",
+                    adviceFor(Exclusion.State.REPLACED));
+        case CORRUPT, DIVERGED, UNUSABLE_DATA ->
+            urgent(
+                recoveryError()
+                    .map(Throwable.class::cast)
+                    .orElse(requireNonNullElse(exception.getCause(), exception))
+                    .getMessage(),
+                REPLACE);
+        default ->
+            urgent(
+                observer.state() instanceof MemberData || observer.state() instanceof Etcd
+                    ? "cannot be started"
+                    : NO_MEMBER,
+                "A start exits with code %d: %s."
+                    .formatted(refusal.reason().exitCode(), exception.getMessage()));
+      };
+    }
+
+    private Optional<IOException> recoveryError() {
+      return observer.state() instanceof MemberData data
+          ? data.recoveryError(observer.directory())
+              .or(() -> observer.data().flatMap(stored -> stored.summary().recoveryError()))
+          : Optional.empty();
+    }
+
+    private DirectoryExamination intact(boolean isRemoved) throws IOException {
+      var data = (MemberData) observer.state();
+      var stored = observer.data().orElseThrow();
+      var latest = stored.latest();
+      var exclusion = data.membership().exclusion().filter(_ -> !latest.endsWithRecovery());
+      if (exclusion.isPresent() && exclusion.get().state() != Exclusion.State.REMOVED) {
+        return of(exclusion.get());
+      }
+      var identity = data.file().identity();
+      var last = stored.log().map(StoppedLog::last).orElse(LogPosition.ZERO);
+      boolean wasRestored = ServerIdentity.isRestored(identity.clusterId(), identity.incarnation());
+      var stage = wasRestored && last.term() == RESTORE_TERM ? Stage.RESTORED : Stage.MEMBER;
+      if (isRemoved || exclusion.isPresent() || latest.members().isRemoved(identity.memberId())) {
+        stage = Stage.REMOVED;
+      } else if (data.membership().isRejoining() && last.index() == 0) {
+        stage = Stage.REJOINING;
+      }
+      var peers =
+          latest.members().members().stream()
+              .filter(peer -> peer.id() != identity.memberId())
+              .map(peer -> new StoredMember.Peer(peer.peerUrls(), peer.clientUrls()))
+              .toList();
+      var member =
+          new StoredMember(
+              dataDir,
+              data.file().name(),
+              identity.clusterId(),
+              identity.memberId(),
+              latest.revision(),
+              stage,
+              wasRestored,
+              peers);
+      var aside = observer.directory().movedAside();
+      var note =
+          new Finding(
+              Level.NOTE,
+              dataDir,
+              "holds data from before the member was replaced: " + String.join(", ", aside),
+              "Delete it when you no longer need it.");
+      return new DirectoryExamination(
+          aside.isEmpty() ? List.of() : List.of(note), Optional.of(member));
+    }
+
+    /**
+     * Some reasons continue with a remedy, which fits better than the general one of their state.
+     */
+    private DirectoryExamination of(Exclusion exclusion) {
+      var parts = exclusion.reason().split("\\. (?=To )", 2);
+      return urgent(
+          "cannot rejoin its cluster with this data: " + parts[0],
+          parts.length > 1 ? parts[1] + "." : adviceFor(exclusion.state()));
+    }
+
+    private String adviceFor(Exclusion.State state) {
+      if (state == Exclusion.State.ONLY_COPY) {
+        return ("Keep this directory. Save a snapshot of the other members if their newer"
+                + " writes matter, stop all members, and run `keelson recover %s`.")
+            .formatted(Words.forShell(dataDir));
+      }
+      String advice = state.advice();
+      // Whether a start heals also depends on the member's flags, which are not known here.
+      return advice.substring(0, 1).toUpperCase(Locale.ROOT)
+          + advice.substring(1)
+          + (state.heals() ? ". If it exits with code 72, move this directory aside first." : ".");
+    }
+
+    private DirectoryExamination urgent(@Nullable String problem, String advice) {
+      return finding(Level.ACT_NOW, dataDir, String.valueOf(problem), advice);
+    }
+
+    private DirectoryExamination warning(String problem, String advice) {
+      return finding(Level.WARNING, dataDir, problem, advice);
+    }
+  }
+}

@@ -1,0 +1,18 @@
+package dev.keelson.server.admin;
+
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.replication.transport.MemberQuery;
+import dev.keelson.tls.TlsContexts;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Reads the member table over the peer protocol, which needs neither a user nor a quorum. */
+public final class PeerMembers {
+  private PeerMembers() {}
+
+  /** Empty if the member at this peer URL does not respond in time. */
+  public static Optional<MemberTable> query(
+      String peerUrl, Duration timeout, Optional<TlsContexts> tls) {
+    return MemberQuery.ask(peerUrl, timeout, tls);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.machine.time.Clock;
+import dev.keelson.raft.RandomSource;
+import dev.keelson.storage.mvcc.ReadView;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * What backups are made of.
+ *
+ * @param leadsInTerm the term in which this member leads and has applied all earlier ones; or 0
+ * @param followsInTerm the term in which this member follows a leader and has caught up; or 0
+ */
+public record BackupSource(
+    Supplier<ReadView> views,
+    LongSupplier leadsInTerm,
+    LongSupplier followsInTerm,
+    BackupWriters disks,
+    ReadRate rate,
+    Clock clock,
+    LongSupplier epochSeconds,
+    RandomSource random) {
+  /** Of a member that writes only while it leads. */
+  public BackupSource(
+      Supplier<ReadView> views,
+      LongSupplier leadsInTerm,
+      BackupWriters disks,
+      ReadRate rate,
+      Clock clock,
+      LongSupplier epochSeconds,
+      RandomSource random) {
+    this(views, leadsInTerm, () -> 0, disks, rate, clock, epochSeconds, random);
+  }
+}

@@ -1,0 +1,217 @@
+package dev.keelson.server.datadir;
+
+import dev.keelson.machine.disk.DataDirectoryLock;
+import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.SystemEntries;
+import dev.keelson.server.datadir.DirectoryState.Empty;
+import dev.keelson.server.datadir.DirectoryState.Etcd;
+import dev.keelson.server.datadir.DirectoryState.EtcdOriginalOnly;
+import dev.keelson.server.datadir.DirectoryState.InterruptedImport;
+import dev.keelson.server.datadir.DirectoryState.InterruptedRestore;
+import dev.keelson.server.datadir.DirectoryState.MemberData;
+import dev.keelson.server.datadir.DirectoryState.Membership;
+import dev.keelson.server.datadir.DirectoryState.OtherFiles;
+import dev.keelson.server.datadir.DirectoryState.Unreadable;
+import dev.keelson.server.datadir.DirectoryState.WalOnly;
+import dev.keelson.server.datadir.DirectoryState.WalState;
+import dev.keelson.storage.wal.LogFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files of a member. As in etcd, they are in {@code member/} within the data directory, because
+ * installers look there for data. The first release used the data directory itself, and its data
+ * stays there.
+ *
+ * @param root the value of {@code --data-dir}
+ * @param home holds the marker files, the store and, by default, the WAL
+ */
+public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
+  public static final String HOME = "member";
+  public static final String STORE = "state";
+  public static final String WAL = "wal";
+
+  /** etcd's {@code member/} after an import. */
+  public static final String ETCD_ORIGINAL = HOME + ".etcd";
+
+  /** Within etcd's {@code member/}. */
+  public static final String ETCD_DATABASE = "snap/db";
+
+  private static final Logger log = LoggerFactory.getLogger(DataDirectory.class);
+  private static final String MOVED_ASIDE = HOME + ".lost";
+
+  /** Finds the layout of a data directory, which need not exist. */
+  public static DataDirectory of(Disk disk, Path root, Optional<Path> walDir) throws IOException {
+    Path home = hasFirstLayout(disk, root, walDir) ? root : root.resolve(HOME);
+    return new DataDirectory(disk, root, home, walDir.orElse(home.resolve(WAL)));
+  }
+
+  /** Also if only a part is left: a new member must not start next to lost data. */
+  private static boolean hasFirstLayout(Disk disk, Path root, Optional<Path> walDir)
+      throws IOException {
+    if (MarkerFile.MEMBER.exists(disk, root.resolve(HOME))) {
+      return false;
+    }
+    boolean hasWal =
+        disk.exists(root.resolve(WAL)) && !root.resolve(WAL).equals(walDir.orElse(root));
+    return MarkerFile.MEMBER.exists(disk, root) || disk.exists(root.resolve(STORE)) || hasWal;
+  }
+
+  /** All directories that may be mount points; some do not exist. */
+  public static List<Path> volumes(Path root, Optional<Path> walDir) {
+    return walDir
+        .map(wal -> List.of(root, wal))
+        .orElseGet(() -> List.of(root, root.resolve(WAL), root.resolve(HOME).resolve(WAL)));
+  }
+
+  public Path store() {
+    return home.resolve(STORE);
+  }
+
+  /** Whether the WAL is outside the member's directory, and so has its own lock. */
+  public boolean hasSeparateWal() {
+    return !wal.toAbsolutePath().startsWith(home.toAbsolutePath());
+  }
+
+  /** Whether the member's files are in the data directory itself. They cannot be moved aside. */
+  public boolean hasFirstLayout() {
+    return home.equals(root);
+  }
+
+  /** Classifies the directory. Changes nothing, and takes no lock. */
+  public DirectoryState inspect() throws IOException {
+    if (MarkerFile.MEMBER.exists(disk, home)) {
+      return inspectMember();
+    }
+    boolean hasOriginal = disk.exists(root.resolve(ETCD_ORIGINAL));
+    if (disk.exists(root.resolve(HOME).resolve(ETCD_DATABASE))) {
+      return new Etcd(hasOriginal);
+    }
+    boolean hasPartial = disk.exists(root.resolve(PartialDirectory.NAME));
+    if (!disk.exists(root.resolve(HOME)) && hasPartial) {
+      return hasOriginal ? new InterruptedImport() : new InterruptedRestore();
+    }
+    if (!disk.exists(root.resolve(HOME)) && hasOriginal) {
+      return new EtcdOriginalOnly();
+    }
+    var other =
+        disk.list(home).stream()
+            .filter(name -> !MarkerFile.precedesMember(name) && !SystemEntries.contains(name))
+            .findFirst();
+    if (hasSeparateWal() && LogFiles.exist(disk, wal)) {
+      return new WalOnly(other.isEmpty());
+    }
+    return other.isPresent() ? new OtherFiles(other.get()) : new Empty();
+  }
+
+  private DirectoryState inspectMember() throws IOException {
+    try {
+      return new MemberData(
+          MemberFile.read(disk, home),
+          walState(),
+          MarkerFile.DIVERGED.readText(disk, home),
+          new InstallMarker(disk, home).get(),
+          membership());
+    } catch (CorruptFileException | MemberFile.UnknownFormatException e) {
+      return new Unreadable(e);
+    }
+  }
+
+  private Membership membership() throws IOException {
+    try {
+      var rejoin = new RejoinMarker(disk, home);
+      var _ = rejoin.readPeerUrls();
+      var _ = PeerIncarnations.read(disk, home);
+      boolean wasForced = MarkerFile.FORCED.exists(disk, home);
+      return new Membership(
+          wasForced, rejoin.read().isPresent(), Exclusion.read(disk, home), Optional.empty());
+    } catch (CorruptFileException e) {
+      return new Membership(false, false, Optional.empty(), Optional.of(e));
+    }
+  }
+
+  private WalState walState() throws IOException {
+    if (LogFiles.exist(disk, wal)) {
+      return WalState.PRESENT;
+    }
+    if (MarkerFile.WAL_ELSEWHERE.exists(disk, home)) {
+      return hasSeparateWal() ? WalState.VOLUME_MISSING : WalState.FLAG_MISSING;
+    }
+    if (LogFiles.exist(disk, home.resolve(WAL))) {
+      return WalState.FLAG_ADDED;
+    }
+    return MarkerFile.WAL_CREATED.exists(disk, home) ? WalState.LOST : WalState.NOT_CREATED;
+  }
+
+  /** The names of the directories that {@link #moveAside} and earlier releases have left. */
+  public List<String> movedAside() throws IOException {
+    return disk.list(root).stream()
+        .filter(name -> name.matches(HOME + "\\.(lost|refused)(\\.\\d+)?"))
+        .toList();
+  }
+
+  /**
+   * Leaves the data directory without a member. Only an operator deletes the data. Can be
+   * interrupted and run again.
+   */
+  public void moveAside() throws IOException {
+    boolean hasMember = MarkerFile.MEMBER.exists(disk, home);
+    if (hasMember) {
+      DataDirectoryLock.requireFree(disk, home.resolve(DataDirectoryLock.FILE_NAME));
+    }
+    if (hasSeparateWal() && LogFiles.exist(disk, wal)) {
+      LogFiles.putAside(disk, wal);
+      log.warn("renamed this member's former WAL to *.lost in {}", wal);
+    }
+    if (hasMember) {
+      Path aside = root.resolve(MOVED_ASIDE);
+      for (int number = 2; disk.exists(aside); number++) {
+        aside = root.resolve(MOVED_ASIDE + "." + number);
+      }
+      disk.rename(home, aside);
+      disk.syncDirectory(root);
+      log.warn(
+          "moved this member's former data to {}: delete it after the member has rejoined", aside);
+    }
+  }
+
+  /** Undoes the lock of an empty directory, which would keep a restore from using it. */
+  public void deleteIfOnlyLocked() {
+    try {
+      if (disk.list(home).equals(List.of(DataDirectoryLock.FILE_NAME))) {
+        disk.deleteTree(home);
+      }
+    } catch (IOException e) {
+      log.warn("failed to delete the empty directory {}: {}", home, e.toString());
+    }
+  }
+
+  /**
+   * From now on a start without the WAL is refused. An empty WAL would match a store that has never
+   * been flushed, and acknowledged writes would be lost.
+   */
+  public void recordWalCreated() throws IOException {
+    if (hasSeparateWal()) {
+      MarkerFile.WAL_ELSEWHERE.create(disk, home, "");
+    }
+    MarkerFile.WAL_CREATED.create(disk, home, "");
+  }
+
+  /** A flag that is left in a service file must not remove the members that are added later. */
+  public void recordForced(boolean isForced) throws IOException {
+    if (isForced) {
+      MarkerFile.FORCED.create(disk, home, "");
+    } else {
+      MarkerFile.FORCED.delete(disk, home);
+    }
+  }
+
+  /** No member starts on this store again. The first reason is kept. */
+  public void recordDiverged(String reason) throws IOException {
+    MarkerFile.DIVERGED.create(disk, home, reason);
+  }
+}
