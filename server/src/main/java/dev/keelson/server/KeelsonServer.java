@@ -256,7 +256,8 @@ public final class KeelsonServer implements AutoCloseable {
    * @return false if the member stopped before
    */
   public boolean awaitPublished() throws InterruptedException {
-    var _ = await(CompletableFuture.anyOf(published, termination.reason).thenApply(_ -> true));
+    var unusedResult =
+        await(CompletableFuture.anyOf(published, termination.reason).thenApply(unused -> true));
     return isRunning();
   }
 
@@ -265,7 +266,7 @@ public final class KeelsonServer implements AutoCloseable {
     return await(
         termination
             .closed
-            .thenApply(_ -> true)
+            .thenApply(unused -> true)
             .completeOnTimeout(false, atMost.toNanos(), TimeUnit.NANOSECONDS));
   }
 

@@ -52,7 +52,7 @@ final class Termination implements MemberEvents {
   /** Completes when the server is closed. */
   CompletableFuture<MemberStop> result() {
     return reason.thenCombine(
-        closed, (how, _) -> how instanceof MemberStop.Closed ? failedLate.getNow(how) : how);
+        closed, (how, unused) -> how instanceof MemberStop.Closed ? failedLate.getNow(how) : how);
   }
 
   boolean hasFailed() {
@@ -109,14 +109,15 @@ final class Termination implements MemberEvents {
       return;
     }
     switch (how) {
-      case MemberStop.Replaced(var detail, _) -> log.error("stopping member: {}", detail);
+      case MemberStop.Replaced(var detail, var unused) -> log.error("stopping member: {}", detail);
       case MemberStop.OtherData(var detail) -> log.error("stopping member: {}", detail);
-      case MemberStop.Removed _ ->
+      case MemberStop.Removed unused ->
           log.warn(
               "stopping member: it was permanently removed from the cluster; delete its data"
                   + " directory {} before you add it again",
               identity.dataDir());
-      case MemberStop.Closed _, MemberStop.Failed _ -> {}
+      case MemberStop.Closed unused -> {}
+      case MemberStop.Failed unused -> {}
     }
     CompletableFuture.delayedExecutor(delayMillis, TimeUnit.MILLISECONDS)
         .execute(

@@ -82,7 +82,8 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
       if (directory.inspect() instanceof MemberData data) {
         flags.add("--name=" + data.file().name());
       }
-      var context = machine.startupContext((_, _) -> Optional.empty(), MemberEvents.NONE);
+      var context =
+          machine.startupContext((unusedUrl, unusedTimeout) -> Optional.empty(), MemberEvents.NONE);
       var observer =
           new StartupObserver(ServerConfig.of(flags.toArray(String[]::new)), context, held);
       return new Explanation(dataDir, observer).of(observer.decide());
@@ -108,20 +109,20 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
 
     DirectoryExamination of(Decision decision) throws IOException {
       return switch (decision) {
-        case Restart _, StartRestored _, ForceNewCluster _, MoveAside _ -> intact(false);
+        case Restart unused -> intact(false);
+        case StartRestored unused -> intact(false);
+        case ForceNewCluster unused -> intact(false);
+        case MoveAside unused -> intact(false);
         case Refuse refusal -> of(refusal);
-        case Create _ when observer.state() instanceof Empty ->
+        case Create unused when observer.state() instanceof Empty ->
             urgent(
                 NO_MEMBER,
                 "Check the path, and that its volume is mounted. If the data is lost, start the"
                     + " member while a majority of the others is running. If all members have lost"
                     + " their data, move their directories aside and run `keelson snapshot restore`"
                     + " for each.");
-        case Create _, CreateStore _ ->
-            warning(
-                "has no store",
-                "Start the member. It creates the store, and receives its data from its WAL or its"
-                    + " peers.");
+        case Create unused -> withoutStore();
+        case CreateStore unused -> withoutStore();
         case ImportEtcd() ->
             warning(
                 "was not checked: it is an etcd data directory",
@@ -131,6 +132,13 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                 "was not checked: an import from etcd was interrupted",
                 "Start the member, which completes the import.");
       };
+    }
+
+    private DirectoryExamination withoutStore() {
+      return warning(
+          "has no store",
+          "Start the member. It creates the store, and receives its data from its WAL or its"
+              + " peers.");
     }
 
     private DirectoryExamination of(Refuse refusal) throws IOException {
@@ -186,7 +194,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
       var data = (MemberData) observer.state();
       var stored = observer.data().orElseThrow();
       var latest = stored.latest();
-      var exclusion = data.membership().exclusion().filter(_ -> !latest.endsWithRecovery());
+      var exclusion = data.membership().exclusion().filter(unused -> !latest.endsWithRecovery());
       if (exclusion.isPresent() && exclusion.get().state() != Exclusion.State.REMOVED) {
         return of(exclusion.get());
       }

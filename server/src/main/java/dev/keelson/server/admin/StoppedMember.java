@@ -52,7 +52,7 @@ public final class StoppedMember implements AutoCloseable {
   public static StoppedMember open(StorageEnvironment storage, Path dataDir, Optional<Path> walDir)
       throws IOException {
     var directory = DataDirectory.of(storage.disk(), dataDir, walDir);
-    var _ = inspect(directory); // a directory that is not a member's gets no lock file
+    var unused = inspect(directory); // a directory that is not a member's gets no lock file
     var held = new CloseStack();
     try {
       held.add(DataDirectoryLock.take(storage.disk(), directory.home()));

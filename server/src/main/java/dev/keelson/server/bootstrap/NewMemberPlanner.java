@@ -101,8 +101,8 @@ final class NewMemberPlanner {
                           + " --initial-advertise-peer-urls is %s, which resolves to a different"
                           + " address",
                       facts.name(), own, advertised);
-              case Likeness.Unknown _ when round < LOOKUPS ->
-                  facts.after(new Wait(SECOND, round, ""), _ -> checkAddress(round + 1));
+              case Likeness.Unknown unused when round < LOOKUPS ->
+                  facts.after(new Wait(SECOND, round, ""), waited -> checkAddress(round + 1));
               case Likeness.Unknown(String host) ->
                   ADDRESS_MISMATCH.because(
                       "failed to resolve host '%s': --initial-cluster lists member %s with the peer"
@@ -120,7 +120,7 @@ final class NewMemberPlanner {
       Function<PeerAddresses, StartupPlan> next) {
     var spellings = known.stream().map(Set::copyOf).toList();
     if (wanted.stream().map(Set::copyOf).allMatch(spellings::contains)) {
-      return next.apply(new PeerAddresses(_ -> Set.of()));
+      return next.apply(new PeerAddresses(unused -> Set.of()));
     }
     var hosts =
         Stream.concat(wanted.stream(), known.stream())
@@ -252,7 +252,7 @@ final class NewMemberPlanner {
             new QueryPeers(urls.others(), SECOND.multipliedBy(2), round),
             responses -> join(responses.values(), round));
     return plan instanceof Refuse && round < JOIN_ROUNDS
-        ? facts.after(new Wait(JOIN_PAUSE, round, ""), _ -> join(round + 1))
+        ? facts.after(new Wait(JOIN_PAUSE, round, ""), unused -> join(round + 1))
         : plan;
   }
 
@@ -263,7 +263,7 @@ final class NewMemberPlanner {
     }
     var table = StartupFacts.newest(responses);
     // Not before the peers have had time to hear that an operator has replaced this member.
-    var rejoin = rejoin(table).filter(_ -> round == JOIN_ROUNDS);
+    var rejoin = rejoin(table).filter(unused -> round == JOIN_ROUNDS);
     if (rejoin.isPresent()) {
       return rejoin.get();
     }
@@ -313,10 +313,10 @@ final class NewMemberPlanner {
                 facts.name(),
                 member.incarnation() == PeerIncarnations.RESTORED_ELSEWHERE
                     ? "the cluster was restored from a backup; restore this member from the same"
-                          + " backup"
+                        + " backup"
                     : "its data was lost or its volume is not mounted. If a majority of the other"
-                          + " members is running, remove the member, add it again and start it with"
-                          + " --initial-cluster-state=existing. Otherwise run keelson recover on"
-                          + " the newest remaining data"));
+                        + " members is running, remove the member, add it again and start it with"
+                        + " --initial-cluster-state=existing. Otherwise run keelson recover on"
+                        + " the newest remaining data"));
   }
 }

@@ -82,16 +82,12 @@ public enum Refusal {
   }
 
   private static boolean isCorruption(Exception cause) {
-    return switch (cause) {
-      case WalException.Corrupt _,
-          WalException.SegmentMissing _,
-          WalException.SegmentMisplaced _,
-          SnapshotException _,
-          CorruptFileException _ ->
-          true;
-      case EngineException engine -> engine.isDamage();
-      default -> false;
-    };
+    return cause instanceof WalException.Corrupt
+        || cause instanceof WalException.SegmentMissing
+        || cause instanceof WalException.SegmentMisplaced
+        || cause instanceof SnapshotException
+        || cause instanceof CorruptFileException
+        || (cause instanceof EngineException engine && engine.isDamage());
   }
 
   private static String describe(Exception cause, Path directory) {

@@ -85,7 +85,7 @@ record RelocationPlanner(StartupFacts facts, MemberFile file, boolean deletesExc
             && !advertised.equals(DEFAULT_URLS)
             && (!PeerUrl.anySecure(self.peerUrls())
                 || advertised.stream().allMatch(PeerUrl::isHttps));
-    var newUrls = Optional.of(advertised).filter(_ -> takesUrls);
+    var newUrls = Optional.of(advertised).filter(unused -> takesUrls);
     if (isForced || !(takesUrls || isRenamed() || isRestored)) {
       return start(isRestored, isRenamed(), newUrls, List.of());
     }

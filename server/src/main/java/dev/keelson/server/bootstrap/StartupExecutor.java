@@ -134,7 +134,7 @@ public final class StartupExecutor {
           EtcdTakeover.run(context.storage(), config, context.lookup().importPeers(config));
       case FinishImport() -> PartialDirectory.finishReplacement(context.disk(), directory.root());
       case ForceNewCluster(var latest) -> force(latest);
-      case Refuse(_, var exception) -> throw exception;
+      case Refuse(var unused, var exception) -> throw exception;
     }
     return Optional.empty();
   }

@@ -116,7 +116,7 @@ public final class StartupObserver {
       case ReadData() -> readData().summary();
       case ReplayWal() -> data.orElseThrow().latest();
       case Discover() -> lookup.discover(config);
-      case Resolve(var hosts, _) ->
+      case Resolve(var hosts, var unused) ->
           hosts.stream().collect(Collectors.toMap(host -> host, lookup::addresses));
       case QueryPeers query -> query(query);
       case FindProcess(var identity, var urls) ->

@@ -140,7 +140,7 @@ final class StartupPlanner {
     return switch (NewMemberPlanner.planIgnoringBackups(facts)) {
       case Observation<?> observation -> observation;
       case Rejoin rejoin -> new MoveAside(rejoin);
-      case Decision _ -> refusal;
+      case Decision unused -> refusal;
     };
   }
 
@@ -205,7 +205,7 @@ final class StartupPlanner {
     }
     var readmission = new ReadmissionPlanner(facts, member);
     return switch (data.wal()) {
-      case WalCheck.Continues _ when data.members().isEmpty() -> withoutStore(member, data);
+      case WalCheck.Continues unused when data.members().isEmpty() -> withoutStore(member, data);
       case WalCheck.Continues wal ->
           readmission.plan(
               data,

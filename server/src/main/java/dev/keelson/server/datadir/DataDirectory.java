@@ -124,8 +124,8 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
   private Membership membership() throws IOException {
     try {
       var rejoin = new RejoinMarker(disk, home);
-      var _ = rejoin.readPeerUrls();
-      var _ = PeerIncarnations.read(disk, home);
+      var unused = rejoin.readPeerUrls();
+      var unusedPeers = PeerIncarnations.read(disk, home);
       boolean wasForced = MarkerFile.FORCED.exists(disk, home);
       return new Membership(
           wasForced, rejoin.read().isPresent(), Exclusion.read(disk, home), Optional.empty());

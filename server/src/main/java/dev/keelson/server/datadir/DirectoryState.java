@@ -52,7 +52,7 @@ public sealed interface DirectoryState {
                     .formatted(directory.root(), directory.wal())));
       }
       return diverged.map(
-          _ ->
+          unused ->
               new RecoveryException(
                   directory.root()
                       + " cannot be used: its state is corrupt or has diverged from the other"

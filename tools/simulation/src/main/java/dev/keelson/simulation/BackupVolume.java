@@ -88,6 +88,10 @@ final class BackupVolume implements AutoCloseable {
       return path.startsWith(root) ? files : local;
     }
 
+    private boolean isAboveMount(Path path) throws IOException {
+      return root.startsWith(path) && path.getNameCount() > 0 && !local.exists(path);
+    }
+
     @Override
     public DiskFile open(Path file, Mode mode) throws IOException {
       if (!file.startsWith(root)) {
@@ -99,7 +103,7 @@ final class BackupVolume implements AutoCloseable {
 
     @Override
     public boolean exists(Path path) throws IOException {
-      return at(path).exists(path);
+      return isAboveMount(path) || at(path).exists(path);
     }
 
     @Override
@@ -134,7 +138,7 @@ final class BackupVolume implements AutoCloseable {
 
     @Override
     public void syncDirectory(Path directory) throws IOException {
-      if (!directory.startsWith(root)) {
+      if (!directory.startsWith(root) && !isAboveMount(directory)) {
         local.syncDirectory(directory);
       }
     }

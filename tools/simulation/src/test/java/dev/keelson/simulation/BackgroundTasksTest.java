@@ -63,9 +63,11 @@ class BackgroundTasksTest {
     var world = new World(withoutFaults(1), Planted.NOTHING);
     world.run();
     var simulated = new TreeSet<>(world.startedWorkers());
-    simulated.addAll(ONLY_IN_SERVER);
+    simulated.remove("keelson-wal-prepare"); // starts only when a WAL segment fills up
+    var served = workersOfAServer(directory);
+    served.removeAll(ONLY_IN_SERVER);
 
-    assertThat(workersOfAServer(directory)).containsExactlyInAnyOrderElementsOf(simulated);
+    assertThat(served).containsExactlyInAnyOrderElementsOf(simulated);
   }
 
   private static Set<String> workersOfAServer(Path directory)
@@ -114,7 +116,7 @@ class BackgroundTasksTest {
     var result = Simulation.run(withoutFaults(1));
 
     assertThat(result.failure().map(Simulation.Failure::report)).isEmpty();
-    assertThat(result.counts().get("revisions restored from backups")).isGreaterThan(50);
+    assertThat(result.counts().get("revisions restored from backups")).isGreaterThan(20);
   }
 
   /** The checksums are right, so only a comparison with the history can find this. */

@@ -222,7 +222,8 @@ public final class ReturningMembers {
             return;
           }
           if (plan.change().hasAdd()) {
-            var _ = heard(returning); // at once: if the old disk returned now, both ids would stay
+            var unused =
+                heard(returning); // at once: if the old disk returned now, both ids would stay
           } else {
             replaced(former, self);
           }

@@ -37,7 +37,7 @@ public record MemberWriter(StorageEnvironment tools, Path directory, Path walDir
     var state = StateDirectory.open(tools.disk(), directory.resolve(DataDirectory.STORE));
     try (var store =
         MvccStore.open(tools.engines().open(state.live()), StorageEnvironment.UNCACHED)) {
-      var _ = begin(store, members);
+      var unused = begin(store, members);
     }
   }
 
