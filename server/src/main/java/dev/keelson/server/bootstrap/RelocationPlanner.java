@@ -93,16 +93,17 @@ record RelocationPlanner(StartupFacts facts, MemberFile file, boolean deletesExc
     // The flags of a cluster's first member often list no peers, but the peers keep calling it.
     return unlessExpectedBy(
         facts.urls().others(),
+        0,
         takesUrls
             ? facts.after(
                 new AwaitCaller(MemberLookup.ANY_CLUSTER, TIMEOUT),
-                claimed -> unlessExpectedBy(claimed, plan))
+                claimed -> unlessExpectedBy(claimed, 1, plan))
             : plan);
   }
 
-  private StartupPlan unlessExpectedBy(List<String> urls, StartupPlan otherwise) {
+  private StartupPlan unlessExpectedBy(List<String> urls, int round, StartupPlan otherwise) {
     return facts.after(
-        new QueryPeers(urls, TIMEOUT, 0),
+        new QueryPeers(urls, TIMEOUT, round),
         responses ->
             responses.entrySet().stream()
                 .filter(response -> wouldSplit(response.getValue()))

@@ -50,6 +50,7 @@ public final class StartupExecutor {
   private final StartupContext context;
   private final CloseStack held;
   private final StartupObserver observer;
+  private final boolean homeExisted;
   private final DataDirectory directory;
 
   private StartupExecutor(ServerConfig config, StartupContext context, CloseStack held)
@@ -59,6 +60,7 @@ public final class StartupExecutor {
     this.held = held;
     this.observer = new StartupObserver(config, context, held);
     this.directory = observer.directory();
+    this.homeExisted = context.disk().exists(directory.home());
     if (observer.state() instanceof Empty) {
       observer.lockHome(); // reports a second process or a missing permission before any wait
     }
@@ -93,10 +95,14 @@ public final class StartupExecutor {
 
   /** Returns empty if the directory has changed, and must be planned for again. */
   private Optional<MemberStorage> run() throws IOException, StartException {
+    var decision = observer.decide();
     try {
-      return act(observer.decide());
+      return act(decision);
     } catch (StartException e) {
-      if (observer.state() instanceof Empty) {
+      // A directory that the operator made may be a link to a volume. Only a restore needs it gone.
+      boolean advisesRestore =
+          decision instanceof Refuse(var reason, var unused) && reason == Refusal.BACKUPS_EXIST;
+      if (observer.state() instanceof Empty && (!homeExisted || advisesRestore)) {
         directory.deleteIfOnlyLocked();
       }
       throw e;

@@ -88,7 +88,7 @@ final class SettingsReader {
           || state instanceof DirectoryState.Etcd
           || state instanceof DirectoryState.InterruptedImport;
     } catch (IOException e) {
-      return false; // the start reports it
+      return true; // the start reports the error, which a complaint about flags would hide
     }
   }
 

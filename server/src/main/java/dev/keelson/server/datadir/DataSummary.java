@@ -29,6 +29,7 @@ public record DataSummary(
     /** It does not hold the entry that the store has applied (DU-apply). */
     record Mismatch(long firstIndex, long lastIndex) implements WalCheck {}
 
+    /** It is corrupt, or belongs to another member. */
     record Unreadable(WalException cause) implements WalCheck {}
   }
 

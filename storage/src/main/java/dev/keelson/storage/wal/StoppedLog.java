@@ -49,6 +49,7 @@ public final class StoppedLog implements LogReader, AutoCloseable {
    */
   public Wal openForWriting() throws IOException {
     DataDirectoryLock.createDurably(disk, directory.toAbsolutePath());
+    view.close(); // the repair may replace the file that was read last
     var wal = new Wal(disk, directory, config, found.repair().run());
     repaired = true;
     return wal;

@@ -210,6 +210,29 @@ class WalDamageTest {
   }
 
   @Test
+  void entriesAreReadFromTheRepairedFileAfterALogWasOnlyRead() throws IOException {
+    var config = WalConfig.DEFAULT.withTailBytes(0);
+    Wal wal = Wal.open(disk, DIRECTORY, IDENTITY, config);
+    wal.append(entries(1, 1, 3, 100), new HardState(1, 2, 0));
+    wal.sync();
+    wal.append(entries(1, 4, 4, 100), new HardState(1, 2, 0));
+    disk.killProcess();
+
+    try (var read = StoppedLog.open(disk, DIRECTORY, IDENTITY, config)) {
+      assertThat(read.read(1, 3, Long.MAX_VALUE)).isNotEmpty();
+      Wal reopened = read.openForWriting();
+      long next = reopened.lastIndex() + 1;
+      List<Entry> added = entries(2, next, next + 2, 100);
+      reopened.append(added, new HardState(2, 2, 0));
+      reopened.sync();
+      reopened.append(entries(2, next + 3, next + 3, 100), new HardState(2, 2, 0));
+      reopened.sync();
+
+      assertThat(reopened.read(next, next + 3, Long.MAX_VALUE)).startsWith(added.getFirst());
+    }
+  }
+
+  @Test
   void tornFileIsKeptAside() throws IOException {
     Wal wal = openLarge();
     append(wal, entries(1, 1, 3, 50), new HardState(1, 2, 0));

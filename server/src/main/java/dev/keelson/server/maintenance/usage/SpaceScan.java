@@ -9,7 +9,6 @@ import dev.keelson.api.usage.Space;
 import dev.keelson.api.usage.StoreUsage;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
-import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.ReadView;
@@ -146,11 +145,6 @@ public final class SpaceScan implements Round {
             .setQuotaBytes(Math.max(0, quotaBytes.getAsLong()));
     forecast(now).ifPresent(usage::setForecast);
     return usage.build();
-  }
-
-  /** The figures of a prefix at the last scan, if it was among the largest. */
-  public Optional<Space> spaceOf(Bytes prefix) {
-    return trend.flatMap(t -> t.summary().find(prefix)).map(node -> node.total.space().build());
   }
 
   /**

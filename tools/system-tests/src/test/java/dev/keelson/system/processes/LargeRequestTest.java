@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("safety")
 @Tag("full")
 class LargeRequestTest {
+  private static final int MAX_REQUEST_BYTES = 50 << 20;
+
   private static final Program DEFAULT_HEAP = withHeap("512m");
   private static final int KEYS = 2;
 
@@ -126,7 +128,7 @@ class LargeRequestTest {
     clients.remove(Client.PREVIOUS_VALUES);
     Collections.shuffle(clients, random);
     clients.addFirst(Client.PREVIOUS_VALUES);
-    int largest = ((heapMib - 11) << 20) / 10;
+    int largest = Math.min(((heapMib - 11) << 20) / 10, MAX_REQUEST_BYTES - 1024);
     int bytes = random.nextBoolean() ? largest : random.nextInt(largest / 2, largest);
     survives(
         heapMib, seed % 2 == 0 ? 1 : 3, bytes, clients.subList(0, Tier.choose(6, clients.size())));
@@ -161,7 +163,7 @@ class LargeRequestTest {
           cluster.members().forEach(m -> assertThat(m.logText()).doesNotContain("OutOfMemory"));
         },
         Clusters.PATIENT,
-        "--max-request-bytes=52428800");
+        "--max-request-bytes=" + MAX_REQUEST_BYTES);
   }
 
   private static void restart(MemberProcess member, Program program) {
