@@ -152,6 +152,11 @@ record StartupCase(String directory, Flags flags, Peers peers) {
   }
 
   private StartupContext context(SimulatedDisk disk, Runnable usesPeers) {
+    var clock = new ManualClock();
+    return context(disk, clock, new Lookup(peers, clock, usesPeers));
+  }
+
+  static StartupContext context(SimulatedDisk disk, ManualClock clock, MemberLookup lookup) {
     var usual = MemberTuning.of(1L << 28);
     var tuning =
         new MemberTuning(
@@ -163,7 +168,6 @@ record StartupCase(String directory, Flags flags, Peers peers) {
             1,
             1,
             1);
-    var clock = new ManualClock();
     return new StartupContext(
         tuning,
         clock,
@@ -171,11 +175,11 @@ record StartupCase(String directory, Flags flags, Peers peers) {
         _ -> new ManualWorker(),
         disk,
         new MemoryEngines(disk),
-        new Lookup(peers, clock, usesPeers),
+        lookup,
         MemberEvents.NONE);
   }
 
-  private ServerConfig config(Path root) {
+  ServerConfig config(Path root) {
     String backups = "--backup-dir=" + root.resolve("backups");
     var args =
         new ArrayList<>(
