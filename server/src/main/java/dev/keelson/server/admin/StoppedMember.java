@@ -1,6 +1,7 @@
 package dev.keelson.server.admin;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
+import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.datadir.DataDirectory;
@@ -18,6 +19,7 @@ import dev.keelson.storage.snapshot.StateDirectory;
 import dev.keelson.storage.wal.StoppedLog;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalConfig;
+import dev.keelson.storage.wal.WalException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -52,14 +54,15 @@ public final class StoppedMember implements AutoCloseable {
   public static StoppedMember open(StorageEnvironment storage, Path dataDir, Optional<Path> walDir)
       throws IOException {
     var directory = DataDirectory.of(storage.disk(), dataDir, walDir);
-    var unused = inspect(directory); // a directory that is not a member's gets no lock file
+    var unused =
+        inspect(storage.disk(), directory); // a directory that is not a member's gets no lock file
     var held = new CloseStack();
     try {
       held.add(DataDirectoryLock.take(storage.disk(), directory.home()));
       if (directory.hasSeparateWal()) {
         held.add(DataDirectoryLock.take(storage.disk(), directory.wal()));
       }
-      var member = inspect(directory);
+      var member = inspect(storage.disk(), directory);
       var data = new StoredData(directory, member, storage.engines(), WalConfig.DEFAULT);
       held.add(data);
       throwIfPresent(data.summary().recoveryError());
@@ -73,9 +76,12 @@ public final class StoppedMember implements AutoCloseable {
     }
   }
 
-  private static MemberData inspect(DataDirectory directory) throws IOException {
+  private static MemberData inspect(Disk disk, DataDirectory directory) throws IOException {
     var state = directory.inspect();
     if (state instanceof MemberData member) {
+      if (member.wal() == DirectoryState.WalState.LOST && disk.exists(directory.wal())) {
+        throw new WalException.SegmentMissing(directory.wal());
+      }
       throwIfPresent(member.recoveryError(directory));
       return member;
     }

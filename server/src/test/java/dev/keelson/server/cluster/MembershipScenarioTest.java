@@ -10,7 +10,7 @@ import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
-import dev.keelson.server.bootstrap.MemberStorage;
+import dev.keelson.server.bootstrap.StartupExecutor;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ class MembershipScenarioTest {
   @Test
   @Tag("MB17")
   void aMemberWithDataDoesNotLookAtTheInitialCluster() throws StartException {
-    var logger = (Logger) LoggerFactory.getLogger(MemberStorage.class);
+    var logger = (Logger) LoggerFactory.getLogger(StartupExecutor.class);
     var log = new ListAppender<ILoggingEvent>();
     log.start();
     try (var cluster = cluster(2)) {

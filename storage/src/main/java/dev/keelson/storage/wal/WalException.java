@@ -47,6 +47,11 @@ public abstract sealed class WalException extends IOException {
   public static final class SegmentMissing extends WalException {
     private static final long serialVersionUID = 1;
 
+    /** The directory exists, and has no segments. */
+    public SegmentMissing(Path directory) {
+      this(directory, 1, "the directory has no segments");
+    }
+
     SegmentMissing(Path directory, long sequence, String witness) {
       super(
           directory,

@@ -61,7 +61,7 @@ final class WalRecovery {
   Found read() throws IOException {
     SegmentList segments = SegmentList.read(disk, directory, setup.identity());
     if (segments.live().isEmpty()) {
-      throw new WalException.SegmentMissing(directory, 1, "the directory has no segments");
+      throw new WalException.SegmentMissing(directory);
     }
     return recover(segments);
   }
