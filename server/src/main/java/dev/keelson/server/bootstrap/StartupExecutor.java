@@ -35,6 +35,7 @@ import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,8 +86,13 @@ public final class StartupExecutor {
       throw new StartException(config.identity().dataDir() + " keeps changing during the start");
     } catch (IOException | UncheckedIOException | EngineException e) {
       held.close();
-      throw Refusal.of(e, config.identity().dataDir()).exception();
-
+      Path root = config.identity().dataDir();
+      // Without a quorum, the usual advice to replace the member cannot be followed.
+      throw e instanceof EngineException && config.membership().forceNewCluster()
+          ? Refusal.CANNOT_FORCE
+              .because("cannot use %s: %s", root, String.valueOf(e.getMessage()))
+              .exception()
+          : Refusal.of(e, root).exception();
     } catch (RuntimeException | StartException e) {
       held.close();
       throw e;

@@ -208,6 +208,21 @@ class RecoveryScenarioTest {
     }
   }
 
+  @Test
+  void theFlagDoesNotAdviseToReplaceAMemberWithACorruptStore() throws IOException {
+    try (var files = Files.walk(copy(0))) {
+      for (var file : files.filter(path -> path.toString().contains("MANIFEST-")).toList()) {
+        Files.writeString(file, "corrupt".repeat(100));
+      }
+    }
+    try (var cluster = new TestCluster(directory, 1, "--force-new-cluster")) {
+      assertThatThrownBy(() -> cluster.start(0))
+          .isExactlyInstanceOf(StartException.class)
+          .hasMessageStartingWith("cannot use ")
+          .hasMessageNotContaining("remove this member");
+    }
+  }
+
   // ---- What is refused --------------------------------------------------------------------------
 
   private void refused(ThrowingCallable use, String reason) throws IOException {
