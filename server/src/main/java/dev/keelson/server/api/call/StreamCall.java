@@ -415,9 +415,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     if (permit != null) {
       permit.close();
     }
-    handlerState.close();
     handlerResponses.close();
-    requests.close();
     if (admitted) {
       environment.admission().releaseStream();
     }
@@ -426,6 +424,11 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     } catch (RuntimeException e) {
       environment.failures().callFailed(method.measures().fullName(), e);
     }
+    receiver.whenReleased(
+        () -> {
+          handlerState.close();
+          requests.close();
+        });
   }
 
   /** A read for this call; a call that has ended reads nothing. */

@@ -8,8 +8,16 @@ public interface StreamReceiver<Q> {
   /** The client will send no more; it may go on listening. */
   void halfClosed();
 
-  /** The call is over, ended by its client or here: release everything. Called once, and last. */
+  /** The call is over, ended by its client or here: release everything. Called once. */
   void ended();
+
+  /**
+   * Runs the action, on any thread, once the requests and the state of an {@link #ended} call are
+   * no longer referenced. They are charged to the client until then.
+   */
+  default void whenReleased(Runnable action) {
+    action.run();
+  }
 
   /** {@link StreamSink#isWritable} has become true again; may be told more often than that. */
   void writable();

@@ -218,6 +218,12 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     stream.close();
   }
 
+  /** A busy hub still holds the keys of the watchers and of the queued requests. */
+  @Override
+  public void whenReleased(Runnable action) {
+    stream.afterQueuedRequests(action);
+  }
+
   @Override
   public boolean followsChanges() {
     return true;

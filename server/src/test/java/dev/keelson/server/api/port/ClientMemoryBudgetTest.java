@@ -11,6 +11,9 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.etcdserverpb.WatchCreateRequest;
+import dev.keelson.api.etcdserverpb.WatchGrpc;
+import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallBudget;
@@ -115,6 +118,25 @@ class ClientMemoryBudgetTest {
 
     assertThat(kv.range(get.setRangeEnd(ByteString.copyFromUtf8("b")).build()).getCount()).isOne();
     assertThat(budget.evictions()).isOne();
+  }
+
+  @Test
+  void cancelledWatchStaysChargedUntilTheHubHasDroppedItsKey() {
+    var hub = port.dependencies().watch();
+    var channel = port.channel();
+    var call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+    call.start(new ClientCall.Listener<>() {}, new Metadata());
+    var create = WatchCreateRequest.newBuilder().setKey(put(1_000_000).getValue());
+    call.sendMessage(WatchRequest.newBuilder().setCreateRequest(create).build());
+    var watches = port.measures.method("etcdserverpb.Watch/Watch", "bidi_stream");
+    patiently().until(() -> watches.received() == 1);
+
+    channel.shutdownNow();
+    patiently().until(() -> watches.handled(Status.Code.CANCELLED.value()) == 1);
+    patiently().until(() -> hub.stats().streams() == 0);
+    assertThat(budget.usedBytes()).isGreaterThan(1_000_000);
+
+    patiently().until(() -> !hub.turn() && budget.usedBytes() == 0);
   }
 
   @Test

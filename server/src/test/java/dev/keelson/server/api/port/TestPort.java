@@ -266,6 +266,11 @@ public final class TestPort implements AutoCloseable {
           }
 
           @Override
+          public long compactRevision() {
+            return -1;
+          }
+
+          @Override
           public View open() {
             throw new UnsupportedOperationException();
           }
