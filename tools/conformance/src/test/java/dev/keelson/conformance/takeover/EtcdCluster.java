@@ -108,7 +108,22 @@ final class EtcdCluster implements AutoCloseable {
 
   /** A new member exits if the peer that it asks has not applied its addition yet. */
   void startMissing() {
+    requireNoPanic(members);
     members.stream().filter(m -> !down.contains(m) && !m.isAlive()).forEach(MemberProcess::start);
+  }
+
+  /** Some releases of etcd cannot replay their own WAL, for example after a forced new cluster. */
+  private static void requireNoPanic(List<MemberProcess> processes) {
+    for (var process : processes) {
+      if (!process.isAlive() && process.logText().contains("\npanic: ")) {
+        throw new EtcdPanic();
+      }
+    }
+  }
+
+  /** etcd has crashed, so it is no reference for this history. */
+  static final class EtcdPanic extends RuntimeException {
+    private static final long serialVersionUID = 1;
   }
 
   /** Returns when all members run, and all voters have caught up. */
@@ -165,7 +180,10 @@ final class EtcdCluster implements AutoCloseable {
     var served =
         patiently()
             .until(
-                () -> Login.call(endpoint, store -> Served.read(store, acknowledged)),
+                () -> {
+                  requireNoPanic(copies);
+                  return Login.call(endpoint, store -> Served.read(store, acknowledged));
+                },
                 // A restored member may have been stopped before it published its name.
                 found ->
                     found.members().stream().filter(one -> !one.getName().isEmpty()).count()

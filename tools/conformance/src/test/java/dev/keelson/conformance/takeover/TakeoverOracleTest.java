@@ -59,10 +59,10 @@ class TakeoverOracleTest {
         return;
       }
     }
-    fail("etcd lost acknowledged revisions in %d histories in a row", ATTEMPTS);
+    fail("etcd crashed or lost acknowledged revisions in %d histories in a row", ATTEMPTS);
   }
 
-  /** False if etcd's own members disagree about revisions, so that there is no reference. */
+  /** False if etcd crashes or its members disagree about revisions, so there is no reference. */
   private static boolean comparesHistory(long seed, Random random) throws IOException {
     try (var history = new EtcdHistory(random)) {
       try {
@@ -73,6 +73,9 @@ class TakeoverOracleTest {
           return false;
         }
         takeOver(history, etcd, random);
+      } catch (EtcdCluster.EtcdPanic e) {
+        System.out.println("etcd crashed after " + history.steps);
+        return false;
       } catch (RuntimeException | AssertionError e) {
         System.out.println(history.cluster.logs());
         throw new AssertionError("seed " + seed + " " + history.steps + ": " + e, e);
