@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Summarizes the test reports that are newer than FILE: the slowest classes, the reasons for skipped
-# tests, and the totals. Fails if a test failed.
+# Summarizes the test reports that are newer than FILE: the slowest classes, the reasons for failed and
+# skipped tests, and the totals. Fails if a test failed.
 set -euo pipefail
 
 mapfile -t reports < <(find ./* -path '*/surefire-reports/TEST-*.xml' -newer "${1:?usage: test-summary.sh FILE}")
@@ -26,6 +26,8 @@ classes=$(awk '
 printf '\n== slowest test classes (elapsed time; several run at once)\n'
 sort -rn <<<"$classes" | awk 'NR <= 20 { printf "%5d s  %s\n", $1, $2 }'
 echo
+# The causes come last, where they are found in a long or truncated log.
+awk '/<(failure|error)[ >]/ && shown++ < 10 { left = 6 } left-- > 0 { print substr($0, 1, 500) }' "${reports[@]}"
 awk '$(NF - 1) > 0 { print "FAILED " $2 }' <<<"$classes"
 grep -ho '<skipped message="[^"]*"' "${reports[@]}" | sort | uniq -c |
   sed 's/ *\([0-9]*\) <skipped message="\(.*\)"/skipped \1: \2/' || true
