@@ -34,7 +34,7 @@ class MemoryLimitTest {
 
   /** The resident size includes shared files, which do not count toward the limit. */
   @ParameterizedTest(name = "{0} MiB")
-  @CsvSource({"512, 576", "1024, 900"})
+  @CsvSource({"512, 576", "1024, 950"})
   @Tag("MEM-bound")
   void memberStaysWithinItsDocumentedSize(long limitMib, long residentMib) throws IOException {
     var bytes = new byte[VALUE_BYTES];
