@@ -14,6 +14,11 @@ public record HubKeyWatch(WatchHub hub) implements KeyWatch {
     return watching::close;
   }
 
+  @Override
+  public void whenReleased(Runnable action) {
+    hub.afterQueuedRequests(action);
+  }
+
   private record Told(Listener listener) implements WatchListener {
     @Override
     public void changed(List<Change> changes) {

@@ -12,6 +12,11 @@ public interface KeyWatch {
    */
   Registration follow(KeyRange range, long fromRevision, Listener listener);
 
+  /** Runs the action, on any thread, once the keys of all closed registrations are dropped. */
+  default void whenReleased(Runnable action) {
+    action.run();
+  }
+
   /** Hears of changes, on a thread that others need: must not block. */
   interface Listener {
     /** Changes of whole revisions. */

@@ -66,6 +66,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     if (!begun) {
       begun = true;
       prefix = QueueKeys.prefix(request.getName());
+      sink.hold(2L * prefix.size()); // both ends of the watched range
       look();
     }
   }
@@ -249,5 +250,10 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     permit.close();
     unfollow();
     waiting.clear();
+  }
+
+  @Override
+  public void whenReleased(Runnable action) {
+    watch.whenReleased(action);
   }
 }

@@ -54,6 +54,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       "etcdserver: watch stream closed because authentication was enabled or the password changed;"
           + " log in and resume after the last revision received";
 
+  private final WatchHub hub;
   private final StreamSink<?> sink;
   private final WatchAnswers answers;
   private final Access access;
@@ -98,6 +99,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       Access access,
       StreamSink<?> sink,
       Consumer<EncodedAnswer> out) {
+    this.hub = hub;
     this.sink = sink;
     this.answers = answers;
     this.access = access;
@@ -221,7 +223,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
   /** A busy hub still holds the keys of the watchers and of the queued requests. */
   @Override
   public void whenReleased(Runnable action) {
-    stream.afterQueuedRequests(action);
+    hub.afterQueuedRequests(action);
   }
 
   @Override

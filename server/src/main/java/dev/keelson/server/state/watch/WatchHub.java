@@ -192,6 +192,11 @@ public final class WatchHub implements ChangeListener {
     return bytes;
   }
 
+  /** Runs the action on the owner's thread, after all requests and closes that are queued now. */
+  public void afterQueuedRequests(Runnable action) {
+    post(unused -> action.run());
+  }
+
   void ask(WatchStream stream, Consumer<HubState> request) {
     post(
         hub -> {

@@ -99,11 +99,6 @@ public final class WatchStream {
     }
   }
 
-  /** Runs the action on the hub's thread, after everything that this stream has requested. */
-  public void afterQueuedRequests(Runnable action) {
-    hub.post(unused -> action.run());
-  }
-
   /** The memory of this stream's watchers, and of its deliveries that are not {@link #taken}. */
   public long heldBytes() {
     return watcherBytes.get() + waitingBytes();

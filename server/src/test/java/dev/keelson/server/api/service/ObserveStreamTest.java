@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +53,19 @@ class ObserveStreamTest {
   @AfterEach
   void close() {
     replica.close();
+  }
+
+  @Test
+  @Tag("MEM-bound")
+  void endedObserverIsReleasedOnlyWithItsWatch() {
+    var released = new AtomicBoolean();
+    observer.ended();
+
+    observer.whenReleased(() -> released.set(true));
+
+    assertThat(released).isFalse();
+    watch.release.run();
+    assertThat(released).isTrue();
   }
 
   private void observe() {
@@ -104,11 +118,17 @@ class ObserveStreamTest {
 
   private static final class Watch implements KeyWatch {
     Optional<Listener> listener = Optional.empty();
+    Runnable release = () -> {};
 
     @Override
     public Registration follow(KeyRange range, long fromRevision, Listener told) {
       listener = Optional.of(told);
       return () -> {};
+    }
+
+    @Override
+    public void whenReleased(Runnable action) {
+      release = action;
     }
   }
 
