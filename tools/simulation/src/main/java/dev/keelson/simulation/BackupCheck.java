@@ -47,6 +47,19 @@ record BackupCheck(World world, BackupDirectory location) {
     }
   }
 
+  /** The newest listed revision, or that of an empty store. */
+  long newestRevision() {
+    try {
+      return Coverage.of(location).histories().stream()
+          .flatMap(history -> history.spans().stream())
+          .mapToLong(Coverage.Span::lastRevision)
+          .max()
+          .orElse(1);
+    } catch (IOException e) {
+      throw new SimulationFailure(INVARIANT, "the backups cannot be listed: " + e.getMessage(), e);
+    }
+  }
+
   /** Restores the last revision, and compares all from the first to it. */
   private void compare(String history, long first, long last) throws IOException {
     var chronicle = world.chronicle();

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The backup directory that all members share. It is a real temporary directory, because backups
@@ -61,7 +62,23 @@ final class BackupVolume implements AutoCloseable {
   }
 
   void check() {
-    directory().ifPresent(path -> new BackupCheck(world, new BackupDirectory(files, path)).run());
+    checker().ifPresent(BackupCheck::run);
+  }
+
+  /** Checks often enough to see every backup before the retention deletes it. */
+  long checkIntervalNanos() {
+    return mount.isPresent()
+        ? TimeUnit.SECONDS.toNanos((long) KEPT_BACKUPS * world.settings().tasks().backupSeconds())
+        : Long.MAX_VALUE;
+  }
+
+  /** Whether this or a later revision can be restored, or the members write no backups. */
+  boolean reaches(long revision) {
+    return checker().map(check -> check.newestRevision() >= revision).orElse(true);
+  }
+
+  private Optional<BackupCheck> checker() {
+    return directory().map(path -> new BackupCheck(world, new BackupDirectory(files, path)));
   }
 
   @Override

@@ -45,9 +45,29 @@ final class Recovery {
       }
       checkProgress();
     }
-    if (everybodyLeaves()) {
+    if (everybodyLeaves() && backupsCatchUp()) {
       end();
     }
+  }
+
+  /**
+   * I34: backups resume after every fault.
+   *
+   * @return false if the run is over
+   */
+  private boolean backupsCatchUp() {
+    long revision = world.chronicle().revision();
+    long until = world.timeline().now() + LIMIT_NANOS;
+    while (!world.backups().reaches(revision) || !areAtOneEntry()) {
+      if (world.timeline().now() >= until) {
+        throw new SimulationFailure(
+            BackupCheck.INVARIANT, "revision " + revision + " was not backed up within a minute");
+      }
+      if (!world.runUntil(world.timeline().now() + SECOND / 2)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** No member keeps electing or installing snapshots, and expired leases end in time. */

@@ -493,6 +493,18 @@ public final class SimulatedMember {
     }
 
     @Override
+    public List<String> awaitCaller(ServerConfig flags, long clusterId, Duration timeout) {
+      // A member keeps dialing the peers that it knows.
+      return world.members().stream()
+          .map(SimulatedMember::url)
+          .filter(
+              peer ->
+                  ask(peer, timeout).filter(known -> known.peerUrls().contains(url)).isPresent())
+          .limit(1)
+          .toList();
+    }
+
+    @Override
     public Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
       return world.ask(SimulatedMember.this, peerUrl, returning);
     }

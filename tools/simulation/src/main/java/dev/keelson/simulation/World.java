@@ -264,6 +264,10 @@ public final class World {
     for (var fault : faults) {
       timeline.plan(fault.atNanos(), NEMESIS, () -> nemesis.strike(fault));
     }
+    long interval = backups.checkIntervalNanos();
+    for (long at = interval; at < settings.horizonNanos() && runUntil(at); at += interval) {
+      backups.check();
+    }
     boolean goesOn = runUntil(settings.horizonNanos());
     if (monitor.places().claimedBy(RIVALS) > 0) {
       count("runs in which three leaders claimed a place in the log");
