@@ -60,9 +60,9 @@ final class DirectoryCheck {
     try {
       var examined = DirectoryExamination.of(dataDir, walDir);
       found.addAll(examined.findings());
+      checkSpace(dataDir);
       if (examined.member().isPresent()) {
         intact.add(examined.member().get());
-        checkSpace(dataDir);
         found.addAll(allowance(ServerConfig.of()).check(dataDir, "belongs to a member that "));
       }
     } catch (ConfigException e) {

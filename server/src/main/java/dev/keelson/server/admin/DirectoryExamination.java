@@ -23,6 +23,7 @@ import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.DataDirectory;
+import dev.keelson.server.datadir.DataSummary.WalCheck;
 import dev.keelson.server.datadir.DirectoryState.Empty;
 import dev.keelson.server.datadir.DirectoryState.Etcd;
 import dev.keelson.server.datadir.DirectoryState.MemberData;
@@ -141,31 +142,34 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
               + " peers.");
     }
 
-    private DirectoryExamination of(Refuse refusal) throws IOException {
-      var directory = observer.directory();
-      var exception = refusal.exception();
+    private DirectoryExamination withoutWal(MemberData data) {
       String again = "`keelson doctor %s --wal-dir=WAL_DIR`".formatted(Words.forShell(dataDir));
+      if (data.wal() == WalState.FLAG_MISSING) {
+        return warning(
+            "was not checked: its WAL is in a separate directory",
+            "Run %s with the member's --wal-dir.".formatted(again));
+      }
+      return urgent(
+          "has no WAL in " + observer.directory().wal(),
+          ("If the WAL is elsewhere, mount it and run %s. If it is lost, move this"
+                  + " directory aside and start the member while a majority of the others is"
+                  + " running.")
+              .formatted(again));
+    }
+
+    private DirectoryExamination of(Refuse refusal) throws IOException {
+      var exception = refusal.exception();
       if (observer.state() instanceof MemberData data && data.wal() != WalState.PRESENT) {
-        if (data.wal() == WalState.FLAG_MISSING) {
-          return warning(
-              "was not checked: its WAL is in a separate directory",
-              "Run %s with the member's --wal-dir.".formatted(again));
-        }
-        return urgent(
-            "has no WAL in " + directory.wal(),
-            ("If the WAL is elsewhere, mount it and run %s. If it is lost, move this"
-                    + " directory aside and start the member while a majority of the others is"
-                    + " running.")
-                .formatted(again));
+        return withoutWal(data);
       }
       return switch (refusal.reason()) {
         case REMOVED -> intact(true);
         case EXCLUDED, CANNOT_REJOIN_YET ->
-            recoveryError().isEmpty()
-                ? intact(false)
-                : urgent(
+            observer.data().orElseThrow().summary().wal() instanceof WalCheck.Unreadable
+                ? urgent(
                     "has a store and a WAL from different IDs of its member",
-                    adviceFor(Exclusion.State.REPLACED));
+                    adviceFor(Exclusion.State.REPLACED))
+                : intact(false);
         case CORRUPT, DIVERGED, UNUSABLE_DATA ->
             urgent(
                 recoveryError()
@@ -192,6 +196,10 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
 
     private DirectoryExamination intact(boolean isRemoved) throws IOException {
       var data = (MemberData) observer.state();
+      // The first release did not record its WAL, so a start cannot always tell that it is lost.
+      if (data.wal() != WalState.PRESENT) {
+        return withoutWal(data);
+      }
       var stored = observer.data().orElseThrow();
       var latest = stored.latest();
       var exclusion = data.membership().exclusion().filter(unused -> !latest.endsWithRecovery());

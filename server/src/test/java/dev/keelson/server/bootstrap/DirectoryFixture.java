@@ -100,6 +100,7 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
     states.put(
         "WAL lost, released without its marker",
         f -> f.member().delete("member/wal").delete("member/MEMBER.wal-created"));
+    states.put("WAL lost before the first flush, without its marker", DirectoryFixture::unflushed);
     states.put("store lost", f -> f.member().delete("member/state"));
     states.put("CURRENT lost", f -> f.member().delete("member/state/CURRENT"));
     states.put("separate WAL", DirectoryFixture::separateWal);
@@ -131,6 +132,7 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
         f -> f.create(f.home(), f.home().resolve("wal"), INITIAL, 0).write("member/REFUSED", ""));
     states.put(
         "excluded CONFLICT, alone", f -> f.member(started(initial("a"))).excluded("CONFLICT"));
+    states.put("excluded ONLY_COPY while installing", f -> f.halfInstalled().excluded("ONLY_COPY"));
     states.put("excluded FORKED, then recovered", f -> f.member().excluded("FORKED").recovered());
   }
 
@@ -235,6 +237,11 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
     }
   }
 
+  private void unflushed() throws IOException {
+    memberFile(home(), INITIAL, INCARNATION);
+    store(home(), INITIAL, 0, LogPosition.ZERO);
+  }
+
   private void rejoining() throws IOException {
     write("member/MEMBER", memberText(INITIAL, SUCCESSOR, INCARNATION));
     write("member/MEMBER.returns", sealed("keelson-returns 1 voter\n%x\n".formatted(ID)));
@@ -244,9 +251,9 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
   }
 
   /** The store was switched, and the WAL was not reset yet. */
-  private void halfInstalled() throws IOException {
+  private DirectoryFixture halfInstalled() throws IOException {
     member().delete("member/state").store(home(), RUNNING, 1, new LogPosition(3, 50));
-    write("member/INSTALLING", sealed("3 50\n"));
+    return write("member/INSTALLING", sealed("3 50\n"));
   }
 
   private DirectoryFixture excluded(String state) throws IOException {

@@ -7,6 +7,7 @@ import static dev.keelson.server.bootstrap.StartupCase.Flags.MISADDRESSED;
 import static dev.keelson.server.bootstrap.StartupCase.Flags.NAMED_B;
 import static dev.keelson.server.bootstrap.StartupCase.Flags.NEW;
 import static dev.keelson.server.bootstrap.StartupCase.Flags.NO_REJOIN;
+import static dev.keelson.server.bootstrap.StartupCase.Flags.RENAMED;
 import static dev.keelson.server.bootstrap.StartupCase.Flags.WAL_DIR;
 import static dev.keelson.server.bootstrap.StartupCase.Peers.ADDED_A;
 import static dev.keelson.server.bootstrap.StartupCase.Peers.KNOW_A;
@@ -315,6 +316,16 @@ final class StartupDecisions {
               SILENT,
               "Its replacement runs at another address (`do not restart this member`)",
               "Disable the service on this machine"),
+          row(
+              Refusal.EXCLUDED,
+              "excluded OLD_COPY",
+              RENAMED,
+              KNOW_A,
+              "The data was replaced or is outdated, and the cluster cannot take the member back"
+                  + " (`no member with its name`, `cannot form a quorum without it`)",
+              CAPITAL_REPLACE
+                  + ". Without a quorum, [recover](../operate/troubleshooting.md#quorum-loss) from"
+                  + " the newest data"),
           row(
               Refusal.EXCLUDED,
               "excluded OLD_COPY",
