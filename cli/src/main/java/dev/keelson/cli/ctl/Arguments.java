@@ -122,8 +122,7 @@ public final class Arguments {
         return flag;
       }
     }
-    throw new CtlException(
-        CtlException.FAILED, "unknown shorthand flag: '" + letter + "' in " + word);
+    throw CtlException.failed("unknown shorthand flag: '" + letter + "' in " + word);
   }
 
   private int takeValue(Flag flag, List<String> given, int at) throws CtlException {
@@ -132,7 +131,7 @@ public final class Arguments {
       return at + 1;
     }
     if (at + 1 == given.size()) {
-      throw new CtlException(CtlException.FAILED, "flag needs an argument: --" + flag.name());
+      throw CtlException.failed("flag needs an argument: --" + flag.name());
     }
     set(flag, given.get(at + 1));
     return at + 2;
@@ -143,7 +142,7 @@ public final class Arguments {
         FlagSuggestion.nearest(name, flags.keySet())
             .map(nearest -> "; did you mean --" + nearest + "?")
             .orElse("");
-    return new CtlException(CtlException.FAILED, "unknown flag: --" + name + meant);
+    return CtlException.failed("unknown flag: --" + name + meant);
   }
 
   private void set(Flag flag, String value) throws CtlException {
@@ -183,7 +182,7 @@ public final class Arguments {
           case DURATION -> GoDuration.parse(value).isPresent() ? "" : "a duration such as 5s";
         };
     if (!wanted.isEmpty()) {
-      throw new CtlException(CtlException.FAILED, source + "=" + value + ": must be " + wanted);
+      throw CtlException.failed(source + "=" + value + ": must be " + wanted);
     }
   }
 
@@ -209,7 +208,7 @@ public final class Arguments {
   /** Refuses bytes that a text field of the API cannot hold, rather than sending other ones. */
   static String utf8(String what, String text) throws CtlException {
     if (!RawText.isUtf8(text)) {
-      throw new CtlException(CtlException.FAILED, what + " is not valid UTF-8");
+      throw CtlException.failed(what + " is not valid UTF-8");
     }
     return text;
   }

@@ -91,8 +91,7 @@ final class AuthCommands {
 
   private static void requireNoWords(String name, Arguments arguments) throws CtlException {
     if (!arguments.words().isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "auth " + name + " command does not accept any arguments");
+      throw CtlException.badArgs("auth " + name + " command does not accept any arguments");
     }
   }
 
@@ -105,7 +104,7 @@ final class AuthCommands {
   /** The arguments of a command that takes so many. */
   static List<String> words(int count, Arguments arguments, String otherwise) throws CtlException {
     if (arguments.words().size() != count) {
-      throw new CtlException(CtlException.BAD_ARGS, otherwise);
+      throw CtlException.badArgs(otherwise);
     }
     for (String word : arguments.words()) {
       String _ = Arguments.utf8("a name or password", word);

@@ -25,7 +25,7 @@ public final class BackupArgument {
               .map(RawText::path)
               .toList());
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
+      throw CtlException.failed(String.valueOf(e.getMessage()));
     }
   }
 
@@ -45,8 +45,7 @@ public final class BackupArgument {
           Bucket.parse(text)
               .orElseThrow(
                   () ->
-                      new CtlException(
-                          CtlException.BAD_ARGS,
+                      CtlException.badArgs(
                           text
                               + ": must be s3://BUCKET/PREFIX, with a bucket name of 3 to 63"
                               + " lower-case letters, digits, dots or hyphens"));

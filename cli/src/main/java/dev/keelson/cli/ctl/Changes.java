@@ -157,8 +157,7 @@ final class Changes {
   private void requireHistory() throws CtlException, InterruptedException {
     long revision = clusterRevision();
     if (revision < seen) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "cannot resume the watch: the store went back from revision %d to %d, as after a restore;"
                   .formatted(seen, revision)
               + " read the keys again and start a new watch");

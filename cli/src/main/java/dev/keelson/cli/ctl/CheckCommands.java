@@ -83,7 +83,7 @@ final class CheckCommands {
       }
       return judge(result, load.rate(), session) ? 0 : CtlException.FAILED;
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     }
   }
 
@@ -168,7 +168,7 @@ final class CheckCommands {
       session.out().line("PASS: Approximate system memory used : " + used + " MB.");
       return 0;
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     }
   }
 

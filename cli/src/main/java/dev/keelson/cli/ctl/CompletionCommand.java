@@ -30,8 +30,7 @@ final class CompletionCommand implements LocalCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     List<String> words = arguments.words();
     if (words.size() != 1 || !SHELLS.contains(words.getFirst())) {
-      throw new CtlException(
-          CtlException.FAILED, "completion command needs one of " + String.join(", ", SHELLS));
+      throw CtlException.failed("completion command needs one of " + String.join(", ", SHELLS));
     }
     var completion = new Completion(session.call().program(), session.call().commands());
     session

@@ -32,6 +32,21 @@ public final class CtlException extends Exception {
     this.exitCode = exitCode;
   }
 
+  /** Ends the command with {@link #FAILED}. */
+  public static CtlException failed(String line) {
+    return new CtlException(FAILED, line);
+  }
+
+  /** Ends the command with {@link #BAD_ARGS}. */
+  public static CtlException badArgs(String line) {
+    return new CtlException(BAD_ARGS, line);
+  }
+
+  /** Ends a command whose thread was interrupted, with {@link #FAILED}. */
+  public static CtlException interrupted() {
+    return failed("interrupted");
+  }
+
   /** Ends the command without a further line. */
   static CtlException withoutLine(int exitCode) {
     return new CtlException(exitCode, "");

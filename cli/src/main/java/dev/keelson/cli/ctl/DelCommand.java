@@ -76,7 +76,7 @@ final class DelCommand implements CtlCommand {
     try {
       TimeUnit.SECONDS.sleep(SECONDS_TO_CANCEL);
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     }
   }
 

@@ -54,17 +54,16 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
   public int run(Arguments arguments, Session session) throws CtlException {
     String directory = arguments.text(DATA_DIR.name());
     if (directory.isEmpty()) {
-      throw new CtlException(CtlException.FAILED, "required flag(s) \"data-dir\" not set");
+      throw CtlException.failed("required flag(s) \"data-dir\" not set");
     }
     var state = inspect(directory);
     if (state instanceof DirectoryState.Etcd) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           directory + " is an etcd data directory: use etcd's own etcdutl, or start Keelson on it");
     }
     if (!(state instanceof DirectoryState.MemberData
         || state instanceof DirectoryState.Unreadable)) {
-      throw new CtlException(CtlException.FAILED, directory + " is not a member's data directory");
+      throw CtlException.failed(directory + " is not a member's data directory");
     }
     session.terminal().say(directory + ": nothing to do, " + instead);
     if (name.equals("defrag")) {
@@ -78,8 +77,7 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
     try {
       return DataDirectory.of(new PosixDisk(), RawText.path(directory), Optional.empty()).inspect();
     } catch (IOException e) {
-      throw new CtlException(
-          CtlException.FAILED, directory + " is not a member's data directory: " + e);
+      throw CtlException.failed(directory + " is not a member's data directory: " + e);
     }
   }
 }

@@ -17,7 +17,7 @@ final class Discovery {
       why = add(found, domain, service, false);
     }
     if (found.isEmpty()) {
-      throw new CtlException(CtlException.FAILED, "--discovery-srv=" + domain + ": " + why);
+      throw CtlException.failed("--discovery-srv=" + domain + ": " + why);
     }
     return found;
   }

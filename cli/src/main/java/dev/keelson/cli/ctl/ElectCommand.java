@@ -43,13 +43,11 @@ final class ElectCommand implements CtlCommand {
     List<String> words = arguments.words();
     boolean listens = arguments.isOn("listen");
     if (words.isEmpty() || words.size() > 2) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "elect takes one election name argument and an optional proposal argument");
     }
     if (listens == (words.size() == 2)) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           listens ? "proposal given but -l is set" : "no proposal argument but -l not set");
     }
     try {
@@ -59,7 +57,7 @@ final class ElectCommand implements CtlCommand {
     } catch (OwnershipLostException e) {
       throw expired();
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, Release.CANCELED);
+      throw CtlException.failed(Release.CANCELED);
     }
   }
 
@@ -109,6 +107,6 @@ final class ElectCommand implements CtlCommand {
   }
 
   private static CtlException expired() {
-    return new CtlException(CtlException.FAILED, "elect: session expired");
+    return CtlException.failed("elect: session expired");
   }
 }

@@ -75,7 +75,7 @@ final class EndpointCommands {
     }
     session.printer().answer(new HealthAnswer(all));
     if (!all.stream().allMatch(Health::isGood)) {
-      throw new CtlException(CtlException.FAILED, "unhealthy cluster");
+      throw CtlException.failed("unhealthy cluster");
     }
     return 0;
   }
@@ -152,7 +152,7 @@ final class EndpointCommands {
     session.printer().answer(new HashAnswer(Endpoints.answers(all)));
     List<String> failures = all.stream().map(Asked::failure).filter(why -> !why.isEmpty()).toList();
     if (!failures.isEmpty()) {
-      throw new CtlException(CtlException.FAILED, failures.getLast());
+      throw CtlException.failed(failures.getLast());
     }
     return 0;
   }

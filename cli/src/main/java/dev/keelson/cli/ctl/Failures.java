@@ -64,8 +64,7 @@ public final class Failures {
     if (failure.code() != StatusCode.PERMISSION_DENIED) {
       throw failure;
     }
-    return new CtlException(
-        CtlException.FAILED, failure.getMessage() + ": this command requires the role root");
+    return CtlException.failed(failure.getMessage() + ": this command requires the role root");
   }
 
   /** Suggests {@code keelson up} only to a user who has not named a cluster. */

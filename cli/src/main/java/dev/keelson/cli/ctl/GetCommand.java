@@ -80,12 +80,10 @@ final class GetCommand implements CtlCommand {
     Format format = session.settings().format();
     boolean valuesOnly = arguments.isOn("print-value-only");
     if (valuesOnly && format != Format.SIMPLE) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "print-value-only is only for `--write-out=simple`");
+      throw CtlException.badArgs("print-value-only is only for `--write-out=simple`");
     }
     if (request.getCountOnly() && format != Format.FIELDS) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--count-only is only for `--write-out=fields`");
+      throw CtlException.badArgs("--count-only is only for `--write-out=fields`");
     }
     if (extended && (arguments.isGiven("at") || arguments.isOn("decode"))) {
       InspectedGet.run(request, arguments, session);
@@ -114,8 +112,7 @@ final class GetCommand implements CtlCommand {
   /** As etcdctl does; a server answers them, with nothing or with a count. */
   private static void refuseContradictions(RangeRequest request) throws CtlException {
     if (request.getKeysOnly() && request.getCountOnly()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "`--keys-only` and `--count-only` cannot be set at the same time, choose one");
     }
     requireOrder("CreateRev", request.getMinCreateRevision(), request.getMaxCreateRevision());

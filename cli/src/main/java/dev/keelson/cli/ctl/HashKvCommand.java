@@ -43,25 +43,25 @@ final class HashKvCommand implements LocalCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "hashkv command needs 1 argument");
+      throw CtlException.badArgs("hashkv command needs 1 argument");
     }
     String name = arguments.words().getFirst();
     Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
-      throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
+      throw CtlException.failed("stat " + name + ": no such file or directory");
     }
     long revision = arguments.number(REVISION.name());
     try (var store = EtcdStore.open(file)) {
       if (revision > store.revision()) {
-        throw new CtlException(CtlException.FAILED, "mvcc: required revision is a future revision");
+        throw CtlException.failed("mvcc: required revision is a future revision");
       }
       if (revision != 0 && revision < store.compactedRevision()) {
-        throw new CtlException(CtlException.FAILED, "mvcc: required revision has been compacted");
+        throw CtlException.failed("mvcc: required revision has been compacted");
       }
       session.printer().answer(new HistoryHashAnswer(store.hashAt(revision)));
       return 0;
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, "could not read " + name + ": " + e.getMessage());
+      throw CtlException.failed("could not read " + name + ": " + e.getMessage());
     }
   }
 }

@@ -20,8 +20,7 @@ final class Ids {
       boolean signed = what.equals("lease") && text.startsWith("-");
       return signed ? Long.parseLong(text, HEX) : Long.parseUnsignedLong(text, HEX);
     } catch (NumberFormatException e) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "bad " + what + " ID '" + text + "', expecting ID in Hex");
+      throw CtlException.badArgs("bad " + what + " ID '" + text + "', expecting ID in Hex");
     }
   }
 }

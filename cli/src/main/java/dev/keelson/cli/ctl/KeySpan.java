@@ -22,20 +22,17 @@ record KeySpan(ByteString key, ByteString end) {
 
   static KeySpan of(String command, List<String> words, Arguments arguments) throws CtlException {
     if (words.isEmpty() || words.size() > 2) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           command + " command needs one argument as key and an optional argument as range_end");
     }
     boolean prefix = arguments.isOn(PREFIX.name());
     boolean fromKey = arguments.isOn(FROM_KEY.name());
     if (prefix && fromKey) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "`--prefix` and `--from-key` cannot be set at the same time, choose one");
     }
     if ((prefix || fromKey) && words.size() > 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "too many arguments, only accept one argument when `--prefix` or `--from-key` is set");
     }
     ByteString key = RawText.bytes(words.getFirst());

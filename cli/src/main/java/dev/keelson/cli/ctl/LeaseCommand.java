@@ -24,8 +24,7 @@ interface LeaseCommand extends CtlCommand {
   /** The lease id, which is the only argument. */
   static long id(String command, Arguments arguments) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, command + " command needs lease ID as argument");
+      throw CtlException.badArgs(command + " command needs lease ID as argument");
     }
     return Ids.lease(arguments.words().getFirst());
   }

@@ -29,14 +29,14 @@ final class LeaseGrantCommand implements LeaseCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "lease grant command needs TTL argument");
+      throw CtlException.badArgs("lease grant command needs TTL argument");
     }
     String text = arguments.words().getFirst();
     long ttl;
     try {
       ttl = Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new CtlException(CtlException.BAD_ARGS, "bad TTL '" + text + "', expecting seconds");
+      throw CtlException.badArgs("bad TTL '" + text + "', expecting seconds");
     }
     var request = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
     var answer = session.client().raw().change(LeaseGrpc.getLeaseGrantMethod(), request);

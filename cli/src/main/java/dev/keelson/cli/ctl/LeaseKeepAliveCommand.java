@@ -56,7 +56,7 @@ final class LeaseKeepAliveCommand implements LeaseCommand {
         TimeUnit.SECONDS.sleep(Math.max(1, ttl / RENEWALS));
       }
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     }
   }
 

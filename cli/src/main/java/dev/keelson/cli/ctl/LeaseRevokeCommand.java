@@ -36,8 +36,7 @@ final class LeaseRevokeCommand implements LeaseCommand {
       session.printer().leaseRevoke(id, session.await(answer));
       return 0;
     } catch (KeelsonException e) {
-      throw new CtlException(
-          CtlException.FAILED, "failed to revoke lease (" + session.line(e) + ")");
+      throw CtlException.failed("failed to revoke lease (" + session.line(e) + ")");
     }
   }
 }

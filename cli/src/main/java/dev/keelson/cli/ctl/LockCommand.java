@@ -48,8 +48,7 @@ final class LockCommand implements CtlCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     List<String> words = arguments.words();
     if (words.isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "lock takes a lock name argument and an optional command to execute");
     }
     long ttl = arguments.number("ttl");
@@ -57,7 +56,7 @@ final class LockCommand implements CtlCommand {
       ttl = ETCD_SESSION_TTL;
     }
     if (ttl < 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "--ttl=" + ttl + ": must be at least 1");
+      throw CtlException.badArgs("--ttl=" + ttl + ": must be at least 1");
     }
     String name = words.getFirst();
     printHolder(name, session);
@@ -69,9 +68,9 @@ final class LockCommand implements CtlCommand {
           ? hold(owner, release, session)
           : run(words.subList(1, words.size()), owner, lease, session);
     } catch (OwnershipLostException e) {
-      throw new CtlException(CtlException.FAILED, EXPIRED);
+      throw CtlException.failed(EXPIRED);
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, Release.CANCELED);
+      throw CtlException.failed(Release.CANCELED);
     }
   }
 
@@ -113,7 +112,7 @@ final class LockCommand implements CtlCommand {
     if (release.awaitSignal()) {
       return 0;
     }
-    throw new CtlException(CtlException.FAILED, EXPIRED);
+    throw CtlException.failed(EXPIRED);
   }
 
   /** Runs the program. It is stopped if the lock is lost: it must not continue without it. */
@@ -131,8 +130,7 @@ final class LockCommand implements CtlCommand {
       running.destroy();
       var _ = running.onExit().join();
       if (lease.ended().toCompletableFuture().join() != KeptLease.End.CLOSED) {
-        throw new CtlException(
-            CtlException.FAILED, EXPIRED + ": " + program.getFirst() + " was terminated");
+        throw CtlException.failed(EXPIRED + ": " + program.getFirst() + " was terminated");
       }
     }
     int exitCode = running.exitValue();

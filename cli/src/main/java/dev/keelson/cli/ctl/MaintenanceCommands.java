@@ -40,7 +40,7 @@ final class MaintenanceCommands {
     try {
       revision = Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new CtlException(CtlException.FAILED, "bad revision '" + text + "': must be a number");
+      throw CtlException.failed("bad revision '" + text + "': must be a number");
     }
     var request =
         CompactionRequest.newBuilder()
@@ -173,8 +173,7 @@ final class MaintenanceCommands {
         }
       }
     }
-    throw new CtlException(
-        CtlException.BAD_ARGS, "no leader endpoint given at [" + String.join(" ", endpoints) + "]");
+    throw CtlException.badArgs("no leader endpoint given at [" + String.join(" ", endpoints) + "]");
   }
 
   static List<CtlCommand> downgrade() {
@@ -207,7 +206,7 @@ final class MaintenanceCommands {
 
   private static String version(Arguments arguments) throws CtlException {
     if (arguments.words().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "TARGET_VERSION not provided");
+      throw CtlException.badArgs("TARGET_VERSION not provided");
     }
     return only(arguments, "too many arguments");
   }
@@ -215,14 +214,14 @@ final class MaintenanceCommands {
   /** The only argument. */
   private static String only(Arguments arguments, String otherwise) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(CtlException.BAD_ARGS, otherwise);
+      throw CtlException.badArgs(otherwise);
     }
     return arguments.words().getFirst();
   }
 
   private static void none(Arguments arguments, String otherwise) throws CtlException {
     if (!arguments.words().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, otherwise);
+      throw CtlException.badArgs(otherwise);
     }
   }
 }

@@ -51,15 +51,14 @@ final class MakeMirrorCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "make-mirror takes one destination argument");
+      throw CtlException.badArgs("make-mirror takes one destination argument");
     }
     long operations = arguments.number("max-txn-ops");
     if (operations == 0 && session.call().isEtcdctl()) {
       operations = Long.MAX_VALUE; // no limit
     }
     if (operations < 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--max-txn-ops=" + operations + ": must be at least 1");
+      throw CtlException.badArgs("--max-txn-ops=" + operations + ": must be at least 1");
     }
     ByteString prefix = RawText.bytes(arguments.text("prefix"));
     var there =
@@ -70,11 +69,11 @@ final class MakeMirrorCommand implements CtlCommand {
       session.terminateOnSignal();
       countAloud(target, session);
       new Mirror(session, prefix, target).run(arguments.number("rev"));
-      throw new CtlException(CtlException.FAILED, "the watch was canceled");
+      throw CtlException.failed("the watch was canceled");
     } catch (KeelsonException e) {
-      throw new CtlException(CtlException.FAILED, session.line(e));
+      throw CtlException.failed(session.line(e));
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     }
   }
 
@@ -82,8 +81,7 @@ final class MakeMirrorCommand implements CtlCommand {
     String other = arguments.text("dest-prefix");
     if (arguments.isOn("no-dest-prefix")) {
       if (!other.isEmpty()) {
-        throw new CtlException(
-            CtlException.BAD_ARGS,
+        throw CtlException.badArgs(
             "`--dest-prefix` and `--no-dest-prefix` cannot be set at the same time, choose one");
       }
       return ByteString.EMPTY;

@@ -36,10 +36,10 @@ final class MemberAddCommand implements MemberCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "member name not provided");
+      throw CtlException.badArgs("member name not provided");
     }
     if (arguments.words().size() > 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "too many arguments");
+      throw CtlException.badArgs("too many arguments");
     }
     boolean promotes = arguments.isOn(AUTO_PROMOTE.name());
     var request =

@@ -15,7 +15,7 @@ interface MemberCommand extends CtlCommand {
   /** The member id, which is the only argument of most of them. */
   static long id(Arguments arguments) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "member ID is not provided");
+      throw CtlException.badArgs("member ID is not provided");
     }
     return Ids.member(arguments.words().getFirst());
   }
@@ -23,8 +23,7 @@ interface MemberCommand extends CtlCommand {
   static List<String> peerUrls(Arguments arguments) throws CtlException {
     List<String> urls = arguments.items(PEER_URLS.name());
     if (urls.isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "member peer urls not provided (--peer-urls=http://host:2380)");
+      throw CtlException.badArgs("member peer urls not provided (--peer-urls=http://host:2380)");
     }
     return urls;
   }

@@ -21,8 +21,7 @@ final class MemoryMeter {
     try {
       return read();
     } catch (IOException | IllegalArgumentException e) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "could not read process_resident_memory_bytes "
               + when
               + " the put operations: "

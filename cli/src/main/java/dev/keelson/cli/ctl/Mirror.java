@@ -78,7 +78,7 @@ final class Mirror {
   private void take(Listing<WatchResponse, Event> response)
       throws CtlException, InterruptedException {
     if (response.fields().getCanceled()) {
-      throw new CtlException(CtlException.FAILED, Changes.reason(response.fields()));
+      throw CtlException.failed(Changes.reason(response.fields()));
     }
     long revision = 0;
     while (response.hasNext()) {

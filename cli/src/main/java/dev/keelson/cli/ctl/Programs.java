@@ -54,7 +54,7 @@ final class Programs {
     try {
       return builder.start();
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
+      throw CtlException.failed(String.valueOf(e.getMessage()));
     }
   }
 

@@ -57,12 +57,10 @@ final class PutCommand implements CtlCommand {
       throw missing();
     }
     if (words.size() > 2) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "too many arguments: a value with spaces needs quotes");
+      throw CtlException.badArgs("too many arguments: a value with spaces needs quotes");
     }
     if (keepValue && words.size() > 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "put command needs only 1 argument when 'ignore-value' is set");
+      throw CtlException.badArgs("put command needs only 1 argument when 'ignore-value' is set");
     }
     var request =
         PutRequest.newBuilder()
@@ -87,7 +85,6 @@ final class PutCommand implements CtlCommand {
   }
 
   private static CtlException missing() {
-    return new CtlException(
-        CtlException.BAD_ARGS, "put command needs 1 argument and input from stdin or 2 arguments");
+    return CtlException.badArgs("put command needs 1 argument and input from stdin or 2 arguments");
   }
 }

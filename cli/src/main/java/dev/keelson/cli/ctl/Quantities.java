@@ -42,8 +42,7 @@ final class Quantities {
         return value.setScale(0, RoundingMode.DOWN).longValueExact();
       }
     }
-    throw new CtlException(
-        CtlException.BAD_ARGS,
+    throw CtlException.badArgs(
         "invalid value \"%s\" for --%s: expected %s".formatted(Escaped.line(text), flag, expected));
   }
 }

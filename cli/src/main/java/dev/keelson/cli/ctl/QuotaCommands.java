@@ -96,8 +96,7 @@ final class QuotaCommands {
   private static QuotaRule ruleOf(Arguments arguments) throws CtlException {
     var rule = QuotaRule.newBuilder().setPattern(pattern("set", arguments));
     if (Stream.of(BYTES, KEYS, WRITE_RATE, READ_RATE).noneMatch(arguments::isGiven)) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "quota set requires --bytes, --keys, --write-rate or --read-rate, for example:"
               + " keelson quota set /tenant-a/ --bytes=1GiB");
     }
@@ -137,7 +136,7 @@ final class QuotaCommands {
     var _ = AuthCommands.words(0, arguments, "quota list requires no arguments");
     long limit = arguments.number(LIMIT);
     if (limit < 0) {
-      throw new CtlException(CtlException.BAD_ARGS, "--limit must not be negative");
+      throw CtlException.badArgs("--limit must not be negative");
     }
     var quotas = fetch(session, (int) Math.min(limit, Integer.MAX_VALUE));
     session.printer().answer(new QuotaAnswer(quotas.getHeader(), quotas.getQuotasList(), ""));
@@ -157,8 +156,7 @@ final class QuotaCommands {
               .map(one -> one.getRule().getPattern())
               .toList();
       String nearest = FlagSuggestion.nearest(pattern, patterns).orElseThrow(() -> e);
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           e.getMessage() + "; the most similar pattern is '" + Escaped.line(nearest) + "'");
     }
     if (response.getCounting()) {
@@ -172,8 +170,7 @@ final class QuotaCommands {
 
   private static String pattern(String command, Arguments arguments) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "quota "
               + command
               + " requires one pattern, such as '/registry/*/'; quote it, so that the shell does"
@@ -183,7 +180,7 @@ final class QuotaCommands {
       return QuotaPatterns.parse(Arguments.utf8("the pattern", arguments.words().getFirst()))
           .toString();
     } catch (IllegalArgumentException e) {
-      throw new CtlException(CtlException.BAD_ARGS, String.valueOf(e.getMessage()));
+      throw CtlException.badArgs(String.valueOf(e.getMessage()));
     }
   }
 
@@ -198,8 +195,7 @@ final class QuotaCommands {
     } catch (AccessDeniedException e) {
       throw Failures.needsRoot(e);
     } catch (UnsupportedException e) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "the endpoint does not support quotas, because it runs etcd or an older Keelson release;"
               + " upgrade every member first");
     }

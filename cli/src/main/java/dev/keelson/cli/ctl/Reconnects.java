@@ -29,7 +29,7 @@ public final class Reconnects {
           default -> false;
         };
     if (!mayPass) {
-      throw new CtlException(CtlException.FAILED, Failures.line(session.call().program(), end));
+      throw CtlException.failed(Failures.line(session.call().program(), end));
     }
     if (System.nanoTime() - start >= session.settings().dialTimeout().toNanos()) {
       session.requireReachable();

@@ -92,8 +92,7 @@ final class RoleCommands {
   private static int grant(Arguments arguments, Session session) throws CtlException {
     List<String> words = arguments.words();
     if (words.size() < 3 || words.size() > 4) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "role grant command requires role name, permission type, and key [endkey] as its"
               + " argument");
     }
@@ -117,15 +116,14 @@ final class RoleCommands {
       case "READ" -> Permission.Type.READ;
       case "WRITE" -> Permission.Type.WRITE;
       case "READWRITE" -> Permission.Type.READWRITE;
-      default -> throw new CtlException(CtlException.BAD_ARGS, "invalid permission type: " + text);
+      default -> throw CtlException.badArgs("invalid permission type: " + text);
     };
   }
 
   private static int revoke(Arguments arguments, Session session) throws CtlException {
     List<String> words = arguments.words();
     if (words.size() < 2 || words.size() > 3) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "role revoke-permission command requires role name and key [endkey] as its argument");
     }
     String role = Arguments.utf8("the role name", words.get(0));
@@ -155,12 +153,10 @@ final class RoleCommands {
     boolean prefix = arguments.isOn(KeySpan.PREFIX.name());
     boolean fromKey = arguments.isOn(KeySpan.FROM_KEY.name());
     if (prefix && fromKey) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--from-key and --prefix flags are mutually exclusive");
+      throw CtlException.badArgs("--from-key and --prefix flags are mutually exclusive");
     }
     if (words.size() > 1 && (prefix || fromKey)) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "unexpected endkey argument with " + (prefix ? "--prefix" : "--from-key") + " flag");
     }
     if (words.getFirst().isEmpty()) {

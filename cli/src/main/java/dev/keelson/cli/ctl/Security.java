@@ -34,8 +34,7 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
     Optional<Path> certificate = file(arguments, names.certificate());
     Optional<Path> key = file(arguments, names.key());
     if (certificate.isPresent() != key.isPresent()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "--" + names.certificate() + " and --" + names.key() + " must be used together");
     }
     boolean wanted =
@@ -66,7 +65,7 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
     try {
       return TlsSockets.open(authorities, own, verifies);
     } catch (TlsException e) {
-      throw new CtlException(CtlException.BAD_ARGS, String.valueOf(e.getMessage()));
+      throw CtlException.badArgs(String.valueOf(e.getMessage()));
     }
   }
 
@@ -76,8 +75,7 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
     }
     String name = arguments.text(flag);
     if (name.isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "empty string is passed to --" + flag + " option");
+      throw CtlException.badArgs("empty string is passed to --" + flag + " option");
     }
     return Optional.of(RawText.path(name));
   }

@@ -127,6 +127,6 @@ record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<Stri
         call.isEtcds()
             ? "unknown command \"" + typed + "\" for \"" + call.program().text() + "\""
             : "unknown command '" + full + "'";
-    return new CtlException(CtlException.FAILED, what + "; did you mean '" + nearest + "'?");
+    return CtlException.failed(what + "; did you mean '" + nearest + "'?");
   }
 }

@@ -65,7 +65,7 @@ public final class Session implements AutoCloseable {
    */
   public void requireCluster(long id) throws CtlException {
     if (clusterId != 0 && clusterId != id) {
-      throw new CtlException(CtlException.FAILED, EtcdError.OTHER_CLUSTER.message());
+      throw CtlException.failed(EtcdError.OTHER_CLUSTER.message());
     }
     clusterId = id;
     connected().transport().requireCluster(id);
@@ -200,7 +200,7 @@ public final class Session implements AutoCloseable {
           ? failure
           : new IllegalStateException(e);
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     }
   }
 
@@ -214,9 +214,9 @@ public final class Session implements AutoCloseable {
     if (call.isEtcdctl()) {
       // Its own reason is a line of a log, too.
       terminal.say("Warning: no member can be reached: " + reason);
-      throw new CtlException(CtlException.FAILED, Failures.TOO_LATE);
+      throw CtlException.failed(Failures.TOO_LATE);
     }
-    throw new CtlException(CtlException.FAILED, Failures.unreachable(settings.endpoints(), reason));
+    throw CtlException.failed(Failures.unreachable(settings.endpoints(), reason));
   }
 
   @Override

@@ -85,8 +85,7 @@ public record Settings(
   static List<String> checked(List<String> all) throws CtlException {
     for (String one : all.isEmpty() ? List.of("") : all) {
       if (!Address.of(one).isValid()) {
-        throw new CtlException(
-            CtlException.BAD_ARGS, "--endpoints: '" + one + "' is not host:port");
+        throw CtlException.badArgs("--endpoints: '" + one + "' is not host:port");
       }
     }
     return all;

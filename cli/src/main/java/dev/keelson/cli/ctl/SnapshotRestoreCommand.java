@@ -96,8 +96,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "snapshot restore requires exactly one argument");
+      throw CtlException.badArgs("snapshot restore requires exactly one argument");
     }
     long bump = bump(arguments);
     var request =
@@ -121,10 +120,9 @@ final class SnapshotRestoreCommand implements LocalCommand {
       }
       return 0;
     } catch (ConfigException e) {
-      throw new CtlException(CtlException.FAILED, e.line());
+      throw CtlException.failed(e.line());
     } catch (NoSuchFileException e) {
-      throw new CtlException(
-          CtlException.FAILED, "open " + e.getFile() + ": no such file or directory");
+      throw CtlException.failed("open " + e.getFile() + ": no such file or directory");
     } catch (IOException e) {
       // Scripts look for etcdutl's "Error: expected sha256".
       String line =
@@ -172,8 +170,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     }
     for (Flag flag : List.of(SOURCE_WAL_DIR, INCLUDE_UNCOMMITTED)) {
       if (arguments.isGiven(flag.name())) {
-        throw new CtlException(
-            CtlException.BAD_ARGS,
+        throw CtlException.badArgs(
             "--%s applies only to the newest state of a Keelson data directory"
                 .formatted(flag.name()));
       }
@@ -186,8 +183,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
       }
     }
     if (isPointInTime) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           from
               + " is not a backup location: --revision, --time and --history do not apply to a"
               + " snapshot file");
@@ -207,8 +203,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     boolean byRevision = arguments.isGiven(REVISION.name());
     boolean byTime = arguments.isGiven(TIME.name());
     if (byRevision && byTime) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--revision and --time cannot be used together");
+      throw CtlException.badArgs("--revision and --time cannot be used together");
     }
     if (byRevision) {
       return new Wanted.AtRevision(arguments.number(REVISION.name()));
@@ -220,8 +215,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     try {
       return new Wanted.AtTime(OffsetDateTime.parse(text).toInstant());
     } catch (DateTimeParseException e) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "--time="
               + text
               + ": must be a timestamp with a time zone, such as 2026-12-24T10:00:00Z");
@@ -232,11 +226,10 @@ final class SnapshotRestoreCommand implements LocalCommand {
     long bump = arguments.number(BUMP_REVISION.name());
     boolean compacted = arguments.isOn(MARK_COMPACTED.name());
     if (bump < 0) {
-      throw new CtlException(CtlException.BAD_ARGS, "--bump-revision must not be negative");
+      throw CtlException.badArgs("--bump-revision must not be negative");
     }
     if (bump > 0 != compacted) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           compacted
               ? "--mark-compacted disallowed if --bump-revision is 0"
               : "--mark-compacted required if --revision-bump > 0");

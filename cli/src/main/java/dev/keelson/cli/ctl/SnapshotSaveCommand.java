@@ -48,8 +48,7 @@ public final class SnapshotSaveCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "snapshot save expects one argument <filename>");
+      throw CtlException.badArgs("snapshot save expects one argument <filename>");
     }
     List<String> endpoints = session.settings().endpoints();
     if (endpoints.size() != 1) {

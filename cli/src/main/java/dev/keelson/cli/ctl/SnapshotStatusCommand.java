@@ -50,8 +50,7 @@ final class SnapshotStatusCommand implements LocalCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "snapshot status requires exactly one argument");
+      throw CtlException.badArgs("snapshot status requires exactly one argument");
     }
     String name = arguments.words().getFirst();
     var identities = BackupArgument.identities(arguments);
@@ -60,11 +59,10 @@ final class SnapshotStatusCommand implements LocalCommand {
     }
     Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
-      throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
+      throw CtlException.failed("stat " + name + ": no such file or directory");
     }
     if (Files.isDirectory(file)) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           session.call().program() == Program.KEELSON
               ? BackupArgument.noBackups(name)
               : "invalid database: " + name + " is a directory");
@@ -78,9 +76,9 @@ final class SnapshotStatusCommand implements LocalCommand {
           "snapshot file integrity check failed. %d errors found.\n%s"
               .formatted(e.faults().size(), String.join("\n", e.faults())));
     } catch (BoltException e) {
-      throw new CtlException(CtlException.FAILED, "invalid database: " + e.getMessage());
+      throw CtlException.failed("invalid database: " + e.getMessage());
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, "could not read " + name + ": " + e.getMessage());
+      throw CtlException.failed("could not read " + name + ": " + e.getMessage());
     }
   }
 
@@ -99,7 +97,7 @@ final class SnapshotStatusCommand implements LocalCommand {
         return true;
       }
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, "could not read " + name + ": " + e.getMessage());
+      throw CtlException.failed("could not read " + name + ": " + e.getMessage());
     }
   }
 }

@@ -44,8 +44,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "snapshot verify requires exactly one argument");
+      throw CtlException.badArgs("snapshot verify requires exactly one argument");
     }
     String name = arguments.words().getFirst();
     try {
@@ -53,7 +52,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
       session.printer().answer(answer);
       return answer.isOk() ? 0 : CtlException.FAILED;
     } catch (IOException e) {
-      throw new CtlException(CtlException.FAILED, "could not read " + name + ": " + e.getMessage());
+      throw CtlException.failed("could not read " + name + ": " + e.getMessage());
     }
   }
 
@@ -72,7 +71,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
     }
     Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
-      throw new CtlException(CtlException.FAILED, "stat " + name + ": no such file or directory");
+      throw CtlException.failed("stat " + name + ": no such file or directory");
     }
     if (!Files.isRegularFile(file)) {
       var none = new Problem("", BackupArgument.noBackups(name), false);

@@ -53,8 +53,7 @@ final class StreamedRange implements Listing<RangeResponse, KeyValue> {
       session.printer().range(range, valuesOnly);
     } catch (StatusRuntimeException e) {
       session.requireReachable();
-      throw new CtlException(
-          CtlException.FAILED, Failures.line(session.call().program(), e.getStatus()));
+      throw CtlException.failed(Failures.line(session.call().program(), e.getStatus()));
     }
   }
 

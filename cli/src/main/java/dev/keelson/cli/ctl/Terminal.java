@@ -145,8 +145,7 @@ public final class Terminal implements AutoCloseable {
         .map(String::new)
         .orElseThrow(
             () ->
-                new CtlException(
-                    CtlException.BAD_ARGS,
+                CtlException.badArgs(
                     "cannot prompt for a password without a terminal: use name:password"));
   }
 

@@ -28,7 +28,7 @@ final class TxnCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (!arguments.words().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "txn command does not accept argument");
+      throw CtlException.badArgs("txn command does not accept argument");
     }
     boolean asks = arguments.isOn("interactive");
     var in = session.terminal().lines();

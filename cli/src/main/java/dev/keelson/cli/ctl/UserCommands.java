@@ -95,7 +95,7 @@ final class UserCommands {
     } else if (!flag.isEmpty()) {
       request.setPassword(flag);
     } else if (colon == 0) {
-      throw new CtlException(CtlException.BAD_ARGS, "empty user name is not allowed");
+      throw CtlException.badArgs("empty user name is not allowed");
     } else if (colon > 0) {
       request.setName(text.substring(0, colon)).setPassword(text.substring(colon + 1));
     } else {
@@ -120,14 +120,14 @@ final class UserCommands {
     Program program = session.call().program();
     String first = session.terminal().password("Password of " + user + ": ", program);
     if (first.isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "empty password");
+      throw CtlException.badArgs("empty password");
     }
     String second =
         session
             .terminal()
             .password("Type password of " + user + " again for confirmation: ", program);
     if (!first.equals(second)) {
-      throw new CtlException(CtlException.BAD_ARGS, "given passwords are different");
+      throw CtlException.badArgs("given passwords are different");
     }
     return Arguments.utf8("the password", first);
   }

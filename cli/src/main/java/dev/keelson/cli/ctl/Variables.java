@@ -49,8 +49,7 @@ final class Variables {
   private static void refuseBoth(Arguments arguments, Invocation call) throws CtlException {
     for (Flag flag : GlobalFlags.ALL) {
       if (arguments.isGiven(flag.name()) && call.environment().containsKey(flag.variable())) {
-        throw new CtlException(
-            CtlException.FAILED,
+        throw CtlException.failed(
             "both " + flag.variable() + " and --" + flag.name() + " are set: use only one");
       }
     }

@@ -72,18 +72,15 @@ final class WatchCommand implements CtlCommand {
     String key = RawArguments.variable(Variables.WATCH_KEY, call.environment());
     String end = RawArguments.variable(Variables.WATCH_RANGE_END, call.environment());
     if (key.isEmpty() && !end.isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           Variables.WATCH_KEY + " is empty but got " + Variables.WATCH_RANGE_END + "=" + end);
     }
     if (!key.isEmpty() && !words.isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "bad number of arguments: " + Variables.WATCH_KEY + " already specifies a key");
     }
     if (key.isEmpty() && (words.isEmpty() || words.size() > 2)) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           call.isEtcdctl() ? "bad number of arguments" : "watch command needs a key");
     }
     return key.isEmpty() ? words : end.isEmpty() ? List.of(key) : List.of(key, end);

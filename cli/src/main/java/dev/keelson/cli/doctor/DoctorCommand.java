@@ -45,7 +45,7 @@ public final class DoctorCommand implements CtlCommand {
     var walDir =
         Optional.of(arguments.text(WAL_DIR.name())).filter(text -> !text.isEmpty()).map(Path::of);
     if (walDir.isPresent() && directories.size() != 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "--wal-dir needs exactly one data directory");
+      throw CtlException.badArgs("--wal-dir needs exactly one data directory");
     }
     List<Finding> found =
         directories.isEmpty()

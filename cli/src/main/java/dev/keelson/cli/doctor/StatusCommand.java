@@ -101,8 +101,7 @@ public final class StatusCommand implements CtlCommand {
           .findFirst()
           .orElseThrow(
               () ->
-                  new CtlException(
-                      CtlException.FAILED,
+                  CtlException.failed(
                       first.getKey() + " is running but not serving: " + first.getValue()));
     }
   }
@@ -205,7 +204,7 @@ public final class StatusCommand implements CtlCommand {
           take(call.getKey(), call.getValue(), session.settings().commandTimeout());
         }
       } catch (InterruptedException e) {
-        throw new CtlException(CtlException.FAILED, "interrupted");
+        throw CtlException.interrupted();
       } finally {
         calls.values().forEach(Stream::close);
       }

@@ -39,15 +39,14 @@ abstract class BrowseCommand implements CtlCommand {
 
   final ByteString key(Arguments arguments) throws CtlException {
     if (arguments.words().size() != 1 || arguments.words().getFirst().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, name() + " needs one argument, the key");
+      throw CtlException.badArgs(name() + " needs one argument, the key");
     }
     return RawText.bytes(arguments.words().getFirst());
   }
 
   final ByteString prefix(Arguments arguments) throws CtlException {
     if (arguments.words().size() > 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, name() + " takes at most one argument, the prefix");
+      throw CtlException.badArgs(name() + " takes at most one argument, the prefix");
     }
     return RawText.bytes(String.join("", arguments.words()));
   }
@@ -56,8 +55,7 @@ abstract class BrowseCommand implements CtlCommand {
   static long limit(Arguments arguments, String flag) throws CtlException {
     long limit = arguments.number(flag);
     if (limit < 0) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--" + flag + " must not be negative; 0 means no limit");
+      throw CtlException.badArgs("--" + flag + " must not be negative; 0 means no limit");
     }
     return limit == 0 ? Long.MAX_VALUE : limit;
   }

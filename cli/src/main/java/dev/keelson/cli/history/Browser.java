@@ -107,8 +107,7 @@ final class Browser {
     if (arguments.isGiven(flag)
         && moment(flag) instanceof Moment.Revision(long number)
         && number > highest) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "--%s=%d is a future revision: the store is at revision %d. Write a time as 14:05 or 10m"
               .formatted(flag, number, current));
     }
@@ -161,16 +160,14 @@ final class Browser {
     if (failure instanceof CompactedException || isFuture) {
       var newest = RevisionRequest.newBuilder().setRevision(0).build();
       var store = client.call(InspectGrpc.getRevisionMethod(), newest);
-      return new CtlException(
-          CtlException.FAILED,
+      return CtlException.failed(
           isFuture
               ? "the revision is in the future: the store is at revision " + store.getRevision()
               : "the revision is compacted: the oldest readable revision is %d. %s"
                   .formatted(store.getCompactRevision(), BACKUPS));
     }
     if (failure instanceof UnavailableException && client.linearizable()) {
-      return new CtlException(
-          CtlException.FAILED,
+      return CtlException.failed(
           client.session().line(failure) + ". To read one member's data, use --consistency=s");
     }
     throw failure;

@@ -75,8 +75,7 @@ public final class DiffCommand extends BrowseCommand {
             ? beforeLastChange(key, to.revision(), browser)
             : new Side(fromRevision, browser.value(key, fromRevision, false));
     if (!from.value().hasVersion() && !newer.hasVersion()) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "%s exists neither at revision %d nor at revision %d: see `keelson history`"
               .formatted(Escaped.line(key), from.revision(), to.revision()));
     }
@@ -107,8 +106,7 @@ public final class DiffCommand extends BrowseCommand {
     VersionsResponse found = lastChange(key, revision, browser);
     long compacted = found.getCompactRevision();
     if (found.getVersionsCount() == 0) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "no versions of %s up to revision %d".formatted(Escaped.line(key), revision)
               + (compacted > 0 ? ". " + Browser.historyIsCompacted(compacted) : ""));
     }
@@ -120,8 +118,7 @@ public final class DiffCommand extends BrowseCommand {
     if (!last.getDeleted() && last.getVersion() == 1) {
       return new Side(before, ValueResponse.getDefaultInstance());
     }
-    throw new CtlException(
-        CtlException.FAILED,
+    throw CtlException.failed(
         "%s last changed at %s, and its previous version is compacted. %s"
             .formatted(
                 Escaped.line(key), HistoryCommand.describe(last, browser.zone()), Browser.BACKUPS));

@@ -38,8 +38,7 @@ public record InspectClient(Session session, boolean linearizable) {
         // An older member, or one that is down: try the next.
       }
     }
-    throw new CtlException(
-        CtlException.FAILED,
+    throw CtlException.failed(
         "the server does not support this command, because it is etcd or an older version of"
             + " Keelson: upgrade a member, and include it in --endpoints");
   }
@@ -59,11 +58,11 @@ public record InspectClient(Session session, boolean linearizable) {
       case Moment.Revision(long number) -> number;
       case Moment.Time(ZonedDateTime time) -> {
         if (time.toInstant().isAfter(Instant.now().plus(CLOCK_SKEW))) {
-          throw new CtlException(CtlException.BAD_ARGS, Times.withZone(time) + " is in the future");
+          throw CtlException.badArgs(Times.withZone(time) + " is in the future");
         }
         RevisionResponse found = lookUp(time);
         if (found.getRevision() == 0) {
-          throw new CtlException(CtlException.FAILED, unknownTime(time, found));
+          throw CtlException.failed(unknownTime(time, found));
         }
         yield found.getRevision();
       }

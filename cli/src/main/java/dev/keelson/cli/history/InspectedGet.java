@@ -41,11 +41,11 @@ public final class InspectedGet {
   public static void run(RangeRequest request, Arguments arguments, Session session)
       throws CtlException {
     if (arguments.isGiven("at") && arguments.isGiven("rev")) {
-      throw new CtlException(CtlException.BAD_ARGS, "use either --at or --rev");
+      throw CtlException.badArgs("use either --at or --rev");
     }
     Format format = session.settings().format();
     if (arguments.isOn("decode") && format != Format.SIMPLE && format != Format.JSON) {
-      throw new CtlException(CtlException.BAD_ARGS, "--decode requires -w simple or -w json");
+      throw CtlException.badArgs("--decode requires -w simple or -w json");
     }
     var get = new InspectedGet(request, arguments, session);
     try {

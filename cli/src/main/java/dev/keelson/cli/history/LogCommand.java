@@ -82,8 +82,7 @@ public final class LogCommand extends BrowseCommand {
               laterToday(arguments.text("until"), since.get(), browser.now()).orElse(until.get()));
     }
     if (since.isPresent() && until.isPresent() && isAfter(since.get(), until.get())) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "--since (%s) is after --until (%s)".formatted(text(since.get()), text(until.get())));
     }
     if (since.isPresent()) {

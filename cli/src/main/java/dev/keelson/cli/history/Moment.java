@@ -42,6 +42,6 @@ public sealed interface Moment {
   }
 
   private static CtlException invalid(String flag, String text, String why) {
-    return new CtlException(CtlException.BAD_ARGS, Escaped.line(flag + "=" + text + ": " + why));
+    return CtlException.badArgs(Escaped.line(flag + "=" + text + ": " + why));
   }
 }

@@ -64,8 +64,7 @@ public final class MigrateCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     if (arguments.words().size() != 1) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "migrate takes one argument: the endpoints of the new cluster");
+      throw CtlException.badArgs("migrate takes one argument: the endpoints of the new cluster");
     }
     if (arguments.isOn("writers-stopped") && !arguments.isOn("cut-over")) {
       // Not an error, because released scripts may pass it.
@@ -78,12 +77,10 @@ public final class MigrateCommand implements CtlCommand {
     Runtime.getRuntime().addShutdownHook(ending);
     try {
       return run(arguments, session, there);
-    } catch (MigrationException e) {
-      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
-    } catch (CallFailedException e) {
-      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
+    } catch (MigrationException | CallFailedException e) {
+      throw CtlException.failed(String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
-      throw new CtlException(CtlException.FAILED, "interrupted");
+      throw CtlException.interrupted();
     } finally {
       forget(ending);
     }

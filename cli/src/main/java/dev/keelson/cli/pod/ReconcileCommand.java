@@ -90,8 +90,7 @@ public final class ReconcileCommand implements CtlCommand {
     String phase = String.join(" ", arguments.words());
     var pods = new Pods(arguments.text(PEER_URL.name()));
     if (!List.of("before", "after", "check").contains(phase) || !pods.template().contains("{}")) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "reconcile requires one of before, after and check, and a --peer-url that contains {}");
     }
     try {
@@ -107,12 +106,8 @@ public final class ReconcileCommand implements CtlCommand {
       }
       return 0;
     } catch (IOException e) {
-      throw failure("invalid settings: " + e.getMessage());
+      throw CtlException.failed("invalid settings: " + e.getMessage());
     }
-  }
-
-  private static CtlException failure(String line) {
-    return new CtlException(CtlException.FAILED, line);
   }
 
   private record Run(Session session, Pods pods, PodSettings wanted, Duration limit) {
@@ -127,10 +122,11 @@ public final class ReconcileCommand implements CtlCommand {
       }
       var problem = retry(wait, this::changeMembers);
       if (problem.filter(NO_PASSWORD::equals).isPresent()) {
-        throw failure(NO_PASSWORD); // the upgrade would delete the Secret, and then fail
+        throw CtlException.failed(
+            NO_PASSWORD); // the upgrade would delete the Secret, and then fail
       }
       if (problem.isPresent() && wanted.replicas() < applied.replicas()) {
-        throw failure(
+        throw CtlException.failed(
             ("refusing to scale from %d to %d pods, because the cluster could lose its quorum:"
                     + " failed to remove the other members first: %s")
                 .formatted(applied.replicas(), wanted.replicas(), problem.get()));
@@ -147,7 +143,7 @@ public final class ReconcileCommand implements CtlCommand {
         return; // a restore must be possible while the cluster is down
       }
       if (current >= wanted.generation()) {
-        throw failure(
+        throw CtlException.failed(
             ("restore %d is complete and never runs again. To restore again, set"
                     + " restore.generation=%d. Otherwise, remove all restore values")
                 .formatted(current, current + 1));
@@ -156,7 +152,7 @@ public final class ReconcileCommand implements CtlCommand {
 
     private void changeMembers(ClusterAdmin admin) throws CtlException {
       if (admin.generation() == Pods.NONE) {
-        throw failure("the cluster was not created at " + pods.peerUrl(0));
+        throw CtlException.failed("the cluster was not created at " + pods.peerUrl(0));
       }
       for (ClusterMember member : admin.surplus(wanted.replicas())) {
         if (!member.learner()) {
@@ -172,7 +168,8 @@ public final class ReconcileCommand implements CtlCommand {
       var password = ClusterAdmin.rootPassword();
       var problem = retry(limit, admin -> verifyOnce(admin, password, mayEnableAuth));
       if (problem.isPresent()) {
-        throw failure("the cluster does not match the chart's values: " + problem.get());
+        throw CtlException.failed(
+            "the cluster does not match the chart's values: " + problem.get());
       }
       say("the cluster has %d voting members, and all of them serve".formatted(wanted.replicas()));
     }
@@ -180,19 +177,19 @@ public final class ReconcileCommand implements CtlCommand {
     private void verifyOnce(ClusterAdmin admin, Optional<String> password, boolean mayEnableAuth)
         throws CtlException {
       if (admin.generation() < wanted.generation()) {
-        throw failure(
+        throw CtlException.failed(
             "restore %d has not run; see the log of pod 0".formatted(wanted.generation()));
       }
       if (mayEnableAuth) {
         password.ifPresent(admin::enableAuth);
       }
       if (password.isPresent() && !admin.isAuthEnabled()) {
-        throw failure("authentication is disabled");
+        throw CtlException.failed("authentication is disabled");
       }
       var members = admin.client().cluster().members();
       long voters = members.stream().filter(member -> !member.learner()).count();
       if (members.size() != wanted.replicas() || voters != wanted.replicas()) {
-        throw failure(
+        throw CtlException.failed(
             "it has %d voters and %d learners, but replicaCount is %d"
                 .formatted(voters, members.size() - voters, wanted.replicas()));
       }
@@ -205,7 +202,7 @@ public final class ReconcileCommand implements CtlCommand {
         try (var one = session.at(List.of(endpoint))) {
           one.client().cluster().members();
         } catch (KeelsonException e) {
-          throw failure(endpoint + " does not serve: " + session.line(e));
+          throw CtlException.failed(endpoint + " does not serve: " + session.line(e));
         }
       }
     }

@@ -84,11 +84,11 @@ public final class RecoverCommand implements LocalCommand {
       show(session, members);
       return new Run(session, Survivors.of(members), arguments).run();
     } catch (ConfigException e) {
-      throw new CtlException(CtlException.FAILED, e.line());
+      throw CtlException.failed(e.line());
     } catch (AccessDeniedException e) {
-      throw new CtlException(CtlException.FAILED, "permission denied: " + e.getFile());
+      throw CtlException.failed("permission denied: " + e.getFile());
     } catch (IOException | UncheckedIOException e) {
-      throw new CtlException(CtlException.FAILED, String.valueOf(e.getMessage()));
+      throw CtlException.failed(String.valueOf(e.getMessage()));
     } finally {
       members.forEach(StoppedMember::close);
     }
@@ -96,16 +96,14 @@ public final class RecoverCommand implements LocalCommand {
 
   private static void check(Arguments arguments) throws CtlException {
     if (arguments.words().isEmpty()) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "recover needs the data directory of a stopped member");
+      throw CtlException.badArgs("recover needs the data directory of a stopped member");
     }
     if (arguments.words().size() > 1 && arguments.isGiven(WAL_DIR.name())) {
-      throw new CtlException(CtlException.BAD_ARGS, "--wal-dir needs exactly one data directory");
+      throw CtlException.badArgs("--wal-dir needs exactly one data directory");
     }
     long bump = arguments.number(BUMP_REVISION.name());
     if (bump < 0 || bump > MAX_BUMP) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--bump-revision must be between 0 and " + MAX_BUMP);
+      throw CtlException.badArgs("--bump-revision must be between 0 and " + MAX_BUMP);
     }
   }
 
@@ -170,7 +168,7 @@ public final class RecoverCommand implements LocalCommand {
 
     private int refuse(String line) throws CtlException {
       if (arguments.isGiven(WITHOUT.name())) {
-        throw new CtlException(CtlException.FAILED, line);
+        throw CtlException.failed(line);
       }
       say(line);
       return 0;
@@ -211,15 +209,13 @@ public final class RecoverCommand implements LocalCommand {
       var missing = missing();
       for (String name : named) {
         if (!missing.contains(name)) {
-          throw new CtlException(
-              CtlException.FAILED,
+          throw CtlException.failed(
               "--without=%s: %s is not a missing voter; the missing voters are %s"
                   .formatted(String.join(",", named), name, names(missing)));
         }
       }
       if (!named.containsAll(missing)) {
-        throw new CtlException(
-            CtlException.FAILED,
+        throw CtlException.failed(
             "--without=%s: the data of these voters is also missing: %s"
                 .formatted(
                     String.join(",", named),

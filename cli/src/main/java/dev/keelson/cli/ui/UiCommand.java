@@ -56,13 +56,13 @@ public final class UiCommand implements CtlCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     long port = arguments.number(PORT.name());
     if (!arguments.words().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "ui takes no arguments; use --endpoints");
+      throw CtlException.badArgs("ui takes no arguments; use --endpoints");
     }
     if (port < 0 || port > LAST_PORT) {
-      throw new CtlException(CtlException.BAD_ARGS, "--port must be from 0 to " + LAST_PORT);
+      throw CtlException.badArgs("--port must be from 0 to " + LAST_PORT);
     }
     if (session.settings().endpoints().stream().anyMatch(one -> one.matches("unixs?:.*"))) {
-      throw new CtlException(CtlException.BAD_ARGS, "ui does not support Unix socket endpoints");
+      throw CtlException.badArgs("ui does not support Unix socket endpoints");
     }
     var members = members(session);
     var endpoints = endpoints(session.settings(), members);
@@ -85,8 +85,7 @@ public final class UiCommand implements CtlCommand {
     } catch (ClosedByInterruptException e) {
       // Stopped by the program that runs this command.
     } catch (IOException e) {
-      throw new CtlException(
-          CtlException.FAILED, "failed to listen on 127.0.0.1:" + port + ": " + e.getMessage());
+      throw CtlException.failed("failed to listen on 127.0.0.1:" + port + ": " + e.getMessage());
     }
     return 0;
   }

@@ -268,8 +268,7 @@ final class BackupReader implements AutoCloseable {
   }
 
   private CtlException failure(String reason) {
-    return new CtlException(
-        CtlException.FAILED,
+    return CtlException.failed(
         "the cluster has compacted revision %d, and %s".formatted(options.base(), reason));
   }
 

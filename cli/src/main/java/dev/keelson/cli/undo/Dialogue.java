@@ -43,8 +43,7 @@ final class Dialogue {
   /** Returns the exit code. */
   int run(String title, Mode mode, PlanWriter writer) throws CtlException {
     if (plan.keys().count(_ -> true) + plan.unchanged() == 0 && goal instanceof Goal.Rewind) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           ("no key matches, now or at revision %d. A pattern matches whole keys, unless it ends"
                   + " with a slash")
               .formatted(goal.base()));

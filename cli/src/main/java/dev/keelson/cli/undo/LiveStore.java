@@ -152,7 +152,7 @@ final class LiveStore {
       } catch (UnavailableException e) {
         retries.after(session.line(e));
       } catch (InterruptedException e) {
-        throw Retries.interrupted();
+        throw CtlException.interrupted();
       }
     }
   }
@@ -178,7 +178,7 @@ final class LiveStore {
       } catch (UnavailableException e) {
         retries.after(session.line(e));
       } catch (InterruptedException e) {
-        throw Retries.interrupted();
+        throw CtlException.interrupted();
       }
     }
     return new Watched(watch.complete, watch.compactRevision);
@@ -187,8 +187,7 @@ final class LiveStore {
   private static void retryAfter(Stream.Ended end, Retries retries) throws CtlException {
     requirePermission(reason(end));
     if (end.status().getCode() == Status.Code.UNIMPLEMENTED) {
-      throw new CtlException(
-          CtlException.FAILED, "undo needs a Keelson cluster: " + end.status().getDescription());
+      throw CtlException.failed("undo needs a Keelson cluster: " + end.status().getDescription());
     }
     retries.after(reason(end));
   }
@@ -200,8 +199,7 @@ final class LiveStore {
   }
 
   static CtlException denied() {
-    return new CtlException(
-        CtlException.FAILED,
+    return CtlException.failed(
         "permission denied: undo must read every key that a pattern can match, up to its first *."
             + " Undoing a revision reads all keys, unless you add --prefix=PREFIX");
   }
@@ -211,7 +209,7 @@ final class LiveStore {
   }
 
   private static CtlException silent() {
-    return new CtlException(CtlException.FAILED, Failures.TOO_LATE);
+    return CtlException.failed(Failures.TOO_LATE);
   }
 
   /** The position of a watch, which outlives its streams. */

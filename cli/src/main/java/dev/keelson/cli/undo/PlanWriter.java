@@ -76,7 +76,7 @@ final class PlanWriter {
     var retries = store.retries();
     while (true) {
       if (stopped) {
-        throw Retries.interrupted();
+        throw CtlException.interrupted();
       }
       skipOutdated(steps);
       if (steps.isEmpty()) {
@@ -126,17 +126,20 @@ final class PlanWriter {
     String reason = String.valueOf(failure.getMessage());
     switch (failure) {
       case NotFoundException _ -> store.forgetLeases();
-      case KeelsonException _ when failure.code() == StatusCode.DATA_LOSS -> throw failed(reason);
+      case KeelsonException _ when failure.code() == StatusCode.DATA_LOSS ->
+          throw CtlException.failed(reason);
       case OverloadedException _, UnavailableException _ -> {}
       case SpaceExceededException _ when reason.equals(EtcdError.NO_SPACE.message()) -> {
         outcome.setUncertain(true);
-        throw failed(reason + ". Free space and run `keelson alarm disarm` first");
+        throw CtlException.failed(reason + ". Free space and run `keelson alarm disarm` first");
       }
-      case AccessDeniedException _ -> throw failed(reason + ": undo must write the planned keys");
+      case AccessDeniedException _ ->
+          throw CtlException.failed(reason + ": undo must write the planned keys");
       case KeelsonException _ when failure.code() == StatusCode.RESOURCE_EXHAUSTED ->
-          throw failed(reason + ". Raise the quota with `keelson quota set`, or delete keys first");
+          throw CtlException.failed(
+              reason + ". Raise the quota with `keelson quota set`, or delete keys first");
       case IndefiniteException _ -> outcome.setUncertain(true);
-      default -> throw failed(reason);
+      default -> throw CtlException.failed(reason);
     }
     retries.after(reason);
   }
@@ -155,7 +158,7 @@ final class PlanWriter {
     }
     int half = steps.size() / 2;
     if (atomic) {
-      throw failed(
+      throw CtlException.failed(
           ("%s: the members' --max-txn-ops or --max-request-bytes is too low for one transaction."
                   + " Add --batch-size=%d to write in several, which is not atomic")
               .formatted(refusal.getMessage(), half));
@@ -195,9 +198,5 @@ final class PlanWriter {
         outcome.addUnchanged();
       }
     }
-  }
-
-  private static CtlException failed(String reason) {
-    return new CtlException(CtlException.FAILED, reason);
   }
 }

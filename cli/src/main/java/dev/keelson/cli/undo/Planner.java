@@ -105,7 +105,7 @@ final class Planner implements AutoCloseable {
           }
         });
     if (changed.isEmpty()) {
-      throw new CtlException(CtlException.FAILED, "no matching key changed at " + revisions.text());
+      throw CtlException.failed("no matching key changed at " + revisions.text());
     }
     Scope scope = changed.scope();
     if (revisions.words().size() > 1) {

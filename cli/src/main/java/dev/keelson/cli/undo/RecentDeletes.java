@@ -44,8 +44,7 @@ final class RecentDeletes {
     var gap = history.knownChanges(scope, checked, now, this::add);
     checked = now;
     if (bytes > MAX_BYTES) {
-      throw new CtlException(
-          CtlException.FAILED, "another client is deleting many of these keys: stop it first");
+      throw CtlException.failed("another client is deleting many of these keys: stop it first");
     }
     return gap;
   }

@@ -36,12 +36,12 @@ final class Request {
     this.arguments = arguments;
     this.session = session;
     if (arguments.words().isEmpty()) {
-      throw invalid(
+      throw CtlException.badArgs(
           "undo needs a revision, or patterns and --to. `keelson log` lists the recent revisions");
     }
     long batch = arguments.number("batch-size");
     if (batch < 1 || batch > Batch.MAX_KEYS) {
-      throw invalid("--batch-size must be between 1 and " + Batch.MAX_KEYS);
+      throw CtlException.badArgs("--batch-size must be between 1 and " + Batch.MAX_KEYS);
     }
     this.scope = isRewind() ? patternScope() : revisionScope();
   }
@@ -52,17 +52,19 @@ final class Request {
 
   private Scope patternScope() throws CtlException {
     if (arguments.isGiven("prefix")) {
-      throw invalid("--prefix applies to revisions. With --to, end the pattern with a slash");
+      throw CtlException.badArgs(
+          "--prefix applies to revisions. With --to, end the pattern with a slash");
     }
     var patterns = new ArrayList<KeyPattern>();
     for (String word : arguments.words()) {
       if (!RawText.isUtf8(word)) {
-        throw invalid(Escaped.line(word) + ": a pattern must be UTF-8. Use * for this segment");
+        throw CtlException.badArgs(
+            Escaped.line(word) + ": a pattern must be UTF-8. Use * for this segment");
       }
       try {
         patterns.add(KeyPattern.parse(word));
       } catch (IllegalArgumentException e) {
-        throw invalid("'" + Escaped.line(word) + "': " + e.getMessage());
+        throw CtlException.badArgs("'" + Escaped.line(word) + "': " + e.getMessage());
       }
     }
     return Scope.of(patterns);
@@ -71,7 +73,7 @@ final class Request {
   private Scope revisionScope() throws CtlException {
     for (String word : arguments.words()) {
       if (!Revisions.isMeant(word)) {
-        throw invalid(
+        throw CtlException.badArgs(
             ("'%s' is not a revision. To return keys to an earlier state,"
                     + " add --to=TIME or --to=REVISION")
                 .formatted(Escaped.line(word)));
@@ -79,7 +81,7 @@ final class Request {
     }
     for (String flag : List.of("prune", "keep-after")) {
       if (arguments.isGiven(flag)) {
-        throw invalid(
+        throw CtlException.badArgs(
             ("--%s needs --to. Undoing a revision always deletes the keys"
                     + " that it created, and keeps later changes")
                 .formatted(flag));
@@ -111,7 +113,7 @@ final class Request {
     long keepAfter =
         arguments.isGiven("keep-after") ? revisionOf("keep-after", store) : Long.MAX_VALUE;
     if (keepAfter < base) {
-      throw invalid(
+      throw CtlException.badArgs(
           "--keep-after (revision %d) is before --to (revision %d)".formatted(keepAfter, base));
     }
     return new Goal.Rewind(scope, base, keepAfter, arguments.isOn("prune"));
@@ -130,8 +132,7 @@ final class Request {
   private void requireWritten(long revision, LiveStore store) throws CtlException {
     long newest = store.revision(scope);
     if (revision > newest) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "revision %d does not exist: the cluster is at revision %d".formatted(revision, newest));
     }
   }
@@ -223,9 +224,5 @@ final class Request {
             ? Stream.of(List.of("undo"), options, List.of("--"), words)
             : Stream.of(List.of("undo"), words, options);
     return FollowUp.command(session, arguments, parts.flatMap(List::stream).toList());
-  }
-
-  private static CtlException invalid(String message) {
-    return new CtlException(CtlException.BAD_ARGS, message);
   }
 }

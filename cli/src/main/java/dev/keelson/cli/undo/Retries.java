@@ -34,7 +34,7 @@ final class Retries {
     try {
       TimeUnit.MILLISECONDS.sleep(pauseMillis);
     } catch (InterruptedException e) {
-      throw interrupted();
+      throw CtlException.interrupted();
     }
     return true;
   }
@@ -42,13 +42,8 @@ final class Retries {
   /** Pauses after a failure, or gives up with its reason. */
   void after(String reason) throws CtlException {
     if (!pause()) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "the cluster was unavailable for %d s: %s".formatted(limit.toSeconds(), reason));
     }
-  }
-
-  static CtlException interrupted() {
-    return new CtlException(CtlException.FAILED, "interrupted");
   }
 }

@@ -25,8 +25,7 @@ final class Revisions {
       long first = Long.parseLong(ends[0]);
       long last = Long.parseLong(ends[ends.length - 1]);
       if (first < 2 || last < first) {
-        throw new CtlException(
-            CtlException.BAD_ARGS,
+        throw CtlException.badArgs(
             first < 2
                 ? "cannot undo revision " + first + ": the first change has revision 2"
                 : word + " is not a range of revisions: write the lower one first");

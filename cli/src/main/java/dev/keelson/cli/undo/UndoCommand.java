@@ -109,8 +109,7 @@ public final class UndoCommand implements CtlCommand {
     var request = new Request(arguments, session);
     Mode mode = Mode.of(arguments);
     if (mode == Mode.ASK && !Prompt.isPossible(session.terminal())) {
-      throw new CtlException(
-          CtlException.BAD_ARGS,
+      throw CtlException.badArgs(
           "undo asks for confirmation, which needs a terminal. Add --dry-run to see the plan, or"
               + " --yes to apply it");
     }
@@ -119,10 +118,9 @@ public final class UndoCommand implements CtlCommand {
     } catch (AccessDeniedException e) {
       throw e.code() == StatusCode.PERMISSION_DENIED
           ? LiveStore.denied()
-          : new CtlException(CtlException.FAILED, session.line(e));
+          : CtlException.failed(session.line(e));
     } catch (UncheckedIOException e) {
-      throw new CtlException(
-          CtlException.FAILED,
+      throw CtlException.failed(
           "cannot use a temporary file in %s: %s. Set TMPDIR to a directory with free space"
               .formatted(tuning.space().directory(), e.getCause()));
     }
@@ -160,8 +158,7 @@ public final class UndoCommand implements CtlCommand {
         }
       }
     }
-    throw new CtlException(
-        CtlException.FAILED,
+    throw CtlException.failed(
         "the cluster compacts faster than its keys can be read: pause the compaction, or undo"
             + " fewer keys at a time");
   }

@@ -102,19 +102,18 @@ public final class DuCommand implements CtlCommand {
 
   private static UsageRequest request(Arguments arguments) throws CtlException {
     if (arguments.words().size() > 1) {
-      throw new CtlException(CtlException.BAD_ARGS, "du takes at most one prefix");
+      throw CtlException.badArgs("du takes at most one prefix");
     }
     long limit = arguments.number(LIMIT.name());
     if (limit < 1 || limit > Breakdown.MAX_LIMIT) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--limit must be from 1 to 1000; use --all for every prefix");
+      throw CtlException.badArgs("--limit must be from 1 to 1000; use --all for every prefix");
     }
     boolean all = arguments.isOn(ALL.name());
     if (all && arguments.isGiven(LIMIT.name())) {
-      throw new CtlException(CtlException.BAD_ARGS, "--all and --limit cannot be used together");
+      throw CtlException.badArgs("--all and --limit cannot be used together");
     }
     if (arguments.isGiven(SNAPSHOT.name()) && arguments.text(SNAPSHOT.name()).isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "--snapshot needs the name of a file");
+      throw CtlException.badArgs("--snapshot needs the name of a file");
     }
     return UsageRequest.newBuilder()
         .setPrefix(RawText.bytes(arguments.words().stream().findFirst().orElse("")))

@@ -89,8 +89,7 @@ final class SnapshotUsage {
   }
 
   private static CtlException failure(String name, String cause) {
-    return new CtlException(
-        CtlException.FAILED, Escaped.line("failed to read snapshot " + name + ": " + cause));
+    return CtlException.failed(Escaped.line("failed to read snapshot " + name + ": " + cause));
   }
 
   private void count(EtcdStore store, Breakdown breakdown) throws IOException {

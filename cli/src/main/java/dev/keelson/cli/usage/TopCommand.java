@@ -76,19 +76,18 @@ public final class TopCommand implements CtlCommand {
 
   private static ClientsRequest request(Arguments arguments) throws CtlException {
     if (!arguments.words().isEmpty()) {
-      throw new CtlException(CtlException.BAD_ARGS, "top takes no arguments");
+      throw CtlException.badArgs("top takes no arguments");
     }
     long limit = arguments.number(LIMIT.name());
     if (limit < 1 || limit > LoadReport.MAX_ROWS) {
-      throw new CtlException(CtlException.BAD_ARGS, "--limit must be from 1 to 200");
+      throw CtlException.badArgs("--limit must be from 1 to 200");
     }
     var order =
         switch (arguments.text(SORT.name())) {
           case "calls" -> ClientsRequest.Order.CALLS;
           case "bytes" -> ClientsRequest.Order.BYTES;
           case "time" -> ClientsRequest.Order.TIME;
-          default ->
-              throw new CtlException(CtlException.BAD_ARGS, "--sort must be calls, bytes or time");
+          default -> throw CtlException.badArgs("--sort must be calls, bytes or time");
         };
     var window = duration(arguments, WINDOW, Duration.ofSeconds(5), Duration.ofMinutes(1));
     return ClientsRequest.newBuilder()
@@ -102,8 +101,7 @@ public final class TopCommand implements CtlCommand {
       throws CtlException {
     var value = arguments.duration(flag.name());
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
-      throw new CtlException(
-          CtlException.BAD_ARGS, "--" + flag.name() + " must be the " + flag.help());
+      throw CtlException.badArgs("--" + flag.name() + " must be the " + flag.help());
     }
     return value;
   }
