@@ -275,6 +275,21 @@ public final class Arguments {
     return words;
   }
 
+  /** Returns the argument of a command that takes exactly one, or fails with this message. */
+  public String onlyWord(String otherwise) throws CtlException {
+    if (words.size() != 1) {
+      throw CtlException.badArgs(otherwise);
+    }
+    return words.getFirst();
+  }
+
+  /** Fails with this message if the command has arguments. */
+  public void requireNoWords(String otherwise) throws CtlException {
+    if (!words.isEmpty()) {
+      throw CtlException.badArgs(otherwise);
+    }
+  }
+
   /** The words before {@code --}. */
   List<String> wordsBeforeDashes() {
     return words.subList(0, Math.min(ownWords, words.size()));

@@ -45,7 +45,7 @@ final class AuthCommands {
 
   /** The user root needs the role of this name, which is made and granted if need be. */
   private static int enable(Arguments arguments, Session session) throws CtlException {
-    requireNoWords("enable", arguments);
+    arguments.requireNoWords("auth enable command does not accept any arguments");
     var request = AuthEnableRequest.getDefaultInstance();
     try {
       var _ = change(session, AuthGrpc.getAuthEnableMethod(), request);
@@ -74,7 +74,7 @@ final class AuthCommands {
   }
 
   private static int disable(Arguments arguments, Session session) throws CtlException {
-    requireNoWords("disable", arguments);
+    arguments.requireNoWords("auth disable command does not accept any arguments");
     var request = AuthDisableRequest.getDefaultInstance();
     var _ = change(session, AuthGrpc.getAuthDisableMethod(), request);
     session.out().line("Authentication Disabled");
@@ -82,17 +82,11 @@ final class AuthCommands {
   }
 
   private static int status(Arguments arguments, Session session) throws CtlException {
-    requireNoWords("status", arguments);
+    arguments.requireNoWords("auth status command does not accept any arguments");
     var request = AuthStatusRequest.getDefaultInstance();
     var answer = session.client().raw().readLocally(AuthGrpc.getAuthStatusMethod(), request);
     session.printer().answer(new AuthStatusAnswer(session.await(answer)));
     return 0;
-  }
-
-  private static void requireNoWords(String name, Arguments arguments) throws CtlException {
-    if (!arguments.words().isEmpty()) {
-      throw CtlException.badArgs("auth " + name + " command does not accept any arguments");
-    }
   }
 
   /** Makes a change to users or roles. */

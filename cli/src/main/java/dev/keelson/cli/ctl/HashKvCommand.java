@@ -42,10 +42,7 @@ final class HashKvCommand implements LocalCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("hashkv command needs 1 argument");
-    }
-    String name = arguments.words().getFirst();
+    String name = arguments.onlyWord("hashkv command needs 1 argument");
     Path file = RawText.path(name);
     if (name.isEmpty() || !Files.exists(file)) {
       throw CtlException.failed("stat " + name + ": no such file or directory");

@@ -23,9 +23,6 @@ interface LeaseCommand extends CtlCommand {
 
   /** The lease id, which is the only argument. */
   static long id(String command, Arguments arguments) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs(command + " command needs lease ID as argument");
-    }
-    return Ids.lease(arguments.words().getFirst());
+    return Ids.lease(arguments.onlyWord(command + " command needs lease ID as argument"));
   }
 }

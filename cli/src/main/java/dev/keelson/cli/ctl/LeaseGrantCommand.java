@@ -28,10 +28,7 @@ final class LeaseGrantCommand implements LeaseCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("lease grant command needs TTL argument");
-    }
-    String text = arguments.words().getFirst();
+    String text = arguments.onlyWord("lease grant command needs TTL argument");
     long ttl;
     try {
       ttl = Long.parseLong(text);

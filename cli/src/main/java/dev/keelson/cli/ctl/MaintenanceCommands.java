@@ -35,7 +35,7 @@ final class MaintenanceCommands {
   }
 
   private static int compact(Arguments arguments, Session session) throws CtlException {
-    String text = only(arguments, "compaction command needs 1 argument");
+    String text = arguments.onlyWord("compaction command needs 1 argument");
     long revision;
     try {
       revision = Long.parseLong(text);
@@ -61,7 +61,7 @@ final class MaintenanceCommands {
             List.of(),
             Definition.WITHOUT_TABLE,
             (arguments, session) -> {
-              none(arguments, "alarm list command accepts no arguments");
+              arguments.requireNoWords("alarm list command accepts no arguments");
               session.printer().answer(new AlarmAnswer(alarms(session)));
               return 0;
             }),
@@ -81,7 +81,7 @@ final class MaintenanceCommands {
   }
 
   private static int disarm(Arguments arguments, Session session) throws CtlException {
-    none(arguments, "alarm disarm command accepts no arguments");
+    arguments.requireNoWords("alarm disarm command accepts no arguments");
     var ended = AlarmResponse.newBuilder();
     for (AlarmMember alarm : alarms(session).getAlarmsList()) {
       var request =
@@ -150,7 +150,7 @@ final class MaintenanceCommands {
   }
 
   private static int moveLeader(Arguments arguments, Session session) throws CtlException {
-    long target = Ids.member(only(arguments, "move-leader command needs 1 argument"));
+    long target = Ids.member(arguments.onlyWord("move-leader command needs 1 argument"));
     List<String> endpoints = session.settings().endpoints();
     for (String endpoint : endpoints) {
       try (var one = session.at(List.of(endpoint))) {
@@ -208,20 +208,6 @@ final class MaintenanceCommands {
     if (arguments.words().isEmpty()) {
       throw CtlException.badArgs("TARGET_VERSION not provided");
     }
-    return only(arguments, "too many arguments");
-  }
-
-  /** The only argument. */
-  private static String only(Arguments arguments, String otherwise) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs(otherwise);
-    }
-    return arguments.words().getFirst();
-  }
-
-  private static void none(Arguments arguments, String otherwise) throws CtlException {
-    if (!arguments.words().isEmpty()) {
-      throw CtlException.badArgs(otherwise);
-    }
+    return arguments.onlyWord("too many arguments");
   }
 }

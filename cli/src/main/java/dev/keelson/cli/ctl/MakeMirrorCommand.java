@@ -50,9 +50,7 @@ final class MakeMirrorCommand implements CtlCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("make-mirror takes one destination argument");
-    }
+    String endpoint = arguments.onlyWord("make-mirror takes one destination argument");
     long operations = arguments.number("max-txn-ops");
     if (operations == 0 && session.call().isEtcdctl()) {
       operations = Long.MAX_VALUE; // no limit
@@ -62,8 +60,7 @@ final class MakeMirrorCommand implements CtlCommand {
     }
     ByteString prefix = RawText.bytes(arguments.text("prefix"));
     var there =
-        Destination.settings(
-            List.of(arguments.words().getFirst()), arguments, session.settings(), Optional.empty());
+        Destination.settings(List.of(endpoint), arguments, session.settings(), Optional.empty());
     try (var destination = session.with(there)) {
       var target = new MirrorTarget(destination, prefix, newPrefix(arguments, prefix), operations);
       session.terminateOnSignal();

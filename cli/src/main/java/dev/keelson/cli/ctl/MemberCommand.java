@@ -14,10 +14,7 @@ interface MemberCommand extends CtlCommand {
 
   /** The member id, which is the only argument of most of them. */
   static long id(Arguments arguments) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("member ID is not provided");
-    }
-    return Ids.member(arguments.words().getFirst());
+    return Ids.member(arguments.onlyWord("member ID is not provided"));
   }
 
   static List<String> peerUrls(Arguments arguments) throws CtlException {

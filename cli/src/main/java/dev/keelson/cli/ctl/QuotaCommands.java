@@ -133,7 +133,7 @@ final class QuotaCommands {
   }
 
   private static int list(Arguments arguments, Session session) throws CtlException {
-    var _ = AuthCommands.words(0, arguments, "quota list requires no arguments");
+    arguments.requireNoWords("quota list requires no arguments");
     long limit = arguments.number(LIMIT);
     if (limit < 0) {
       throw CtlException.badArgs("--limit must not be negative");
@@ -169,16 +169,14 @@ final class QuotaCommands {
   }
 
   private static String pattern(String command, Arguments arguments) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs(
-          "quota "
-              + command
-              + " requires one pattern, such as '/registry/*/'; quote it, so that the shell does"
-              + " not expand *");
-    }
+    String pattern =
+        arguments.onlyWord(
+            "quota "
+                + command
+                + " requires one pattern, such as '/registry/*/'; quote it, so that the shell does"
+                + " not expand *");
     try {
-      return QuotaPatterns.parse(Arguments.utf8("the pattern", arguments.words().getFirst()))
-          .toString();
+      return QuotaPatterns.parse(Arguments.utf8("the pattern", pattern)).toString();
     } catch (IllegalArgumentException e) {
       throw CtlException.badArgs(String.valueOf(e.getMessage()));
     }

@@ -82,7 +82,7 @@ final class RoleCommands {
   }
 
   private static int list(Arguments arguments, Session session) throws CtlException {
-    List<String> _ = words(0, arguments, "role list command requires no arguments");
+    arguments.requireNoWords("role list command requires no arguments");
     var request = AuthRoleListRequest.getDefaultInstance();
     var answer = session.client().raw().read(AuthGrpc.getRoleListMethod(), request);
     session.printer().answer(NamesAnswer.of(session.await(answer)));

@@ -95,16 +95,14 @@ final class SnapshotRestoreCommand implements LocalCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("snapshot restore requires exactly one argument");
-    }
+    String from = arguments.onlyWord("snapshot restore requires exactly one argument");
     long bump = bump(arguments);
     var request =
         new SavedStore.Request(
             wanted(arguments), text(arguments, HISTORY), arguments.isOn(ALLOW_STALE_STATE.name()));
     try {
       var config = config(arguments, session);
-      var restored = restore(arguments, request, bump, config);
+      var restored = restore(from, arguments, request, bump, config);
       restored.warnings().forEach(warning -> session.terminal().say("Warning: " + warning));
       session
           .terminal()
@@ -116,7 +114,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
                       restored.identity().memberId(),
                       restored.identity().clusterId()));
       if (session.call().isEtcds()) {
-        logLikeEtcdutl(arguments.words().getFirst(), config, session);
+        logLikeEtcdutl(from, config, session);
       }
       return 0;
     } catch (ConfigException e) {
@@ -153,9 +151,8 @@ final class SnapshotRestoreCommand implements LocalCommand {
   }
 
   private static SnapshotRestore.Restored restore(
-      Arguments arguments, SavedStore.Request request, long bump, ServerConfig config)
+      String from, Arguments arguments, SavedStore.Request request, long bump, ServerConfig config)
       throws CtlException, IOException {
-    String from = arguments.words().getFirst();
     var tools = Machine.own(config).storage();
     boolean isPointInTime =
         !(request.wanted() instanceof Wanted.Newest) || request.history().isPresent();

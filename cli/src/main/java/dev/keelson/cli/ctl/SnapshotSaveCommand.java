@@ -47,9 +47,7 @@ public final class SnapshotSaveCommand implements CtlCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("snapshot save expects one argument <filename>");
-    }
+    String name = arguments.onlyWord("snapshot save expects one argument <filename>");
     List<String> endpoints = session.settings().endpoints();
     if (endpoints.size() != 1) {
       throw new CtlException(
@@ -58,7 +56,6 @@ public final class SnapshotSaveCommand implements CtlCommand {
               + String.join(" ", endpoints)
               + "]");
     }
-    String name = arguments.words().getFirst();
     // A large store takes longer than any default.
     boolean limited = arguments.isGiven("command-timeout");
     Duration limit = limited ? session.settings().commandTimeout() : NO_LIMIT;

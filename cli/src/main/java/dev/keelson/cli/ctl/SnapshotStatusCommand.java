@@ -49,10 +49,7 @@ final class SnapshotStatusCommand implements LocalCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("snapshot status requires exactly one argument");
-    }
-    String name = arguments.words().getFirst();
+    String name = arguments.onlyWord("snapshot status requires exactly one argument");
     var identities = BackupArgument.identities(arguments);
     if (!name.isEmpty() && printCoverage(name, identities, session)) {
       return 0;

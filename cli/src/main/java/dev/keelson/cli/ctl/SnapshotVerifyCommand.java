@@ -43,10 +43,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("snapshot verify requires exactly one argument");
-    }
-    String name = arguments.words().getFirst();
+    String name = arguments.onlyWord("snapshot verify requires exactly one argument");
     try {
       var answer = verify(name, BackupArgument.identities(arguments));
       session.printer().answer(answer);

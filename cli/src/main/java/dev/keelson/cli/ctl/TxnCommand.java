@@ -27,9 +27,7 @@ final class TxnCommand implements CtlCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (!arguments.words().isEmpty()) {
-      throw CtlException.badArgs("txn command does not accept argument");
-    }
+    arguments.requireNoWords("txn command does not accept argument");
     boolean asks = arguments.isOn("interactive");
     var in = session.terminal().lines();
     var reader =

@@ -168,7 +168,7 @@ final class UserCommands {
   }
 
   private static int list(Arguments arguments, Session session) throws CtlException {
-    List<String> _ = words(0, arguments, "user list command requires no arguments");
+    arguments.requireNoWords("user list command requires no arguments");
     var request = AuthUserListRequest.getDefaultInstance();
     var answer = session.client().raw().read(AuthGrpc.getUserListMethod(), request);
     session.printer().answer(NamesAnswer.of(session.await(answer)));

@@ -63,14 +63,13 @@ public final class MigrateCommand implements CtlCommand {
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
-    if (arguments.words().size() != 1) {
-      throw CtlException.badArgs("migrate takes one argument: the endpoints of the new cluster");
-    }
+    String newCluster =
+        arguments.onlyWord("migrate takes one argument: the endpoints of the new cluster");
     if (arguments.isOn("writers-stopped") && !arguments.isOn("cut-over")) {
       // Not an error, because released scripts may pass it.
       session.terminal().say("Warning: --writers-stopped has no effect without --cut-over");
     }
-    var endpoints = Arrays.stream(arguments.words().getFirst().split(",", -1)).toList();
+    var endpoints = Arrays.stream(newCluster.split(",", -1)).toList();
     var there =
         Destination.settings(endpoints, arguments, session.settings(), session.settings().login());
     var ending = new Thread(endOf(Thread.currentThread()), "end");

@@ -55,9 +55,7 @@ public final class UiCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     long port = arguments.number(PORT.name());
-    if (!arguments.words().isEmpty()) {
-      throw CtlException.badArgs("ui takes no arguments; use --endpoints");
-    }
+    arguments.requireNoWords("ui takes no arguments; use --endpoints");
     if (port < 0 || port > LAST_PORT) {
       throw CtlException.badArgs("--port must be from 0 to " + LAST_PORT);
     }

@@ -75,9 +75,7 @@ public final class TopCommand implements CtlCommand {
   }
 
   private static ClientsRequest request(Arguments arguments) throws CtlException {
-    if (!arguments.words().isEmpty()) {
-      throw CtlException.badArgs("top takes no arguments");
-    }
+    arguments.requireNoWords("top takes no arguments");
     long limit = arguments.number(LIMIT.name());
     if (limit < 1 || limit > LoadReport.MAX_ROWS) {
       throw CtlException.badArgs("--limit must be from 1 to 200");
