@@ -9,7 +9,6 @@ import dev.keelson.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.AuthStatusAnswer;
 import dev.keelson.client.KeelsonException;
-import io.grpc.MethodDescriptor;
 import java.util.List;
 
 /** The group {@code auth}: turns authentication on and off. */
@@ -48,15 +47,15 @@ final class AuthCommands {
     arguments.requireNoWords("auth enable command does not accept any arguments");
     var request = AuthEnableRequest.getDefaultInstance();
     try {
-      var _ = change(session, AuthGrpc.getAuthEnableMethod(), request);
+      var _ = session.change(AuthGrpc.getAuthEnableMethod(), request);
     } catch (KeelsonException e) {
       if (!EtcdError.ROOT_ROLE_NOT_EXIST.message().equals(e.getMessage())) {
         throw e;
       }
       addRootRole(session);
       var grant = AuthUserGrantRoleRequest.newBuilder().setUser(ROOT).setRole(ROOT).build();
-      var _ = change(session, AuthGrpc.getUserGrantRoleMethod(), grant);
-      var _ = change(session, AuthGrpc.getAuthEnableMethod(), request);
+      var _ = session.change(AuthGrpc.getUserGrantRoleMethod(), grant);
+      var _ = session.change(AuthGrpc.getAuthEnableMethod(), request);
     }
     session.out().line("Authentication Enabled");
     return 0;
@@ -65,7 +64,7 @@ final class AuthCommands {
   private static void addRootRole(Session session) throws CtlException {
     var role = AuthRoleAddRequest.newBuilder().setName(ROOT).build();
     try {
-      var _ = change(session, AuthGrpc.getRoleAddMethod(), role);
+      var _ = session.change(AuthGrpc.getRoleAddMethod(), role);
     } catch (KeelsonException e) {
       if (!EtcdError.ROLE_ALREADY_EXIST.message().equals(e.getMessage())) {
         throw e;
@@ -76,7 +75,7 @@ final class AuthCommands {
   private static int disable(Arguments arguments, Session session) throws CtlException {
     arguments.requireNoWords("auth disable command does not accept any arguments");
     var request = AuthDisableRequest.getDefaultInstance();
-    var _ = change(session, AuthGrpc.getAuthDisableMethod(), request);
+    var _ = session.change(AuthGrpc.getAuthDisableMethod(), request);
     session.out().line("Authentication Disabled");
     return 0;
   }
@@ -84,15 +83,10 @@ final class AuthCommands {
   private static int status(Arguments arguments, Session session) throws CtlException {
     arguments.requireNoWords("auth status command does not accept any arguments");
     var request = AuthStatusRequest.getDefaultInstance();
-    var answer = session.client().raw().readLocally(AuthGrpc.getAuthStatusMethod(), request);
-    session.printer().answer(new AuthStatusAnswer(session.await(answer)));
+    session
+        .printer()
+        .answer(new AuthStatusAnswer(session.readLocally(AuthGrpc.getAuthStatusMethod(), request)));
     return 0;
-  }
-
-  /** Makes a change to users or roles. */
-  static <Q, R> R change(Session session, MethodDescriptor<Q, R> method, Q request)
-      throws CtlException {
-    return session.await(session.client().raw().change(method, request));
   }
 
   /** The arguments of a command that takes so many. */

@@ -168,8 +168,7 @@ final class Changes {
     var read = RangeRequest.newBuilder().setKey(wanted.getKey()).setCountOnly(true).build();
     while (true) {
       try {
-        var response = session.client().raw().read(KVGrpc.getRangeMethod(), read);
-        return session.await(response).getHeader().getRevision();
+        return session.read(KVGrpc.getRangeMethod(), read).getHeader().getRevision();
       } catch (UnavailableException | OverloadedException e) {
         reconnects.after(Status.UNAVAILABLE);
       }

@@ -90,7 +90,7 @@ final class CheckCommands {
   private static void requireNone(String prefix, Session session) throws CtlException {
     KeySpan keys = KeySpan.prefix(RawText.bytes(prefix));
     var first = RangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).setLimit(1);
-    var found = session.await(session.client().raw().read(KVGrpc.getRangeMethod(), first.build()));
+    var found = session.read(KVGrpc.getRangeMethod(), first.build());
     if (found.getKvsCount() > 0) {
       String program = session.call().program().text();
       throw new CtlException(
@@ -200,9 +200,8 @@ final class CheckCommands {
         return;
       }
       done = true;
-      var calls = session.client().raw();
       var all = DeleteRangeRequest.newBuilder().setKey(keys.key()).setRangeEnd(keys.end()).build();
-      var deleted = session.await(calls.change(KVGrpc.getDeleteRangeMethod(), all));
+      var deleted = session.change(KVGrpc.getDeleteRangeMethod(), all);
       if (arguments.isOn("auto-compact")) {
         compact(deleted.getHeader().getRevision());
       }
@@ -216,7 +215,7 @@ final class CheckCommands {
     private void compact(long revision) throws CtlException {
       session.out().line("Compacting with revision " + revision);
       var request = CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build();
-      var _ = session.await(session.client().raw().change(KVGrpc.getCompactMethod(), request));
+      var _ = session.change(KVGrpc.getCompactMethod(), request);
       session.out().line("Compacted with revision " + revision);
     }
 
@@ -224,8 +223,7 @@ final class CheckCommands {
       session.out().line("Defragmenting \"" + endpoint + "\"");
       try (var one = session.at(List.of(endpoint))) {
         var request = DefragmentRequest.getDefaultInstance();
-        var _ =
-            one.await(one.client().raw().change(MaintenanceGrpc.getDefragmentMethod(), request));
+        var _ = one.change(MaintenanceGrpc.getDefragmentMethod(), request);
       }
       session.out().line("Defragmented \"" + endpoint + "\"");
     }

@@ -41,7 +41,7 @@ final class DelCommand implements CtlCommand {
       warn(arguments.words(), session);
     }
     var method = session.incremental(KVGrpc.getDeleteRangeMethod());
-    var response = session.await(session.client().raw().change(method, request));
+    var response = session.change(method, request);
     var deleted = ResponseReader.delete(response);
     session.printer().delete(deleted);
     if (!request.getRangeEnd().isEmpty()

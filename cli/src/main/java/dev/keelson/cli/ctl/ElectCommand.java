@@ -99,7 +99,7 @@ final class ElectCommand implements CtlCommand {
 
   private static void print(Bytes key, Session session) throws CtlException {
     var request = RangeRequest.newBuilder().setKey(key.toByteString()).build();
-    var found = session.await(session.client().raw().read(KVGrpc.getRangeMethod(), request));
+    var found = session.read(KVGrpc.getRangeMethod(), request);
     if (found.getKvsCount() > 0) {
       session.printer().range(found);
       session.out().flush();

@@ -130,7 +130,7 @@ final class EndpointCommands {
             session,
             (endpoint, one) -> {
               var request = StatusRequest.getDefaultInstance();
-              var answer = one.await(one.client().raw().readLocally(method, request));
+              var answer = one.readLocally(method, request);
               return new EndpointStatus(endpoint, answer);
             });
     Endpoints.sayFailures(all, "Failed to get the status of endpoint ", session);
@@ -145,9 +145,7 @@ final class EndpointCommands {
         Endpoints.ask(
             arguments,
             session,
-            (endpoint, one) ->
-                new EndpointHash(
-                    endpoint, one.await(one.client().raw().readLocally(method, request))));
+            (endpoint, one) -> new EndpointHash(endpoint, one.readLocally(method, request)));
     Endpoints.sayFailures(all, "Failed to get the hash of endpoint ", session);
     session.printer().answer(new HashAnswer(Endpoints.answers(all)));
     List<String> failures = all.stream().map(Asked::failure).filter(why -> !why.isEmpty()).toList();

@@ -37,8 +37,9 @@ public final class Endpoints {
       return each(session.settings().endpoints(), base);
     }
     var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-    var list = session.client().raw().read(ClusterGrpc.getMemberListMethod(), request);
-    return Advertised.in(session.await(list)).stream().map(base::at).toList();
+    return Advertised.in(session.read(ClusterGrpc.getMemberListMethod(), request)).stream()
+        .map(base::at)
+        .toList();
   }
 
   private static List<Session> each(List<String> endpoints, Session session) {

@@ -36,8 +36,7 @@ final class LeaseGrantCommand implements LeaseCommand {
       throw CtlException.badArgs("bad TTL '" + text + "', expecting seconds");
     }
     var request = LeaseGrantRequest.newBuilder().setTTL(ttl).build();
-    var answer = session.client().raw().change(LeaseGrpc.getLeaseGrantMethod(), request);
-    session.printer().leaseGrant(session.await(answer));
+    session.printer().leaseGrant(session.change(LeaseGrpc.getLeaseGrantMethod(), request));
     return 0;
   }
 }

@@ -86,7 +86,7 @@ final class LockCommand implements CtlCommand {
             .setKeysOnly(true)
             .setLimit(1)
             .build();
-    var found = session.await(session.client().raw().read(KVGrpc.getRangeMethod(), first));
+    var found = session.read(KVGrpc.getRangeMethod(), first);
     if (session.call().isEtcdctl()) {
       return;
     }
@@ -106,8 +106,7 @@ final class LockCommand implements CtlCommand {
 
   private static int hold(Ownership owner, Release release, Session session) throws CtlException {
     var own = RangeRequest.newBuilder().setKey(owner.key().toByteString());
-    var found = session.client().raw().read(KVGrpc.getRangeMethod(), own.setKeysOnly(true).build());
-    session.printer().range(session.await(found));
+    session.printer().range(session.read(KVGrpc.getRangeMethod(), own.setKeysOnly(true).build()));
     session.out().flush();
     if (release.awaitSignal()) {
       return 0;

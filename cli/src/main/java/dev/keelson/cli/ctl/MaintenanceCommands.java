@@ -47,7 +47,7 @@ final class MaintenanceCommands {
             .setRevision(revision)
             .setPhysical(arguments.isOn("physical"))
             .build();
-    var _ = session.await(session.client().raw().change(KVGrpc.getCompactMethod(), request));
+    var _ = session.change(KVGrpc.getCompactMethod(), request);
     session.out().line("compacted revision " + revision);
     return 0;
   }
@@ -76,8 +76,7 @@ final class MaintenanceCommands {
 
   private static AlarmResponse alarms(Session session) throws CtlException {
     var list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
-    return session.await(
-        session.client().raw().readLocally(MaintenanceGrpc.getAlarmMethod(), list));
+    return session.readLocally(MaintenanceGrpc.getAlarmMethod(), list);
   }
 
   private static int disarm(Arguments arguments, Session session) throws CtlException {
@@ -90,8 +89,7 @@ final class MaintenanceCommands {
               .setMemberID(alarm.getMemberID())
               .setAlarm(alarm.getAlarm())
               .build();
-      var answer = session.client().raw().change(MaintenanceGrpc.getAlarmMethod(), request);
-      ended.addAllAlarms(session.await(answer).getAlarmsList());
+      ended.addAllAlarms(session.change(MaintenanceGrpc.getAlarmMethod(), request).getAlarmsList());
     }
     session.printer().answer(new AlarmAnswer(ended.build()));
     return 0;
@@ -121,12 +119,9 @@ final class MaintenanceCommands {
           Endpoints.ask(
               member,
               (_, one) ->
-                  one.await(
-                      one.client()
-                          .raw()
-                          .change(
-                              MaintenanceGrpc.getDefragmentMethod(),
-                              DefragmentRequest.getDefaultInstance())));
+                  one.change(
+                      MaintenanceGrpc.getDefragmentMethod(),
+                      DefragmentRequest.getDefaultInstance()));
       String took = "took " + GoDuration.text(Duration.ofNanos(System.nanoTime() - start));
       String whose = " etcd member[" + done.endpoint() + "]. " + took;
       if (done.answer().isPresent()) {
@@ -154,15 +149,12 @@ final class MaintenanceCommands {
     List<String> endpoints = session.settings().endpoints();
     for (String endpoint : endpoints) {
       try (var one = session.at(List.of(endpoint))) {
-        var calls = one.client().raw();
         var status =
-            one.await(
-                calls.readLocally(
-                    MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+            one.readLocally(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         long leader = status.getLeader();
         if (leader == status.getHeader().getMemberId()) {
           var request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
-          var moved = one.await(calls.change(MaintenanceGrpc.getMoveLeaderMethod(), request));
+          var moved = one.change(MaintenanceGrpc.getMoveLeaderMethod(), request);
           String text =
               "Leadership transferred from "
                   + Long.toHexString(leader)
@@ -198,8 +190,11 @@ final class MaintenanceCommands {
         (arguments, session) -> {
           String version = cancels ? "" : version(arguments);
           var request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
-          var answer = session.client().raw().change(MaintenanceGrpc.getDowngradeMethod(), request);
-          session.printer().answer(new DowngradeAnswer(step, session.await(answer)));
+          session
+              .printer()
+              .answer(
+                  new DowngradeAnswer(
+                      step, session.change(MaintenanceGrpc.getDowngradeMethod(), request)));
           return 0;
         });
   }

@@ -47,8 +47,11 @@ final class MemberAddCommand implements MemberCommand {
             .addAllPeerURLs(MemberCommand.peerUrls(arguments))
             .setIsLearner(promotes || arguments.isOn(LEARNER.name()))
             .build();
-    var answer = session.client().raw().change(ClusterGrpc.getMemberAddMethod(), request);
-    session.printer().memberAdd(arguments.words().getFirst(), session.await(answer));
+    session
+        .printer()
+        .memberAdd(
+            arguments.words().getFirst(),
+            session.change(ClusterGrpc.getMemberAddMethod(), request));
     if (promotes && session.settings().format() == Format.SIMPLE) {
       session.out().line("ETCD_AUTO_PROMOTE=\"true\"");
     }

@@ -30,8 +30,9 @@ final class MemberPromoteCommand implements MemberCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     long id = MemberCommand.id(arguments);
     var request = MemberPromoteRequest.newBuilder().setID(id).build();
-    var answer = session.client().raw().change(ClusterGrpc.getMemberPromoteMethod(), request);
-    session.printer().memberPromote(id, session.await(answer));
+    session
+        .printer()
+        .memberPromote(id, session.change(ClusterGrpc.getMemberPromoteMethod(), request));
     return 0;
   }
 }

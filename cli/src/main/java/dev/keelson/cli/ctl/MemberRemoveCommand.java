@@ -30,8 +30,9 @@ final class MemberRemoveCommand implements MemberCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     long id = MemberCommand.id(arguments);
     var request = MemberRemoveRequest.newBuilder().setID(id).build();
-    var answer = session.client().raw().change(ClusterGrpc.getMemberRemoveMethod(), request);
-    session.printer().memberRemove(id, session.await(answer));
+    session
+        .printer()
+        .memberRemove(id, session.change(ClusterGrpc.getMemberRemoveMethod(), request));
     return 0;
   }
 }

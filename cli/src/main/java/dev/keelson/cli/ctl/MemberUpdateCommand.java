@@ -34,8 +34,9 @@ final class MemberUpdateCommand implements MemberCommand {
             .setID(id)
             .addAllPeerURLs(MemberCommand.peerUrls(arguments))
             .build();
-    var answer = session.client().raw().change(ClusterGrpc.getMemberUpdateMethod(), request);
-    session.printer().memberUpdate(id, session.await(answer));
+    session
+        .printer()
+        .memberUpdate(id, session.change(ClusterGrpc.getMemberUpdateMethod(), request));
     return 0;
   }
 }

@@ -55,7 +55,7 @@ final class Mirror {
               .setRevision(revision)
               .build();
       var method = source.incremental(KVGrpc.getRangeMethod());
-      var found = ResponseReader.range(source.await(source.client().raw().read(method, page)));
+      var found = ResponseReader.range(source.read(method, page));
       try {
         revision = revision == 0 ? found.fields().getHeader().getRevision() : revision;
         while (found.hasNext()) {

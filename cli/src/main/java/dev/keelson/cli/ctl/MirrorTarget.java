@@ -83,7 +83,7 @@ final class MirrorTarget {
 
   private boolean isDone(TxnRequest request, boolean last) throws CtlException {
     try {
-      var _ = session.await(session.client().raw().change(KVGrpc.getTxnMethod(), request));
+      var _ = session.change(KVGrpc.getTxnMethod(), request);
       return true;
     } catch (KeelsonException e) {
       boolean mayPass = e instanceof IndefiniteException || e instanceof UnavailableException;

@@ -35,7 +35,7 @@ final class PutCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     PutRequest request = request(arguments, () -> typed(session.terminal()));
-    var answer = session.await(session.client().raw().change(KVGrpc.getPutMethod(), request));
+    var answer = session.change(KVGrpc.getPutMethod(), request);
     session.printer().put(answer);
     return 0;
   }

@@ -1,6 +1,5 @@
 package dev.keelson.cli.ctl;
 
-import static dev.keelson.cli.ctl.AuthCommands.change;
 import static dev.keelson.cli.ctl.AuthCommands.words;
 
 import com.google.protobuf.ByteString;
@@ -56,7 +55,7 @@ final class RoleCommands {
     String role =
         words(1, arguments, "role add command requires role name as its argument").getFirst();
     var request = AuthRoleAddRequest.newBuilder().setName(role).build();
-    var answer = change(session, AuthGrpc.getRoleAddMethod(), request);
+    var answer = session.change(AuthGrpc.getRoleAddMethod(), request);
     String said = "Role " + role + " created";
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;
@@ -66,7 +65,7 @@ final class RoleCommands {
     String role =
         words(1, arguments, "role delete command requires role name as its argument").getFirst();
     var request = AuthRoleDeleteRequest.newBuilder().setRole(role).build();
-    var answer = change(session, AuthGrpc.getRoleDeleteMethod(), request);
+    var answer = session.change(AuthGrpc.getRoleDeleteMethod(), request);
     String said = "Role " + role + " deleted";
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;
@@ -76,16 +75,16 @@ final class RoleCommands {
     String role =
         words(1, arguments, "role get command requires role name as its argument").getFirst();
     var request = AuthRoleGetRequest.newBuilder().setRole(role).build();
-    var answer = session.client().raw().read(AuthGrpc.getRoleGetMethod(), request);
-    session.printer().answer(new RoleAnswer(role, session.await(answer)));
+    session
+        .printer()
+        .answer(new RoleAnswer(role, session.read(AuthGrpc.getRoleGetMethod(), request)));
     return 0;
   }
 
   private static int list(Arguments arguments, Session session) throws CtlException {
     arguments.requireNoWords("role list command requires no arguments");
     var request = AuthRoleListRequest.getDefaultInstance();
-    var answer = session.client().raw().read(AuthGrpc.getRoleListMethod(), request);
-    session.printer().answer(NamesAnswer.of(session.await(answer)));
+    session.printer().answer(NamesAnswer.of(session.read(AuthGrpc.getRoleListMethod(), request)));
     return 0;
   }
 
@@ -105,7 +104,7 @@ final class RoleCommands {
             .setRangeEnd(keys.end());
     var request =
         AuthRoleGrantPermissionRequest.newBuilder().setName(role).setPerm(permission).build();
-    var answer = change(session, AuthGrpc.getRoleGrantPermissionMethod(), request);
+    var answer = session.change(AuthGrpc.getRoleGrantPermissionMethod(), request);
     String said = "Role " + role + " updated";
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;
@@ -134,7 +133,7 @@ final class RoleCommands {
             .setKey(keys.key())
             .setRangeEnd(keys.end())
             .build();
-    var answer = change(session, AuthGrpc.getRoleRevokePermissionMethod(), request);
+    var answer = session.change(AuthGrpc.getRoleRevokePermissionMethod(), request);
     String said = revoked(words.get(1), keys.end()) + " is revoked from role " + role;
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;

@@ -182,6 +182,21 @@ public final class Session implements AutoCloseable {
     return Failures.line(call.program(), failure);
   }
 
+  /** Sends a read that needs a leader, and {@linkplain #await waits} for its response. */
+  public <Q, R> R read(MethodDescriptor<Q, R> method, Q request) throws CtlException {
+    return await(client().raw().read(method, request));
+  }
+
+  /** Sends a read that a member serves from its own state, and waits for its response. */
+  public <Q, R> R readLocally(MethodDescriptor<Q, R> method, Q request) throws CtlException {
+    return await(client().raw().readLocally(method, request));
+  }
+
+  /** Sends a change, and waits for its response. */
+  public <Q, R> R change(MethodDescriptor<Q, R> method, Q request) throws CtlException {
+    return await(client().raw().change(method, request));
+  }
+
   /**
    * Waits for an answer. Calls are retried until their time is over; but if no member can be
    * reached at all, this fails earlier.

@@ -43,7 +43,7 @@ final class TxnCommand implements CtlCommand {
             });
     var request = reader.read();
     var method = session.incremental(KVGrpc.getTxnMethod());
-    var response = session.await(session.client().raw().change(method, request));
+    var response = session.change(method, request);
     session.printer().txn(ResponseReader.txn(response));
     return 0;
   }

@@ -1,6 +1,5 @@
 package dev.keelson.cli.ctl;
 
-import static dev.keelson.cli.ctl.AuthCommands.change;
 import static dev.keelson.cli.ctl.AuthCommands.words;
 
 import dev.keelson.api.authpb.UserAddOptions;
@@ -101,7 +100,7 @@ final class UserCommands {
     } else {
       request.setPassword(password(text, arguments, session));
     }
-    var answer = change(session, AuthGrpc.getUserAddMethod(), request.build());
+    var answer = session.change(AuthGrpc.getUserAddMethod(), request.build());
     String said = "User " + request.getName() + " created";
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;
@@ -136,7 +135,7 @@ final class UserCommands {
     String user =
         words(1, arguments, "user delete command requires user name as its argument").getFirst();
     var request = AuthUserDeleteRequest.newBuilder().setName(user).build();
-    var answer = change(session, AuthGrpc.getUserDeleteMethod(), request);
+    var answer = session.change(AuthGrpc.getUserDeleteMethod(), request);
     String said = "User " + user + " deleted";
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;
@@ -145,9 +144,8 @@ final class UserCommands {
   private static int get(Arguments arguments, Session session) throws CtlException {
     String user =
         words(1, arguments, "user get command requires user name as its argument").getFirst();
-    var calls = session.client().raw();
     var request = AuthUserGetRequest.newBuilder().setName(user).build();
-    var answer = session.await(calls.read(AuthGrpc.getUserGetMethod(), request));
+    var answer = session.read(AuthGrpc.getUserGetMethod(), request);
     if (!arguments.isOn("detail")) {
       session.printer().answer(new UserAnswer(user, answer));
       return 0;
@@ -161,7 +159,7 @@ final class UserCommands {
         session.out().text("\n");
       }
       var about = AuthRoleGetRequest.newBuilder().setRole(role).build();
-      var found = session.await(calls.read(AuthGrpc.getRoleGetMethod(), about));
+      var found = session.read(AuthGrpc.getRoleGetMethod(), about);
       session.printer().answer(new RoleAnswer(role, found));
     }
     return 0;
@@ -170,8 +168,7 @@ final class UserCommands {
   private static int list(Arguments arguments, Session session) throws CtlException {
     arguments.requireNoWords("user list command requires no arguments");
     var request = AuthUserListRequest.getDefaultInstance();
-    var answer = session.client().raw().read(AuthGrpc.getUserListMethod(), request);
-    session.printer().answer(NamesAnswer.of(session.await(answer)));
+    session.printer().answer(NamesAnswer.of(session.read(AuthGrpc.getUserListMethod(), request)));
     return 0;
   }
 
@@ -183,7 +180,7 @@ final class UserCommands {
             .setName(user)
             .setPassword(password(user, arguments, session))
             .build();
-    var answer = change(session, AuthGrpc.getUserChangePasswordMethod(), request);
+    var answer = session.change(AuthGrpc.getUserChangePasswordMethod(), request);
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), "Password updated"));
     return 0;
   }
@@ -194,7 +191,7 @@ final class UserCommands {
     String user = words.get(0);
     String role = words.get(1);
     var request = AuthUserGrantRoleRequest.newBuilder().setUser(user).setRole(role).build();
-    var answer = change(session, AuthGrpc.getUserGrantRoleMethod(), request);
+    var answer = session.change(AuthGrpc.getUserGrantRoleMethod(), request);
     String said = "Role " + role + " is granted to user " + user;
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;
@@ -206,7 +203,7 @@ final class UserCommands {
     String user = words.get(0);
     String role = words.get(1);
     var request = AuthUserRevokeRoleRequest.newBuilder().setName(user).setRole(role).build();
-    var answer = change(session, AuthGrpc.getUserRevokeRoleMethod(), request);
+    var answer = session.change(AuthGrpc.getUserRevokeRoleMethod(), request);
     String said = "Role " + role + " is revoked from user " + user;
     session.printer().answer(new HeaderAnswer(answer, answer.getHeader(), said));
     return 0;

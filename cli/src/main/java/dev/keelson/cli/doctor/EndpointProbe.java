@@ -182,9 +182,7 @@ final class EndpointProbe {
     Failure failure;
     try {
       var request = StatusRequest.getDefaultInstance();
-      var status =
-          session.await(
-              session.client().raw().readLocally(MaintenanceGrpc.getStatusMethod(), request));
+      var status = session.readLocally(MaintenanceGrpc.getStatusMethod(), request);
       return new Probe(
           endpoint,
           Optional.of(status),
@@ -205,8 +203,7 @@ final class EndpointProbe {
     var request =
         UsageRequest.newBuilder().setPrefix(ByteString.copyFromUtf8("\0")).setCached(true).build();
     try {
-      var call = session.client().raw().readLocally(InspectGrpc.getUsageMethod(), request);
-      var store = session.await(call).getStore();
+      var store = session.readLocally(InspectGrpc.getUsageMethod(), request).getStore();
       return store.hasForecast() ? Optional.of(store.getForecast()) : Optional.empty();
     } catch (KeelsonException | CtlException e) {
       return Optional.empty(); // etcd, an older release, or a user who may not read all keys
@@ -216,7 +213,6 @@ final class EndpointProbe {
   /** The member list as any endpoint of the session knows it; needs no leader. */
   static MemberListResponse members(Session session) throws CtlException {
     var request = MemberListRequest.getDefaultInstance();
-    var list = session.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request);
-    return session.await(list);
+    return session.readLocally(ClusterGrpc.getMemberListMethod(), request);
   }
 }

@@ -44,8 +44,7 @@ public record InspectClient(Session session, boolean linearizable) {
   }
 
   private <Q, R> R send(Session to, MethodDescriptor<Q, R> method, Q request) throws CtlException {
-    var raw = to.client().raw();
-    return to.await(linearizable ? raw.read(method, request) : raw.readLocally(method, request));
+    return linearizable ? to.read(method, request) : to.readLocally(method, request);
   }
 
   /**

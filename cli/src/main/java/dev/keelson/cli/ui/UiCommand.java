@@ -109,7 +109,7 @@ public final class UiCommand implements CtlCommand {
   private static MemberListResponse members(Session session) throws CtlException {
     try (var own = session.with(session.settings())) {
       var request = MemberListRequest.getDefaultInstance();
-      return own.await(own.client().raw().readLocally(ClusterGrpc.getMemberListMethod(), request));
+      return own.readLocally(ClusterGrpc.getMemberListMethod(), request);
     } catch (KeelsonException e) {
       session
           .terminal()
