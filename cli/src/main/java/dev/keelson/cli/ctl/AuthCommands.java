@@ -83,9 +83,8 @@ final class AuthCommands {
   private static int status(Arguments arguments, Session session) throws CtlException {
     arguments.requireNoWords("auth status command does not accept any arguments");
     var request = AuthStatusRequest.getDefaultInstance();
-    session
-        .printer()
-        .answer(new AuthStatusAnswer(session.readLocally(AuthGrpc.getAuthStatusMethod(), request)));
+    var answer = session.readLocally(AuthGrpc.getAuthStatusMethod(), request);
+    session.printer().answer(new AuthStatusAnswer(answer));
     return 0;
   }
 

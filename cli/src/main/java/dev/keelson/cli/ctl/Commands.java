@@ -91,22 +91,10 @@ final class Commands {
       case "del" -> List.of(new DelCommand());
       case "watch" -> List.of(new WatchCommand());
       case "txn" -> List.of(new TxnCommand());
-      case "lease" ->
-          List.of(
-              new LeaseGrantCommand(),
-              new LeaseRevokeCommand(),
-              new LeaseTimeToLiveCommand(),
-              new LeaseListCommand(),
-              new LeaseKeepAliveCommand());
+      case "lease" -> LeaseCommands.all();
       case "lock" -> List.of(new LockCommand());
       case "elect" -> List.of(new ElectCommand());
-      case "member" ->
-          List.of(
-              new MemberListCommand(),
-              new MemberAddCommand(),
-              new MemberRemoveCommand(),
-              new MemberUpdateCommand(),
-              new MemberPromoteCommand());
+      case "member" -> MemberCommands.all();
       case "endpoint" -> EndpointCommands.all();
       case "compaction" -> List.of(MaintenanceCommands.compaction());
       case "alarm" -> MaintenanceCommands.alarm();

@@ -37,9 +37,8 @@ public final class Endpoints {
       return each(session.settings().endpoints(), base);
     }
     var request = MemberListRequest.newBuilder().setLinearizable(true).build();
-    return Advertised.in(session.read(ClusterGrpc.getMemberListMethod(), request)).stream()
-        .map(base::at)
-        .toList();
+    var list = session.read(ClusterGrpc.getMemberListMethod(), request);
+    return Advertised.in(list).stream().map(base::at).toList();
   }
 
   private static List<Session> each(List<String> endpoints, Session session) {

@@ -190,11 +190,8 @@ final class MaintenanceCommands {
         (arguments, session) -> {
           String version = cancels ? "" : version(arguments);
           var request = DowngradeRequest.newBuilder().setAction(action).setVersion(version).build();
-          session
-              .printer()
-              .answer(
-                  new DowngradeAnswer(
-                      step, session.change(MaintenanceGrpc.getDowngradeMethod(), request)));
+          var answer = session.change(MaintenanceGrpc.getDowngradeMethod(), request);
+          session.printer().answer(new DowngradeAnswer(step, answer));
           return 0;
         });
   }

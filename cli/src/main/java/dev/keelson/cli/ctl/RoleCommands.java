@@ -75,9 +75,8 @@ final class RoleCommands {
     String role =
         words(1, arguments, "role get command requires role name as its argument").getFirst();
     var request = AuthRoleGetRequest.newBuilder().setRole(role).build();
-    session
-        .printer()
-        .answer(new RoleAnswer(role, session.read(AuthGrpc.getRoleGetMethod(), request)));
+    var answer = session.read(AuthGrpc.getRoleGetMethod(), request);
+    session.printer().answer(new RoleAnswer(role, answer));
     return 0;
   }
 

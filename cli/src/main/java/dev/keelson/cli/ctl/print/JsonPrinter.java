@@ -10,9 +10,6 @@ import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberAddResponse;
 import dev.keelson.api.etcdserverpb.MemberListResponse;
-import dev.keelson.api.etcdserverpb.MemberPromoteResponse;
-import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
-import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
@@ -116,18 +113,8 @@ final class JsonPrinter implements Printer {
   }
 
   @Override
-  public void memberRemove(long id, MemberRemoveResponse rest) {
-    line(json -> members(json, rest.getHeader(), rest.getMembersList()));
-  }
-
-  @Override
-  public void memberUpdate(long id, MemberUpdateResponse all) {
-    line(json -> members(json, all.getHeader(), all.getMembersList()));
-  }
-
-  @Override
-  public void memberPromote(long id, MemberPromoteResponse all) {
-    line(json -> members(json, all.getHeader(), all.getMembersList()));
+  public void memberChange(MemberChange change) {
+    line(json -> members(json, change.header(), change.members()));
   }
 
   @Override

@@ -9,9 +9,6 @@ import dev.keelson.api.etcdserverpb.LeaseRevokeResponse;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.keelson.api.etcdserverpb.MemberAddResponse;
 import dev.keelson.api.etcdserverpb.MemberListResponse;
-import dev.keelson.api.etcdserverpb.MemberPromoteResponse;
-import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
-import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
@@ -91,17 +88,7 @@ abstract class LimitedPrinter implements Printer {
   }
 
   @Override
-  public void memberRemove(long id, MemberRemoveResponse rest) {
-    throw missing();
-  }
-
-  @Override
-  public void memberUpdate(long id, MemberUpdateResponse all) {
-    throw missing();
-  }
-
-  @Override
-  public void memberPromote(long id, MemberPromoteResponse all) {
+  public void memberChange(MemberChange change) {
     throw missing();
   }
 

@@ -1,17 +1,17 @@
 package dev.keelson.cli.ctl.print;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
 import dev.keelson.api.etcdserverpb.LeaseLeasesResponse;
 import dev.keelson.api.etcdserverpb.LeaseRevokeResponse;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberAddResponse;
 import dev.keelson.api.etcdserverpb.MemberListResponse;
-import dev.keelson.api.etcdserverpb.MemberPromoteResponse;
-import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
-import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.etcdserverpb.WatchResponse;
@@ -66,13 +66,17 @@ public interface Printer extends KvPrinter {
 
   void memberAdd(String name, MemberAddResponse added);
 
-  void memberRemove(long id, MemberRemoveResponse rest);
-
-  void memberUpdate(long id, MemberUpdateResponse all);
-
-  void memberPromote(long id, MemberPromoteResponse all);
+  void memberChange(MemberChange change);
 
   void statuses(List<EndpointStatus> all);
+
+  /**
+   * The response to the removal, update or promotion of a member.
+   *
+   * @param how the change in words, such as {@code removed from}
+   */
+  record MemberChange(
+      long id, String how, MessageLite message, ResponseHeader header, List<Member> members) {}
 
   /** A member's status, and the endpoint that was asked. */
   record EndpointStatus(String endpoint, StatusResponse response) {}

@@ -4,9 +4,6 @@ import com.google.protobuf.MessageLite;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.MemberAddResponse;
 import dev.keelson.api.etcdserverpb.MemberListResponse;
-import dev.keelson.api.etcdserverpb.MemberPromoteResponse;
-import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
-import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
@@ -71,18 +68,8 @@ final class ProtobufPrinter extends LimitedPrinter {
   }
 
   @Override
-  public void memberRemove(long id, MemberRemoveResponse rest) {
-    message(rest);
-  }
-
-  @Override
-  public void memberUpdate(long id, MemberUpdateResponse all) {
-    message(all);
-  }
-
-  @Override
-  public void memberPromote(long id, MemberPromoteResponse all) {
-    message(all);
+  public void memberChange(MemberChange change) {
+    message(change.message());
   }
 
   private void message(MessageLite message) {

@@ -10,9 +10,6 @@ import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberAddResponse;
 import dev.keelson.api.etcdserverpb.MemberListResponse;
-import dev.keelson.api.etcdserverpb.MemberPromoteResponse;
-import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
-import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.TxnResponse;
@@ -152,18 +149,9 @@ final class SimplePrinter implements Printer {
   }
 
   @Override
-  public void memberRemove(long id, MemberRemoveResponse rest) {
-    changed(id, "removed from", rest.getHeader().getClusterId());
-  }
-
-  @Override
-  public void memberUpdate(long id, MemberUpdateResponse all) {
-    changed(id, "updated in", all.getHeader().getClusterId());
-  }
-
-  @Override
-  public void memberPromote(long id, MemberPromoteResponse all) {
-    changed(id, "promoted in", all.getHeader().getClusterId());
+  public void memberChange(MemberChange change) {
+    String cluster = Hex.spaced(change.header().getClusterId());
+    out.line("Member " + Hex.spaced(change.id()) + " " + change.how() + " cluster " + cluster);
   }
 
   @Override
@@ -183,9 +171,5 @@ final class SimplePrinter implements Printer {
       out.bytes(bytes);
     }
     out.text("\n");
-  }
-
-  private void changed(long id, String how, long cluster) {
-    out.line("Member " + Hex.spaced(id) + " " + how + " cluster " + Hex.spaced(cluster));
   }
 }
