@@ -22,11 +22,6 @@ final class CompletionCommand implements LocalCommand {
   }
 
   @Override
-  public List<Flag> flags() {
-    return List.of();
-  }
-
-  @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     List<String> words = arguments.words();
     if (words.size() != 1 || !SHELLS.contains(words.getFirst())) {

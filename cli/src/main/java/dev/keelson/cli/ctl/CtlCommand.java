@@ -9,13 +9,17 @@ public interface CtlCommand {
   String name();
 
   /** The arguments as the help shows them. */
-  String synopsis();
+  default String synopsis() {
+    return "";
+  }
 
   /** A description in one line. */
   String summary();
 
   /** The flags of this command, besides those of all commands. */
-  List<Flag> flags();
+  default List<Flag> flags() {
+    return List.of();
+  }
 
   /** The supported output formats; the first is the default. */
   default List<Format> formats() {

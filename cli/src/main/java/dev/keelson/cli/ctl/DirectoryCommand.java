@@ -39,11 +39,6 @@ record DirectoryCommand(String name, String summary, List<Flag> more, String ins
   }
 
   @Override
-  public String synopsis() {
-    return "";
-  }
-
-  @Override
   public List<Flag> flags() {
     var flags = new ArrayList<>(List.of(DATA_DIR));
     flags.addAll(more);

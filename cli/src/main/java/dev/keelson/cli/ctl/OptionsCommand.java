@@ -1,6 +1,5 @@
 package dev.keelson.cli.ctl;
 
-import java.util.List;
 
 /** {@code options}: lists the flags that every command has. */
 final class OptionsCommand implements LocalCommand {
@@ -10,18 +9,8 @@ final class OptionsCommand implements LocalCommand {
   }
 
   @Override
-  public String synopsis() {
-    return "";
-  }
-
-  @Override
   public String summary() {
     return "list the global options of the client commands";
-  }
-
-  @Override
-  public List<Flag> flags() {
-    return List.of();
   }
 
   @Override

@@ -36,11 +36,6 @@ public final class SnapshotSaveCommand implements CtlCommand {
   }
 
   @Override
-  public List<Flag> flags() {
-    return List.of();
-  }
-
-  @Override
   public List<Format> formats() {
     return Definition.ANY;
   }

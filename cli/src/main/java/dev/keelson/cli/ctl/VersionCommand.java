@@ -1,7 +1,6 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.server.api.http.ApiVersions;
-import java.util.List;
 
 /** {@code version} of etcdctl and etcdutl: the one whose commands these are. */
 final class VersionCommand implements LocalCommand {
@@ -11,18 +10,8 @@ final class VersionCommand implements LocalCommand {
   }
 
   @Override
-  public String synopsis() {
-    return "";
-  }
-
-  @Override
   public String summary() {
     return "print the version";
-  }
-
-  @Override
-  public List<Flag> flags() {
-    return List.of();
   }
 
   @Override

@@ -10,7 +10,6 @@ import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Endpoints;
-import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.MemberPages;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Stream;
@@ -36,18 +35,8 @@ public final class StatusCommand implements CtlCommand {
   }
 
   @Override
-  public String synopsis() {
-    return "";
-  }
-
-  @Override
   public String summary() {
     return "show the status of every member";
-  }
-
-  @Override
-  public List<Flag> flags() {
-    return List.of();
   }
 
   @Override

@@ -33,11 +33,6 @@ public final class UiCommand implements CtlCommand {
   }
 
   @Override
-  public String synopsis() {
-    return "";
-  }
-
-  @Override
   public String summary() {
     return "serve the web console on this machine, using the client certificate";
   }

@@ -40,11 +40,6 @@ public final class TopCommand implements CtlCommand {
   }
 
   @Override
-  public String synopsis() {
-    return "";
-  }
-
-  @Override
   public String summary() {
     return "show the busiest clients, prefixes and keys";
   }
