@@ -1,7 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.console.Trial;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.backup.ChangeStream.Outcome;
 import dev.keelson.server.config.ServerConfig;
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>No failure of a backup stops the member. It is logged, counted and retried.
  */
-public final class Backups implements Round, AutoCloseable {
+public final class Backups extends ReportingRound implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Backups.class);
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -47,7 +47,6 @@ public final class Backups implements Round, AutoCloseable {
   private final BackupPlace place;
   private final BackupSource source;
   private final RestoreTrial trial;
-  private final Consumer<Throwable> failed;
   private final Worker worker;
   private final CompactionHold hold;
   private final BackupHealth health;
@@ -114,11 +113,11 @@ public final class Backups implements Round, AutoCloseable {
       RestoreTrial trial,
       Consumer<Throwable> failed,
       Worker worker) {
+    super(failed);
     this.rule = rule;
     this.place = place;
     this.source = source;
     this.trial = trial;
-    this.failed = failed;
     this.worker = worker;
     this.hold = new CompactionHold(source.clock());
     this.health = new BackupHealth(source.clock(), source.epochSeconds());
@@ -447,11 +446,6 @@ public final class Backups implements Round, AutoCloseable {
     } finally {
       health.idle();
     }
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   /**

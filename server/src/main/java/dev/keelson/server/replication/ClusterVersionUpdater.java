@@ -2,7 +2,7 @@ package dev.keelson.server.replication;
 
 import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.command.VersionChange;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.version.ClusterVersion;
@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * it misses, as one that was an older version for a while has passed over changes; one that comes
  * too late has no effect.
  */
-public final class ClusterVersionUpdater implements Round, AutoCloseable {
+public final class ClusterVersionUpdater extends ReportingRound implements AutoCloseable {
   public static final String WORKER = "keelson-version";
 
   private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -30,7 +30,6 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
   private final Supplier<ClusterVersion> version;
   private final Support support;
   private final Replica replica;
-  private final MemberFailure failure;
   private final Worker worker;
   private volatile boolean underWay;
 
@@ -56,12 +55,12 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
       Replica replica,
       MemberFailure failure,
       Worker worker) {
+    super(cause -> failure.memberFailed(WORKER, cause));
     this.self = self;
     this.members = members;
     this.version = version;
     this.support = support;
     this.replica = replica;
-    this.failure = failure;
     this.worker = worker;
   }
 
@@ -89,16 +88,6 @@ public final class ClusterVersionUpdater implements Round, AutoCloseable {
   private void propose(VersionChange change) {
     underWay = true;
     replica.propose(VersionRegister.command(change).build(), unused -> underWay = false);
-  }
-
-  @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failure.memberFailed(WORKER, cause);
   }
 
   @Override

@@ -3,7 +3,7 @@ package dev.keelson.server.replication;
 import dev.keelson.api.command.Caller;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.quota.QuotaCommand;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.cluster.version.FeatureLevel;
@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * Proposes the steps that count existing keys for new quotas ("keelson-quota"), one at a time and
  * only on the leader. The progress is replicated state, so any leader can continue the count.
  */
-public final class QuotaCountProposer implements Round {
+public final class QuotaCountProposer extends ReportingRound {
   private static final String WORKER = "keelson-quota";
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -26,13 +26,13 @@ public final class QuotaCountProposer implements Round {
   private final QuotaRegister quotas;
   private final Command step;
   private final Replica replica;
-  private final MemberFailure failure;
   private final Worker worker;
   private volatile boolean proposed;
   private volatile boolean stepApplied;
 
   private QuotaCountProposer(
       QuotaRegister quotas, int stepKeys, Replica replica, MemberFailure failure, Worker worker) {
+    super(cause -> failure.memberFailed(WORKER, cause));
     this.quotas = quotas;
     this.step =
         FeatureLevel.QUOTAS.mark(
@@ -41,7 +41,6 @@ public final class QuotaCountProposer implements Round {
                 .setQuota(QuotaCommand.newBuilder().setCount(true).setStepKeys(stepKeys))
                 .build());
     this.replica = replica;
-    this.failure = failure;
     this.worker = worker;
   }
 
@@ -75,10 +74,5 @@ public final class QuotaCountProposer implements Round {
   @Override
   public boolean hasWork() {
     return stepApplied;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failure.memberFailed(WORKER, cause);
   }
 }

@@ -18,8 +18,13 @@ public interface Round {
    */
   long run();
 
-  /** Whether there is work: asked before the worker sleeps, so that no wake-up is missed. */
-  boolean hasWork();
+  /**
+   * Whether there is work: asked before the worker sleeps, so that no wake-up is missed. A round
+   * that is woken with {@link Worker#wake} must override this.
+   */
+  default boolean hasWork() {
+    return false;
+  }
 
   /**
    * Whether other threads should run before a round: they may have more work for it. Only under

@@ -1,6 +1,6 @@
 package dev.keelson.server.maintenance.certificates;
 
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.tls.CertificateLife;
@@ -18,13 +18,12 @@ import org.slf4j.LoggerFactory;
  * The worker that reads certificates anew when their files change ("keelson-certificates"), so that
  * they can be renewed without a restart.
  */
-public final class CertificateWatch implements Round, AutoCloseable {
+public final class CertificateWatch extends ReportingRound implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(CertificateWatch.class);
   private static final long LOOK_NANOS = 1_000_000_000;
 
   private final Optional<Side> clients;
   private final Optional<Side> peers;
-  private final Consumer<Throwable> failed;
   private final Worker worker;
 
   /** The certificates for connections with clients, or with peers. */
@@ -75,9 +74,9 @@ public final class CertificateWatch implements Round, AutoCloseable {
 
   private CertificateWatch(
       Optional<Side> clients, Optional<Side> peers, Consumer<Throwable> failed, Worker worker) {
+    super(failed);
     this.clients = clients;
     this.peers = peers;
-    this.failed = failed;
     this.worker = worker;
   }
 
@@ -136,16 +135,6 @@ public final class CertificateWatch implements Round, AutoCloseable {
   public long run() {
     sides().forEach(Side::look);
     return LOOK_NANOS;
-  }
-
-  @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   @Override

@@ -5,7 +5,7 @@ import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.time.Clock;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.config.ServerConfig.AutoCompaction;
@@ -19,14 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The worker that compacts by a rule while its member leads ("keelson-autocompact", C12). */
-public final class AutoCompactor implements Round, AutoCloseable {
+public final class AutoCompactor extends ReportingRound implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(AutoCompactor.class);
 
   private final CompactionRule rule;
   private final Replica replica;
   private final LongSupplier revision;
   private final Clock clock;
-  private final Consumer<Throwable> failed;
   // What the log has answered, taken up at the next step.
   private final ConcurrentLinkedQueue<Long> done = new ConcurrentLinkedQueue<>();
   private final Worker worker;
@@ -40,11 +39,11 @@ public final class AutoCompactor implements Round, AutoCloseable {
       Clock clock,
       Consumer<Throwable> failed,
       Worker worker) {
+    super(failed);
     this.rule = rule;
     this.replica = replica;
     this.revision = revision;
     this.clock = clock;
-    this.failed = failed;
     this.nextNanos = clock.nanoTime();
     this.worker = worker;
   }
@@ -90,16 +89,6 @@ public final class AutoCompactor implements Round, AutoCloseable {
   public long run() {
     step();
     return Math.max(1, nextNanos - clock.nanoTime());
-  }
-
-  @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   /** Asks the rule if its time has come. */

@@ -144,11 +144,6 @@ public final class Scrub implements Round, AutoCloseable {
   }
 
   @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
   public void end() {
     letGo();
   }

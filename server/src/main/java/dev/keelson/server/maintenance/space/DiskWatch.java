@@ -1,6 +1,6 @@
 package dev.keelson.server.maintenance.space;
 
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import java.io.IOException;
 import java.util.function.Consumer;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * The worker that looks at the disk ("keelson-disk"), so that growing writes are refused while the
  * log and the engine can still write: what they need to delete, compact and recover is kept back.
  */
-public final class DiskWatch implements Round, AutoCloseable {
+public final class DiskWatch extends ReportingRound implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskWatch.class);
   private static final long LOOK_NANOS = 1_000_000_000;
   private static final long MEBIBYTE = 1L << 20;
@@ -26,7 +26,6 @@ public final class DiskWatch implements Round, AutoCloseable {
 
   private final DiskSpace disk;
   private final SpaceGuard guard;
-  private final Consumer<Throwable> failed;
   private final Worker worker;
   private boolean low;
 
@@ -36,9 +35,9 @@ public final class DiskWatch implements Round, AutoCloseable {
    * @param failed is told why the worker ended before it was closed
    */
   public DiskWatch(DiskSpace disk, SpaceGuard guard, Consumer<Throwable> failed, Worker worker) {
+    super(failed);
     this.disk = disk;
     this.guard = guard;
-    this.failed = failed;
     this.worker = worker;
   }
 
@@ -62,16 +61,6 @@ public final class DiskWatch implements Round, AutoCloseable {
   public long run() {
     look();
     return LOOK_NANOS;
-  }
-
-  @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   /** Looks once; a disk that does not answer stands as it did. */

@@ -1,7 +1,7 @@
 package dev.keelson.server.maintenance.space;
 
 import dev.keelson.machine.time.Clock;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccStore;
@@ -115,8 +115,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     return !closed;
   }
 
-  private final class Rounds implements Round {
-    private final Consumer<Throwable> failed;
+  private final class Rounds extends ReportingRound {
 
     /** Requests that wait until the versions below {@link #awaitedRevision} are removed. */
     private final List<Consumer<Result>> waiting = new ArrayList<>();
@@ -130,7 +129,7 @@ public final class SpaceReclaimer implements AutoCloseable {
     private long attemptNanos = clock.nanoTime() - MIN_INTERVAL_NANOS;
 
     Rounds(Consumer<Throwable> failed) {
-      this.failed = failed;
+      super(failed);
     }
 
     @Override
@@ -219,11 +218,6 @@ public final class SpaceReclaimer implements AutoCloseable {
     @Override
     public boolean hasWork() {
       return waiting.isEmpty() && !requests.isEmpty();
-    }
-
-    @Override
-    public void failed(Throwable cause) {
-      failed.accept(cause);
     }
   }
 }

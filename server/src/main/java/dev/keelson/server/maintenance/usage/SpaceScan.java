@@ -8,7 +8,7 @@ import dev.keelson.api.usage.Forecast;
 import dev.keelson.api.usage.Space;
 import dev.keelson.api.usage.StoreUsage;
 import dev.keelson.machine.time.Clock;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.ReadView;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The worker that sums up the store by prefix ("keelson-usage"). It scans only after a change, in
  * steps of 5 ms, and uses about 1% of a core. Its results may be read by any thread.
  */
-public final class SpaceScan implements Round {
+public final class SpaceScan extends ReportingRound {
   public static final String WORKER = "keelson-usage";
 
   private static final int KEPT_PREFIXES = 10_000;
@@ -38,7 +38,6 @@ public final class SpaceScan implements Round {
   private final LiveStore store;
   private final LongSupplier quotaBytes;
   private final Clock clock;
-  private final Consumer<Throwable> failed;
   private final int keptPrefixes;
   private volatile Optional<Trend> trend = Optional.empty();
 
@@ -62,10 +61,10 @@ public final class SpaceScan implements Round {
       Clock clock,
       Consumer<Throwable> failed,
       int keptPrefixes) {
+    super(failed);
     this.store = store;
     this.quotaBytes = quotaBytes;
     this.clock = clock;
-    this.failed = failed;
     this.keptPrefixes = keptPrefixes;
   }
 
@@ -106,16 +105,6 @@ public final class SpaceScan implements Round {
 
   private void publish(Summary summary) {
     trend = Optional.of(trend.map(t -> t.with(summary)).orElseGet(() -> Trend.first(summary)));
-  }
-
-  @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   /** Empty until the first scan is complete. */

@@ -10,7 +10,7 @@ import dev.keelson.api.console.WatcherState;
 import dev.keelson.api.console.WatchersRequest;
 import dev.keelson.api.console.WatchersResponse;
 import dev.keelson.api.peer.PeerQuery.Topic;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.api.inspect.ClusterInsight;
 import dev.keelson.server.cluster.Member;
@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * Samples this member once a second, reports its state to peers, and combines the reports of all
  * members for clients ("keelson-overview").
  */
-public final class Overview implements ClusterInsight, Round, AutoCloseable {
+public final class Overview extends ReportingRound implements ClusterInsight, AutoCloseable {
   private static final int MAX_QUEUED = 64;
 
   /** Leaves a peer's response time to arrive within its second. */
@@ -42,7 +42,6 @@ public final class Overview implements ClusterInsight, Round, AutoCloseable {
 
   private final OverviewSources sources;
   private final MemberReporter reporter;
-  private final Consumer<Throwable> failed;
   private final Worker worker;
   private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(MAX_QUEUED);
   private final Executor thread = this::enqueue;
@@ -54,9 +53,9 @@ public final class Overview implements ClusterInsight, Round, AutoCloseable {
    * @param failed is called if the worker ends before it was closed
    */
   public Overview(OverviewSources sources, Consumer<Throwable> failed, Worker worker) {
+    super(failed);
     this.sources = sources;
     this.reporter = new MemberReporter(sources);
-    this.failed = failed;
     this.worker = worker;
     this.sampledSecond = sources.epochMillis().getAsLong() / 1_000;
   }
@@ -194,11 +193,6 @@ public final class Overview implements ClusterInsight, Round, AutoCloseable {
   @Override
   public boolean hasWork() {
     return !tasks.isEmpty();
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.keelson.server.observability.watchdog;
 
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.cluster.NotReadyReason;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * to other members and operators see it. A leader that hangs steps down by itself ({@code
  * ReplicaLoop}).
  */
-public final class Watchdog implements Round, AutoCloseable {
+public final class Watchdog extends ReportingRound implements AutoCloseable {
   static final long LOOK_NANOS = 1_000_000_000;
 
   private static final Logger log = LoggerFactory.getLogger(Watchdog.class);
@@ -29,7 +29,6 @@ public final class Watchdog implements Round, AutoCloseable {
   private final WatchedWorkers workers;
   private final ToIntFunction<Runnable> eventLoops;
   private final long patienceLooks;
-  private final Consumer<Throwable> failed;
   private final Worker worker;
   private volatile List<Stall> stalls = List.of();
 
@@ -52,10 +51,10 @@ public final class Watchdog implements Round, AutoCloseable {
       long patienceSeconds,
       Consumer<Throwable> failed,
       Worker worker) {
+    super(failed);
     this.workers = workers;
     this.eventLoops = eventLoops;
     this.patienceLooks = patienceSeconds;
-    this.failed = failed;
     this.worker = worker;
   }
 
@@ -114,16 +113,6 @@ public final class Watchdog implements Round, AutoCloseable {
           asked);
     }
     return Optional.of(new Stall(SOCKETS, true, silentLooks));
-  }
-
-  @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
-  public void failed(Throwable cause) {
-    failed.accept(cause);
   }
 
   @Override
