@@ -9,9 +9,9 @@ import java.util.List;
  *
  * @param end empty for a single key
  */
-record KeySpan(ByteString key, ByteString end) {
+public record KeySpan(ByteString key, ByteString end) {
   /** As the key it means the first key; as the end it means no end. */
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+  static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   static final Flag PREFIX = Flag.on("prefix", "select all keys with KEY as their prefix");
   static final Flag FROM_KEY = Flag.on("from-key", "select all keys greater than or equal to KEY");
@@ -37,17 +37,35 @@ record KeySpan(ByteString key, ByteString end) {
     }
     ByteString key = RawText.bytes(words.getFirst());
     if (!prefix && !fromKey) {
-      return new KeySpan(key, words.size() > 1 ? RawText.bytes(words.get(1)) : ByteString.EMPTY);
+      return words.size() > 1 ? new KeySpan(key, RawText.bytes(words.get(1))) : single(key);
     }
-    if (key.isEmpty()) {
-      return new KeySpan(ZERO, ZERO);
-    }
-    return prefix ? prefix(key) : new KeySpan(key, ZERO);
+    return prefix || key.isEmpty() ? prefixOrAll(key) : new KeySpan(key, ZERO);
   }
 
-  /** All keys with this prefix. */
+  public static KeySpan single(ByteString key) {
+    return new KeySpan(key, ByteString.EMPTY);
+  }
+
+  /** Includes both keys. */
+  public static KeySpan between(ByteString first, ByteString last) {
+    return first.equals(last) ? single(first) : new KeySpan(first, last.concat(ZERO));
+  }
+
+  /** All keys with this prefix, or every key if the prefix is empty. */
+  public static KeySpan prefixOrAll(ByteString prefix) {
+    return prefix.isEmpty() ? new KeySpan(ZERO, ZERO) : prefix(prefix);
+  }
+
+  /** All keys with this prefix. The server rejects the range of an empty prefix. */
   static KeySpan prefix(ByteString prefix) {
     return new KeySpan(prefix, endOfPrefix(prefix));
+  }
+
+  public boolean contains(ByteString other) {
+    var order = ByteString.unsignedLexicographicalComparator();
+    return end.isEmpty()
+        ? key.equals(other)
+        : order.compare(key, other) <= 0 && (end.equals(ZERO) || order.compare(other, end) < 0);
   }
 
   /** The first key after all those with this prefix. */

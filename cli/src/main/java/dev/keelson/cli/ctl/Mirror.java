@@ -13,7 +13,6 @@ import io.grpc.StatusRuntimeException;
 /** Copies the keys with a prefix at one revision, and all changes after it. */
 final class Mirror {
   private static final int KEYS_OF_A_PAGE = 1_000;
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
   private final Session source;
   private final KeySpan keys;
@@ -21,7 +20,7 @@ final class Mirror {
 
   Mirror(Session source, ByteString prefix, MirrorTarget target) {
     this.source = source;
-    this.keys = prefix.isEmpty() ? new KeySpan(ZERO, ZERO) : KeySpan.prefix(prefix);
+    this.keys = KeySpan.prefixOrAll(prefix);
     this.target = target;
   }
 
@@ -61,7 +60,7 @@ final class Mirror {
         while (found.hasNext()) {
           KeyValue kv = found.next();
           target.put(kv);
-          from = kv.getKey().concat(ZERO);
+          from = kv.getKey().concat(KeySpan.ZERO);
           reconnects.succeeded();
         }
         target.commit();

@@ -1,6 +1,7 @@
 package dev.keelson.cli.undo;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.cli.ctl.KeySpan;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -37,9 +38,9 @@ final class ChangedKeys {
   }
 
   Scope scope() {
-    Span all = Span.between(first, last);
+    KeySpan all = KeySpan.between(first, last);
     return few.size() <= FEW
-        ? new Scope(few.stream().map(Span::of).toList(), List.of(all), few::contains)
+        ? new Scope(few.stream().map(KeySpan::single).toList(), List.of(all), few::contains)
         : new Scope(List.of(all), List.of(all), key -> all.contains(key) && hashes.get(bit(key)));
   }
 

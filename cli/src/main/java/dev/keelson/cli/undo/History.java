@@ -1,6 +1,7 @@
 package dev.keelson.cli.undo;
 
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.KeySpan;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -26,7 +27,7 @@ final class History {
 
   /** Delivers the version of each key at a revision, perhaps after earlier versions. */
   void state(Scope scope, long revision, Consumer<Version> consumer) throws CtlException {
-    for (Span span : scope.read()) {
+    for (KeySpan span : scope.read()) {
       if (!store.range(span, revision, within(scope, consumer))) {
         long compactRevision = store.watch(span, 0, revision, _ -> {}).compactRevision();
         long reached = backups.read(compactRevision, 0, revision, within(scope, consumer));
@@ -54,7 +55,7 @@ final class History {
       Scope scope, long after, long last, Consumer<Version> consumer, boolean required)
       throws CtlException {
     Optional<Gap> gap = Optional.empty();
-    for (Span span : scope.watched()) {
+    for (KeySpan span : scope.watched()) {
       Consumer<Version> wanted = within(Scope.of(span), within(scope, consumer));
       long complete = after;
       while (complete < last) {

@@ -17,6 +17,7 @@ import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Failures;
+import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Stream;
 import dev.keelson.client.OverloadedException;
@@ -85,7 +86,7 @@ final class LiveStore {
     return revision(scope.watched().getFirst());
   }
 
-  private long revision(Span span) throws CtlException {
+  private long revision(KeySpan span) throws CtlException {
     var request = RangeRequest.newBuilder().setKey(span.key()).setCountOnly(true).build();
     var header = read(KVGrpc.getRangeMethod(), request).getHeader();
     // A plan only fits the cluster from which it was read, and may wait long for confirmation.
@@ -100,7 +101,7 @@ final class LiveStore {
   void requireSupport(Scope scope) throws CtlException {
     // The read renews the token, and fails quickly if no member can be reached.
     long revision = revision(scope);
-    var _ = range(Span.of(scope.watched().getFirst().key()), revision, _ -> {});
+    var _ = range(KeySpan.single(scope.watched().getFirst().key()), revision, _ -> {});
   }
 
   /** A key at a revision, or now for 0. */
@@ -129,7 +130,7 @@ final class LiveStore {
   }
 
   /** Delivers the keys of a revision. Returns false, perhaps after some, if it is compacted. */
-  boolean range(Span span, long revision, Consumer<Version> consumer) throws CtlException {
+  boolean range(KeySpan span, long revision, Consumer<Version> consumer) throws CtlException {
     var request =
         RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end()).setRevision(revision);
     var retries = retries();
@@ -158,7 +159,8 @@ final class LiveStore {
   }
 
   /** Delivers the changes after one revision and up to another. A failover may repeat some. */
-  Watched watch(Span span, long after, long last, Consumer<Version> consumer) throws CtlException {
+  Watched watch(KeySpan span, long after, long last, Consumer<Version> consumer)
+      throws CtlException {
     var watch = new Watch(after, last, consumer);
     var retries = retries();
     while (watch.complete < last && watch.compactRevision == 0) {
@@ -226,7 +228,7 @@ final class LiveStore {
     }
 
     /** Returns why the member canceled the watch; empty if it is complete or compacted. */
-    String follow(Span span, Stream<WatchRequest, WatchResponse> stream)
+    String follow(KeySpan span, Stream<WatchRequest, WatchResponse> stream)
         throws Stream.Ended, InterruptedException, CtlException {
       var create =
           WatchCreateRequest.newBuilder()

@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.KeySpan;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -62,7 +63,7 @@ final class Planner implements AutoCloseable {
     history.state(scope, goal.base(), this::add);
     // Only now, because the backups may have taken minutes.
     long revision = store.revision(scope);
-    for (Span span : scope.read()) {
+    for (KeySpan span : scope.read()) {
       boolean complete =
           store.range(
               span,

@@ -8,6 +8,7 @@ import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.BackupArgument;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.FollowUp;
+import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.RawText;
@@ -87,7 +88,7 @@ final class Request {
                 .formatted(flag));
       }
     }
-    return Scope.of(Span.prefix(RawText.bytes(arguments.text("prefix"))));
+    return Scope.of(KeySpan.prefixOrAll(RawText.bytes(arguments.text("prefix"))));
   }
 
   int batchKeys() {

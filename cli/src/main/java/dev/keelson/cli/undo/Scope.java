@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.keys.KeyPattern;
+import dev.keelson.cli.ctl.KeySpan;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -11,8 +12,8 @@ import java.util.function.Predicate;
  * @param read ranges that contain all of these keys, and few others
  * @param watched a few ranges that contain all of these keys
  */
-record Scope(List<Span> read, List<Span> watched, Predicate<ByteString> filter) {
-  static Scope of(Span span) {
+record Scope(List<KeySpan> read, List<KeySpan> watched, Predicate<ByteString> filter) {
+  static Scope of(KeySpan span) {
     return new Scope(List.of(span), List.of(span), span::contains);
   }
 
@@ -22,9 +23,11 @@ record Scope(List<Span> read, List<Span> watched, Predicate<ByteString> filter) 
     return new Scope(spans, spans, key -> matches(patterns, key.toByteArray()));
   }
 
-  private static Span span(KeyPattern pattern) {
+  private static KeySpan span(KeyPattern pattern) {
     var literal = ByteString.copyFrom(pattern.literalPrefix());
-    return pattern.hasWildcard() || isPrefix(pattern) ? Span.prefix(literal) : Span.of(literal);
+    return pattern.hasWildcard() || isPrefix(pattern)
+        ? KeySpan.prefixOrAll(literal)
+        : KeySpan.single(literal);
   }
 
   private static boolean matches(List<KeyPattern> patterns, byte[] key) {

@@ -23,6 +23,7 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.ExtraCommands;
 import dev.keelson.cli.ctl.Invocation;
+import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Program;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.client.IndefiniteException;
@@ -73,7 +74,7 @@ final class TestStore implements AutoCloseable {
     return RequestOp.newBuilder().setRequestPut(put).build();
   }
 
-  static RequestOp deleteOf(Span span) {
+  static RequestOp deleteOf(KeySpan span) {
     var delete = DeleteRangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end());
     return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
   }
@@ -92,7 +93,7 @@ final class TestStore implements AutoCloseable {
   }
 
   long delete(String prefix) {
-    return write(List.of(deleteOf(Span.prefix(bytes(prefix)))));
+    return write(List.of(deleteOf(KeySpan.prefixOrAll(bytes(prefix)))));
   }
 
   long grant() {
@@ -106,7 +107,7 @@ final class TestStore implements AutoCloseable {
   }
 
   RangeResponse range(String prefix) {
-    Span span = Span.prefix(bytes(prefix));
+    KeySpan span = KeySpan.prefixOrAll(bytes(prefix));
     var request = RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end()).build();
     return calls().read(KVGrpc.getRangeMethod(), request).join();
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.nio.file.Path;
@@ -137,7 +138,7 @@ class UndoCommandTest {
     var put = TxnRequest.newBuilder().addSuccess(TestStore.putOf("/nested/a", "new", 0));
     var delete =
         TxnRequest.newBuilder()
-            .addSuccess(TestStore.deleteOf(Span.of(TestStore.bytes("/nested/a"))));
+            .addSuccess(TestStore.deleteOf(KeySpan.single(TestStore.bytes("/nested/a"))));
     long revision =
         store.write(
             List.of(

@@ -8,6 +8,7 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.undo.UndoModel.Expected;
 import dev.keelson.embedded.EmbeddedCluster;
@@ -117,7 +118,7 @@ class UndoModelTest {
   }
 
   private static RequestOp deleteOf(String key) {
-    return TestStore.deleteOf(Span.of(TestStore.bytes(key)));
+    return TestStore.deleteOf(KeySpan.single(TestStore.bytes(key)));
   }
 
   private void writeSomething() {
