@@ -13,8 +13,7 @@ final class EtcdLog {
 
   static void info(Session session, String message, Consumer<JsonObject> fields) {
     var now = OffsetDateTime.now(ZoneId.systemDefault()).truncatedTo(ChronoUnit.SECONDS);
-    var line = new StringBuilder(DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(now));
-    JsonObject.write(line.append("\tinfo\t").append(message).append('\t'), fields);
-    session.terminal().say(line.toString());
+    String time = DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(now);
+    session.terminal().say(time + "\tinfo\t" + message + "\t" + JsonObject.of(fields));
   }
 }

@@ -1,6 +1,5 @@
 package dev.keelson.cli.doctor;
 
-import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.server.maintenance.diagnosis.Finding;
@@ -38,13 +37,12 @@ final class FindingsPrinter {
   static void json(Output out, List<Finding> found) {
     var problems = found.stream().filter(one -> !isNote(one)).toList();
     var notes = found.stream().filter(FindingsPrinter::isNote).toList();
-    var text = new StringBuilder();
-    JsonObject.write(
-        text,
-        all ->
-            all.allObjects("findings", problems, FindingsPrinter::fields)
-                .objects("notes", notes, FindingsPrinter::fields));
-    out.line(Escaped.json(text.toString()));
+    String json =
+        JsonObject.escaped(
+            all ->
+                all.allObjects("findings", problems, FindingsPrinter::fields)
+                    .objects("notes", notes, FindingsPrinter::fields));
+    out.line(json);
   }
 
   private static void fields(JsonObject json, Finding finding) {

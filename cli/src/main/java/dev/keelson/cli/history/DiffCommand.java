@@ -10,6 +10,7 @@ import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.print.Escaped;
+import dev.keelson.cli.ctl.print.JsonObject;
 import java.time.ZoneId;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public final class DiffCommand extends BrowseCommand {
 
     String json(ZoneId zone) {
       return value.hasVersion()
-          ? JsonList.object(fields -> JsonList.version(fields, value.getVersion(), zone))
+          ? JsonObject.escaped(fields -> JsonList.version(fields, value.getVersion(), zone))
           : "null";
     }
   }
@@ -142,9 +143,10 @@ public final class DiffCommand extends BrowseCommand {
       browser
           .out()
           .line(
-              JsonList.object(
+              JsonObject.escaped(
                   fields ->
-                      JsonList.flag(JsonList.key(fields, key), "masked", masked)
+                      JsonList.key(fields, key)
+                          .flag("masked", masked)
                           .raw("from", from.json(zone))
                           .raw("to", to.json(zone))
                           .text("diff", lines.isEmpty() ? "" : String.join("\n", lines) + "\n")));

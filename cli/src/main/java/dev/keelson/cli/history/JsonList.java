@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.keelson.api.inspect.Origin;
 import dev.keelson.api.inspect.ValueResponse;
 import dev.keelson.api.inspect.Version;
-import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
 import java.time.ZoneId;
@@ -23,29 +22,19 @@ final class JsonList {
   }
 
   void add(Consumer<JsonObject> fields) {
-    out.text((empty ? start : ",") + object(fields));
+    out.text((empty ? start : ",") + JsonObject.escaped(fields));
     empty = false;
   }
 
   /** Ends the list, and adds at least one further field. */
   void finish(Consumer<JsonObject> fields) {
-    out.line((empty ? start : "") + "]," + object(fields).substring(1));
-  }
-
-  static String object(Consumer<JsonObject> fields) {
-    var text = new StringBuilder();
-    JsonObject.write(text, fields);
-    return Escaped.json(text.toString());
+    out.line((empty ? start : "") + "]," + JsonObject.escaped(fields).substring(1));
   }
 
   /** In Base64, as etcdctl prints keys, and also as text if the key is UTF-8. */
   static JsonObject key(JsonObject json, ByteString key) {
     return json.text("key", base64(key))
         .text("key_text", key.isValidUtf8() ? key.toStringUtf8() : "");
-  }
-
-  static JsonObject flag(JsonObject json, String name, boolean value) {
-    return value ? json.raw(name, "true") : json;
   }
 
   static JsonObject origin(JsonObject json, Origin origin, ZoneId zone) {
@@ -69,7 +58,7 @@ final class JsonList {
   }
 
   static JsonObject value(JsonObject json, ValueResponse value, boolean decoded) {
-    flag(json, "masked", value.getMasked());
+    json.flag("masked", value.getMasked());
     return decoded
         ? json.text("format", value.getFormat())
             .text("decoded", value.getContent().toStringUtf8())

@@ -123,10 +123,10 @@ public final class TreeCommand extends BrowseCommand {
 
   private static void describe(JsonObject json, Child child, ZoneId zone) {
     JsonList.key(json, child.getKey()).raw("is_prefix", String.valueOf(child.getIsPrefix()));
-    JsonList.flag(json, "deleted", child.getDeleted());
+    json.flag("deleted", child.getDeleted());
     if (child.getIsPrefix()) {
       json.number("keys", child.getKeys()).number("value_bytes", child.getValueBytes());
-      JsonList.flag(json, "at_least", child.getAtLeast());
+      json.flag("at_least", child.getAtLeast());
     } else {
       JsonList.version(json, child.getVersion(), zone);
     }

@@ -1,6 +1,5 @@
 package dev.keelson.cli.undo;
 
-import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
 import java.util.Base64;
@@ -18,7 +17,7 @@ final class JsonReport {
    * @param summary adds the fields that precede the lists of keys
    */
   void print(Plan plan, Outcome outcome, Consumer<JsonObject> summary) {
-    String head = object(summary);
+    String head = JsonObject.escaped(summary);
     out.text(head.substring(0, head.length() - 1));
     list("plan", plan.keys());
     list("skipped_while_writing", outcome.skipped());
@@ -29,7 +28,7 @@ final class JsonReport {
     out.text(",\"" + name + "\":[");
     String separator = "";
     for (Step step : keys) {
-      out.text(separator + object(json -> key(json, step)));
+      out.text(separator + JsonObject.escaped(json -> key(json, step)));
       separator = ",";
     }
     out.text("]");
@@ -43,11 +42,5 @@ final class JsonReport {
       json.text("key_base64", Base64.getEncoder().encodeToString(step.key().toByteArray()));
     }
     json.number("changed_at", step.found().revision()).number("lease", step.lease());
-  }
-
-  private static String object(Consumer<JsonObject> fields) {
-    var text = new StringBuilder();
-    JsonObject.write(text, fields);
-    return Escaped.json(text.toString());
   }
 }

@@ -118,24 +118,24 @@ record DuReport(UsageResponse usage, boolean fromFile, boolean withKeys) {
   }
 
   String json() {
-    return Reports.json(
+    return JsonObject.escaped(
         json -> {
           Reports.key(json, "prefix", usage.getTotal().getPrefix());
           number(json, "revision", usage.getRevision());
           number(json, "age_millis", usage.getAgeMillis());
           number(json, "growth_seconds", usage.getGrowthSeconds());
           json.raw("restricted", Boolean.toString(usage.getRestricted()));
-          json.raw("total", Reports.json(total -> figures(total, usage.getTotal())));
+          json.raw("total", JsonObject.escaped(total -> figures(total, usage.getTotal())));
           json.allObjects("children", usage.getChildrenList(), DuReport::child);
           number(json, "other_children", usage.getOtherChildren());
-          json.raw("others", Reports.json(others -> figures(others, usage.getOthers())));
-          json.raw("direct", Reports.json(direct -> figures(direct, usage.getDirect())));
+          json.raw("others", JsonObject.escaped(others -> figures(others, usage.getOthers())));
+          json.raw("direct", JsonObject.escaped(direct -> figures(direct, usage.getDirect())));
           if (withKeys) {
             json.allObjects("largest_keys", usage.getLargestKeysList(), DuReport::key);
             json.allObjects("most_rewritten_keys", usage.getMostRewrittenKeysList(), DuReport::key);
           }
           if (usage.hasStore()) {
-            json.raw("store", Reports.json(this::storeFields));
+            json.raw("store", JsonObject.escaped(this::storeFields));
           }
         });
   }

@@ -1,12 +1,10 @@
 package dev.keelson.cli.usage;
 
 import com.google.protobuf.ByteString;
-import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Formatting that the reports of {@code du} and {@code top} share. */
 final class Reports {
@@ -44,13 +42,6 @@ final class Reports {
     }
     long minutes = seconds / MINUTE;
     return minutes < 2 * MINUTE ? minutes + "m" : minutes / MINUTE + "h";
-  }
-
-  /** A JSON object that is safe to print. */
-  static String json(Consumer<JsonObject> fields) {
-    var text = new StringBuilder();
-    JsonObject.write(text, fields);
-    return Escaped.json(text.toString());
   }
 
   /** Adds a number, even if it is 0. */

@@ -128,10 +128,10 @@ record TopReport(ClientsResponse load) {
   }
 
   String json() {
-    return Reports.json(
+    return JsonObject.escaped(
         json -> {
           Reports.number(json, "window_millis", load.getWindowMillis());
-          json.raw("total", Reports.json(total -> rates(total, load.getTotal())));
+          json.raw("total", JsonObject.escaped(total -> rates(total, load.getTotal())));
           json.allObjects("members", load.getMembersList(), TopReport::member);
           json.allObjects(
               "clients",

@@ -14,9 +14,8 @@ public record AlarmAnswer(AlarmResponse message) implements Answer {
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json -> {
           if (message.hasHeader()) {
             json.header(message.getHeader());

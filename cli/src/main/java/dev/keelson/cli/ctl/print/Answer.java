@@ -10,7 +10,7 @@ import java.util.List;
 public interface Answer {
   void simple(Output out);
 
-  default void json(StringBuilder out) {
+  default String json() {
     throw missing();
   }
 

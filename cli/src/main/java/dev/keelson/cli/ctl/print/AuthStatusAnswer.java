@@ -11,9 +11,8 @@ public record AuthStatusAnswer(AuthStatusResponse message) implements Answer {
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json ->
             json.header(message.getHeader())
                 .flag("enabled", message.getEnabled())

@@ -48,9 +48,8 @@ public record CoverageAnswer(List<Coverage.History> histories) implements Answer
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.array(
-        out,
+  public String json() {
+    return JsonObject.array(
         rows(),
         (json, row) ->
             json.raw("firstRevision", Long.toString(row.span.firstRevision()))

@@ -14,8 +14,8 @@ public record DowngradeAnswer(String step, DowngradeResponse message) implements
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out, json -> json.header(message.getHeader()).text("version", message.getVersion()));
+  public String json() {
+    return JsonObject.of(
+        json -> json.header(message.getHeader()).text("version", message.getVersion()));
   }
 }

@@ -29,9 +29,8 @@ public record HashAnswer(List<EndpointHash> all) implements Answer {
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.array(
-        out,
+  public String json() {
+    return JsonObject.array(
         all,
         (json, one) ->
             json.text("Endpoint", one.endpoint())

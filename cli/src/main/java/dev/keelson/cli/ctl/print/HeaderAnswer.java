@@ -16,8 +16,8 @@ public record HeaderAnswer(MessageLite message, ResponseHeader header, String te
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(out, json -> json.header(header));
+  public String json() {
+    return JsonObject.of(json -> json.header(header));
   }
 
   @Override

@@ -41,9 +41,8 @@ public record HealthAnswer(List<Health> all) implements Answer {
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.array(
-        out,
+  public String json() {
+    return JsonObject.array(
         all,
         (json, one) ->
             json.raw("endpoint", JsonObject.quoted(one.endpoint()))

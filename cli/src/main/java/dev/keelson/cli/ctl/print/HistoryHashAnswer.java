@@ -24,9 +24,8 @@ public record HistoryHashAnswer(HistoryHash found) implements Answer {
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json ->
             json.raw("hash", Long.toString(found.hash()))
                 .raw("hashRevision", Long.toString(found.revision()))

@@ -5,6 +5,7 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 import java.util.Base64;
 import java.util.Iterator;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -23,7 +24,19 @@ public final class JsonObject {
     this.out = out;
   }
 
-  public static void write(StringBuilder out, Consumer<JsonObject> fields) {
+  /** Returns the JSON text of an object with these fields. */
+  public static String of(Consumer<JsonObject> fields) {
+    var text = new StringBuilder();
+    write(text, fields);
+    return text.toString();
+  }
+
+  /** Returns the JSON text of an object, with escapes that make it safe to print to a terminal. */
+  public static String escaped(Consumer<JsonObject> fields) {
+    return Escaped.json(of(fields));
+  }
+
+  private static void write(StringBuilder out, Consumer<JsonObject> fields) {
     out.append('{');
     fields.accept(new JsonObject(out));
     out.append('}');
@@ -49,7 +62,7 @@ public final class JsonObject {
     return value == 0 ? this : raw(name, Long.toUnsignedString(value));
   }
 
-  JsonObject flag(String name, boolean value) {
+  public JsonObject flag(String name, boolean value) {
     return value ? raw(name, "true") : this;
   }
 
@@ -82,9 +95,7 @@ public final class JsonObject {
 
   /** Adds a list, even if it is empty. */
   public <T> JsonObject allObjects(String name, List<T> values, BiConsumer<JsonObject, T> fields) {
-    name(name);
-    array(out, values, fields);
-    return this;
+    return raw(name, array(values, fields));
   }
 
   /** Adds a list of any length, unless it is empty, and moves the text so far to the output. */
@@ -109,14 +120,13 @@ public final class JsonObject {
     }
   }
 
-  static <T> void array(StringBuilder out, List<T> values, BiConsumer<JsonObject, T> fields) {
-    out.append('[');
-    for (int i = 0; i < values.size(); i++) {
-      T value = values.get(i);
-      out.append(i == 0 ? "" : ",");
-      write(out, object -> fields.accept(object, value));
+  /** Returns the JSON text of an array with one object for each value. */
+  static <T> String array(List<T> values, BiConsumer<JsonObject, T> fields) {
+    var array = new StringJoiner(",", "[", "]");
+    for (T value : values) {
+      array.add(of(object -> fields.accept(object, value)));
     }
-    out.append(']');
+    return array.toString();
   }
 
   static String base64(ByteString value) {

@@ -33,9 +33,7 @@ final class JsonPrinter implements Printer {
 
   @Override
   public void answer(Answer answer) {
-    var text = new StringBuilder();
-    answer.json(text);
-    out.line(text.toString());
+    out.line(answer.json());
   }
 
   @Override
@@ -74,7 +72,7 @@ final class JsonPrinter implements Printer {
 
   @Override
   public void leaseRevoke(long id, LeaseRevokeResponse revoked) {
-    line(json -> json.object("header", header -> header(header, revoked.getHeader())));
+    line(json -> json.header(revoked.getHeader()));
   }
 
   @Override
@@ -119,15 +117,11 @@ final class JsonPrinter implements Printer {
 
   @Override
   public void statuses(List<EndpointStatus> all) {
-    var text = new StringBuilder();
-    JsonObject.array(text, all, JsonPrinter::status);
-    out.line(text.toString());
+    out.line(JsonObject.array(all, JsonPrinter::status));
   }
 
   private void line(Consumer<JsonObject> fields) {
-    var text = new StringBuilder();
-    JsonObject.write(text, fields);
-    out.line(text.toString());
+    out.line(JsonObject.of(fields));
   }
 
   private static void lease(JsonObject json, ResponseHeader header, long id, long ttl) {
@@ -153,7 +147,7 @@ final class JsonPrinter implements Printer {
 
   private static void put(JsonObject json, PutResponse put) {
     if (put.hasHeader()) {
-      json.object("header", header -> header(header, put.getHeader()));
+      json.header(put.getHeader());
     }
     if (put.hasPrevKv()) {
       json.object("prev_kv", kv -> keyValue(kv, put.getPrevKv()));
@@ -285,7 +279,7 @@ final class JsonPrinter implements Printer {
     json.object(
         "Status",
         each -> {
-          each.object("header", header -> header(header, status.getHeader()));
+          each.header(status.getHeader());
           each.text("version", status.getVersion());
           each.number("dbSize", status.getDbSize());
           each.unsigned("leader", status.getLeader());

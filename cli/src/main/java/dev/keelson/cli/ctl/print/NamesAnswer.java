@@ -28,8 +28,8 @@ public record NamesAnswer(
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(out, json -> json.header(header).texts(field, names));
+  public String json() {
+    return JsonObject.of(json -> json.header(header).texts(field, names));
   }
 
   /** Only for roles. */

@@ -16,9 +16,8 @@ public record NewsAnswer(String event, String text, Map<String, Long> figures) i
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json -> {
           var _ = json.text("event", event);
           new TreeMap<>(figures).forEach((name, value) -> json.raw(name, Long.toString(value)));

@@ -100,11 +100,9 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
   }
 
   @Override
-  public void json(StringBuilder out) {
-    var text = new StringBuilder();
-    JsonObject.write(
-        text, json -> json.header(header).allObjects("quotas", quotas, QuotaAnswer::json));
-    out.append(Escaped.json(text.toString()));
+  public String json() {
+    return JsonObject.escaped(
+        json -> json.header(header).allObjects("quotas", quotas, QuotaAnswer::json));
   }
 
   private static void json(JsonObject json, QuotaStatus quota) {

@@ -60,9 +60,8 @@ public record RoleAnswer(String role, AuthRoleGetResponse message) implements An
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json ->
             json.header(message.getHeader())
                 .objects(

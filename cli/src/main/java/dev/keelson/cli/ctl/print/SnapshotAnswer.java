@@ -27,9 +27,8 @@ public record SnapshotAnswer(SnapshotStatus status) implements Answer {
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json ->
             json.raw("hash", Integer.toUnsignedString(status.hash()))
                 .raw("revision", Long.toString(status.revision()))

@@ -13,8 +13,8 @@ public record UserAnswer(String user, AuthUserGetResponse message) implements An
   }
 
   @Override
-  public void json(StringBuilder out) {
-    JsonObject.write(
-        out, json -> json.header(message.getHeader()).texts("roles", message.getRolesList()));
+  public String json() {
+    return JsonObject.of(
+        json -> json.header(message.getHeader()).texts("roles", message.getRolesList()));
   }
 }

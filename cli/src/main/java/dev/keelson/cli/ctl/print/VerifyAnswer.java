@@ -38,14 +38,11 @@ public record VerifyAnswer(
   }
 
   @Override
-  public void json(StringBuilder out) {
-    var restorable = new StringBuilder();
-    new CoverageAnswer(histories).json(restorable);
-    JsonObject.write(
-        out,
+  public String json() {
+    return JsonObject.of(
         json ->
             json.raw("ok", Boolean.toString(isOk()))
-                .raw("restorable", restorable.toString())
+                .raw("restorable", new CoverageAnswer(histories).json())
                 .allObjects(
                     "problems",
                     problems,
