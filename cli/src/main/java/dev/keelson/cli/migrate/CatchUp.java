@@ -30,7 +30,7 @@ public final class CatchUp {
   /** The revisions of one watch. */
   private static final class Share {
     private final long id;
-    private final RevisionAssembly assembly;
+    private final RevisionAssembly assembly = new RevisionAssembly();
     private final List<Revision> whole = new ArrayList<>();
 
     /** The first revision that is not its own. */
@@ -39,9 +39,8 @@ public final class CatchUp {
     private long bytes;
     private boolean complete;
 
-    Share(long id, long from, long end) {
+    Share(long id, long end) {
       this.id = id;
-      this.assembly = new RevisionAssembly(from);
       this.end = end;
     }
   }
@@ -66,7 +65,7 @@ public final class CatchUp {
   }
 
   private void open(long from, long end) {
-    var share = new Share(++lastId, from, end);
+    var share = new Share(++lastId, end);
     shares.add(share);
     requests.accept(
         WatchRequest.newBuilder()

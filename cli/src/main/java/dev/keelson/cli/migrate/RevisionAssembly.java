@@ -8,20 +8,6 @@ import java.util.List;
 /** Puts the answers of a watch together to whole revisions: large ones come in fragments. */
 public final class RevisionAssembly {
   private final List<Event> open = new ArrayList<>();
-  private long next;
-
-  /**
-   * @param from the first revision that is wanted
-   */
-  public RevisionAssembly(long from) {
-    this.next = from;
-  }
-
-  /** Begins anew, with another watch. Returns the revision from which it must start. */
-  public long restart() {
-    open.clear();
-    return next;
-  }
 
   /** Adds an answer, and returns the revisions that are whole now. */
   public List<Revision> add(WatchResponse response) {
@@ -41,7 +27,6 @@ public final class RevisionAssembly {
   private Revision finished() {
     var revision = new Revision(number(open.getFirst()), open);
     open.clear();
-    next = revision.number() + 1;
     return revision;
   }
 

@@ -10,7 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RevisionAssemblyTest {
-  private final RevisionAssembly assembly = new RevisionAssembly(5);
+  private final RevisionAssembly assembly = new RevisionAssembly();
 
   private static WatchResponse response(boolean fragment, long... revisions) {
     var events =
@@ -39,7 +39,6 @@ class RevisionAssemblyTest {
   void anAnswerHoldsWholeRevisions() {
     assertThat(add(false, 5, 5, 6)).isEqualTo("5:2 6:1");
     assertThat(add(false)).isEmpty();
-    assertThat(assembly.restart()).isEqualTo(7);
   }
 
   @Test
@@ -47,13 +46,5 @@ class RevisionAssemblyTest {
     assertThat(add(true, 5, 6)).isEqualTo("5:1");
     assertThat(add(true, 6)).isEmpty();
     assertThat(add(false, 6, 7)).isEqualTo("6:3 7:1");
-  }
-
-  @Test
-  void anotherWatchBeginsWithWhatIsNotWhole() {
-    assertThat(add(true, 5, 6)).isEqualTo("5:1");
-
-    assertThat(assembly.restart()).isEqualTo(6);
-    assertThat(add(false, 6, 6)).isEqualTo("6:2");
   }
 }
