@@ -14,8 +14,6 @@ import dev.keelson.raft.Message;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.NotReadyReason;
-import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.datadir.PeerIncarnations;
@@ -119,12 +117,12 @@ public final class NettyPeerTransport implements MemberTransport {
             new Dialler(sockets, lookup, config.timing()),
             sockets.loop(),
             members,
-            new Forward(),
+            () -> listener,
             limiter,
             clock,
             random,
             new Presence());
-    this.claims = new PeerClaims(context.listener(), this::followMembers);
+    this.claims = new PeerClaims(context::listener, this::followMembers);
     this.acceptor = new Acceptor(context, this::countersOf, this::heardFrom, claims);
     this.firstContacts = new FirstContacts(disks, diskThread, context);
     this.transfers = new SnapshotTransfers(context, readThread);
@@ -277,11 +275,6 @@ public final class NettyPeerTransport implements MemberTransport {
     if (!context.onLoop(() -> ship(order))) {
       refuse(order);
     }
-  }
-
-  /** Gives a transfer up: its listener is told that it failed. */
-  public void cancelTransfer(long peer) {
-    context.onLoop(() -> transfers.cancel(peer, "cancelled"));
   }
 
   @Override
@@ -487,63 +480,5 @@ public final class NettyPeerTransport implements MemberTransport {
     return Executors.newSingleThreadExecutor(
         task ->
             Thread.ofPlatform().daemon().name(name).uncaughtExceptionHandler(bugs).unstarted(task));
-  }
-
-  /** The listener of the moment: it is known only at the start. */
-  private final class Forward implements PeerListener {
-    @Override
-    public void onMessage(Message message) {
-      listener.onMessage(message);
-    }
-
-    @Override
-    public void onLeaseQuestions(long peer, LeaseQuestions questions) {
-      listener.onLeaseQuestions(peer, questions);
-    }
-
-    @Override
-    public void onLeaseAnswers(long peer, LeaseAnswers answers) {
-      listener.onLeaseAnswers(peer, answers);
-    }
-
-    @Override
-    public void onQuery(long peer, PeerQuery query) {
-      listener.onQuery(peer, query);
-    }
-
-    @Override
-    public void onConnected(long peer) {
-      listener.onConnected(peer);
-    }
-
-    @Override
-    public void onDisconnected(long peer) {
-      listener.onDisconnected(peer);
-    }
-
-    @Override
-    public void onGone(long peer) {
-      listener.onGone(peer);
-    }
-
-    @Override
-    public void onOverflow(long peer) {
-      listener.onOverflow(peer);
-    }
-
-    @Override
-    public Optional<NotReadyReason> onReturning(Returning process) {
-      return listener.onReturning(process);
-    }
-
-    @Override
-    public boolean mayKnowMore(long peer, long membersVersion) {
-      return listener.mayKnowMore(peer, membersVersion);
-    }
-
-    @Override
-    public void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {
-      listener.onExpelled(peer, peerUrls, replaced, detail);
-    }
   }
 }

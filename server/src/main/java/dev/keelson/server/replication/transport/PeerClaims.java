@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -18,7 +19,7 @@ final class PeerClaims {
   /** Far above the changes that a member can miss; beyond it the oldest claim is dropped. */
   private static final int MAX_CLAIMS = 32;
 
-  private final PeerListener listener;
+  private final Supplier<PeerListener> listener;
   private final Runnable changed;
   private final SequencedMap<Long, Claim> claims = new LinkedHashMap<>();
 
@@ -29,7 +30,7 @@ final class PeerClaims {
    */
   record Claim(List<String> peerUrls, long version) {}
 
-  PeerClaims(PeerListener listener, Runnable changed) {
+  PeerClaims(Supplier<PeerListener> listener, Runnable changed) {
     this.listener = listener;
     this.changed = changed;
   }
@@ -61,7 +62,7 @@ final class PeerClaims {
         .removeIf(
             one -> one.getValue().version <= table.version() || table.isRemoved(one.getKey()));
     return claims.entrySet().stream()
-        .filter(one -> listener.mayKnowMore(one.getKey(), one.getValue().version))
+        .filter(one -> listener.get().mayKnowMore(one.getKey(), one.getValue().version))
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 }

@@ -63,9 +63,4 @@ public interface PeerListener {
    * @param replaced whether it knows us with another data directory; else we were removed
    */
   default void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {}
-
-  /** The same for a peer that the member table lists. */
-  default void onExpelled(long peer, boolean replaced, String detail) {
-    onExpelled(peer, List.of(), replaced, detail);
-  }
 }

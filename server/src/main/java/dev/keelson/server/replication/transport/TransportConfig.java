@@ -37,25 +37,6 @@ public record TransportConfig(
     listenUrls = List.copyOf(listenUrls);
   }
 
-  /** Without TLS. */
-  public TransportConfig(
-      List<String> listenUrls,
-      String serverVersion,
-      int maxFrameBytes,
-      long maxOutboxBytes,
-      long snapshotBytesPerSecond,
-      Timing timing) {
-    this(
-        listenUrls,
-        serverVersion,
-        maxFrameBytes,
-        maxOutboxBytes,
-        snapshotBytesPerSecond,
-        timing,
-        Optional.empty(),
-        false);
-  }
-
   /** The production bounds. */
   public static TransportConfig defaults(List<String> listenUrls, String serverVersion) {
     return new TransportConfig(
@@ -64,7 +45,9 @@ public record TransportConfig(
         PeerLimits.maxFrameBytes(Features.OWN),
         RaftConfig.MAX_INFLIGHT_BYTES + SPARE_OUTBOX_BYTES,
         0,
-        Timing.defaults());
+        Timing.defaults(),
+        Optional.empty(),
+        false);
   }
 
   /** The same with another pace of snapshots. */

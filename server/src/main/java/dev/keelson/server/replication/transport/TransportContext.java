@@ -20,11 +20,16 @@ record TransportContext(
     Dialler dialler,
     EventLoopGroup loop,
     Supplier<MemberTable> members,
-    PeerListener listener,
+    Supplier<PeerListener> currentListener,
     LogLimiter limiter,
     Clock clock,
     RandomSource random,
     Presence presence) {
+
+  /** The listener of the moment: it is known only at the start. */
+  PeerListener listener() {
+    return currentListener.get();
+  }
 
   /** The first frame on a connection that this member has dialled. */
   Hello hello(long peer, Hello.Purpose purpose) {

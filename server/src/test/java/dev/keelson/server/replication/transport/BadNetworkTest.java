@@ -10,6 +10,7 @@ import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.Message;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -121,7 +122,14 @@ class BadNetworkTest {
   void messageLargerThanTheQueueGoesAlone() throws IOException {
     var tiny =
         new TransportConfig(
-            List.of("http://127.0.0.1:0"), "3.7.0", 1 << 20, 1000, 0, TestCluster.TIMING);
+            List.of("http://127.0.0.1:0"),
+            "3.7.0",
+            1 << 20,
+            1000,
+            0,
+            TestCluster.TIMING,
+            Optional.empty(),
+            false);
     var one = cluster.start(1, tiny, atOne);
     cluster.start(2, tiny, atTwo);
     await().until(() -> atOne.events.contains("connected 2"));

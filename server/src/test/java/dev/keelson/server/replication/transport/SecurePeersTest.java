@@ -60,13 +60,14 @@ class SecurePeersTest {
     cluster.join(id, List.of("https://127.0.0.1:" + port));
     var config =
         new TransportConfig(
-                List.of("https://127.0.0.1:" + port),
-                "3.7.0",
-                1 << 20,
-                1 << 20,
-                0,
-                TestCluster.TIMING)
-            .withTls(Optional.of(tls));
+            List.of("https://127.0.0.1:" + port),
+            "3.7.0",
+            1 << 20,
+            1 << 20,
+            0,
+            TestCluster.TIMING,
+            Optional.of(tls),
+            false);
     return cluster.create(new ServerIdentity(TestCluster.CLUSTER, id), config, listener);
   }
 

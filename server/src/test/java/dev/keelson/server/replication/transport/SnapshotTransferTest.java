@@ -199,14 +199,15 @@ class SnapshotTransferTest {
   }
 
   @Test
-  void cancelledShipmentEnds() throws IOException {
+  void shipmentToARemovedMemberEnds() throws IOException {
     var gate = new CountDownLatch(1);
     var sink = new MemorySink(gate);
     var one = startBoth(sink);
     one.shipSnapshot(2, TERM, snapshot, listener(""));
     await().until(() -> sink.calls.size() == 1);
-    one.cancelTransfer(2);
-    await().untilAsserted(() -> assertThat(outcomes).containsExactly("failed: cancelled"));
+    cluster.leave(2);
+    one.membersChanged();
+    await().untilAsserted(() -> assertThat(outcomes).containsExactly("failed: no longer a member"));
     await().until(() -> snapshot.closes.get() == 1);
     gate.countDown();
   }
@@ -247,14 +248,7 @@ class SnapshotTransferTest {
   void throttledShipmentKeepsItsPace() throws IOException {
     long bytesPerSecond = 4 << 20;
     var plain = TestCluster.config(0);
-    var throttled =
-        new TransportConfig(
-            plain.listenUrls(),
-            plain.serverVersion(),
-            plain.maxFrameBytes(),
-            plain.maxOutboxBytes(),
-            bytesPerSecond,
-            plain.timing());
+    var throttled = plain.withSnapshotBytesPerSecond(bytesPerSecond);
     var one = cluster.start(1, throttled, atOne);
     cluster.start(2, plain, atTwo, new MemorySink());
     long begin = System.nanoTime();

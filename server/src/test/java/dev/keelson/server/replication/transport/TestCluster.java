@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -57,7 +58,14 @@ final class TestCluster implements AutoCloseable {
 
   static TransportConfig config(int port, TransportConfig.Timing timing) {
     return new TransportConfig(
-        List.of("http://127.0.0.1:" + port), "3.7.0", 1 << 20, 1 << 20, 0, timing);
+        List.of("http://127.0.0.1:" + port),
+        "3.7.0",
+        1 << 20,
+        1 << 20,
+        0,
+        timing,
+        Optional.empty(),
+        false);
   }
 
   /** A port that is kept for a member of the test, whether it listens or not. */
