@@ -170,17 +170,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
 
   // From the client
 
-  @Override
-  public void onHeadersRead(
-      ChannelHandlerContext context,
-      int streamId,
-      Http2Headers headers,
-      int padding,
-      boolean endOfStream)
-      throws Http2Exception {
-    read(context, streamId, headers, endOfStream);
-  }
-
+  /** Netty's connection decoder calls only this overload, with or without a priority. */
   @Override
   public void onHeadersRead(
       ChannelHandlerContext context,
@@ -191,12 +181,6 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
       boolean exclusive,
       int padding,
       boolean endOfStream)
-      throws Http2Exception {
-    read(context, streamId, headers, endOfStream);
-  }
-
-  private void read(
-      ChannelHandlerContext context, int streamId, Http2Headers headers, boolean endOfStream)
       throws Http2Exception {
     var stream = handler.connection().stream(streamId);
     @Nullable GrpcCall<?> call = stream.getProperty(key);

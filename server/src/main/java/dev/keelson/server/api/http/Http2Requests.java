@@ -63,19 +63,7 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
             });
   }
 
-  @Override
-  public void onHeadersRead(
-      ChannelHandlerContext context,
-      int streamId,
-      Http2Headers headers,
-      int padding,
-      boolean endOfStream)
-      throws Http2Exception {
-    if (!take(context, streamId, headers, endOfStream)) {
-      super.onHeadersRead(context, streamId, headers, padding, endOfStream);
-    }
-  }
-
+  /** Netty's connection decoder calls only this overload, with or without a priority. */
   @Override
   public void onHeadersRead(
       ChannelHandlerContext context,
