@@ -94,11 +94,9 @@ final class MemberCommands {
     long id = id(arguments);
     var request = MemberRemoveRequest.newBuilder().setID(id).build();
     var answer = session.change(ClusterGrpc.getMemberRemoveMethod(), request);
-    session
-        .printer()
-        .memberChange(
-            new MemberChange(
-                id, "removed from", answer, answer.getHeader(), answer.getMembersList()));
+    var change =
+        new MemberChange(id, "removed from", answer, answer.getHeader(), answer.getMembersList());
+    session.printer().memberChange(change);
     return 0;
   }
 
@@ -107,11 +105,9 @@ final class MemberCommands {
     var request =
         MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(peerUrls(arguments)).build();
     var answer = session.change(ClusterGrpc.getMemberUpdateMethod(), request);
-    session
-        .printer()
-        .memberChange(
-            new MemberChange(
-                id, "updated in", answer, answer.getHeader(), answer.getMembersList()));
+    var change =
+        new MemberChange(id, "updated in", answer, answer.getHeader(), answer.getMembersList());
+    session.printer().memberChange(change);
     return 0;
   }
 
@@ -119,11 +115,9 @@ final class MemberCommands {
     long id = id(arguments);
     var request = MemberPromoteRequest.newBuilder().setID(id).build();
     var answer = session.change(ClusterGrpc.getMemberPromoteMethod(), request);
-    session
-        .printer()
-        .memberChange(
-            new MemberChange(
-                id, "promoted in", answer, answer.getHeader(), answer.getMembersList()));
+    var change =
+        new MemberChange(id, "promoted in", answer, answer.getHeader(), answer.getMembersList());
+    session.printer().memberChange(change);
     return 0;
   }
 

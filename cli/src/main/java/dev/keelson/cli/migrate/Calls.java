@@ -1,13 +1,19 @@
 package dev.keelson.cli.migrate;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseLeasesRequest;
 import dev.keelson.api.etcdserverpb.LeaseStatus;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveRequest;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.StatusRequest;
+import dev.keelson.api.etcdserverpb.StatusResponse;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,6 +57,16 @@ final class Calls {
       }
       return false;
     }
+  }
+
+  static StatusResponse status(Cluster cluster) throws InterruptedException {
+    return await(
+        cluster.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
+  }
+
+  static List<Member> members(Cluster cluster) throws InterruptedException {
+    var request = MemberListRequest.getDefaultInstance();
+    return await(cluster.read(ClusterGrpc.getMemberListMethod(), request)).getMembersList();
   }
 
   static List<Long> leases(Cluster cluster) throws InterruptedException {

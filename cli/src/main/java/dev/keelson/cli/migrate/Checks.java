@@ -2,11 +2,7 @@ package dev.keelson.cli.migrate;
 
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmType;
-import dev.keelson.api.etcdserverpb.ClusterGrpc;
-import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
-import dev.keelson.api.etcdserverpb.MemberListRequest;
-import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
@@ -75,13 +71,8 @@ public final class Checks {
     findings.add(new Finding(Level.PROBLEM, text));
   }
 
-  private static StatusResponse status(Cluster cluster) throws InterruptedException {
-    var request = StatusRequest.getDefaultInstance();
-    return Calls.await(cluster.read(MaintenanceGrpc.getStatusMethod(), request));
-  }
-
   private void ofMembers() throws InterruptedException {
-    StatusResponse status = status(source);
+    StatusResponse status = Calls.status(source);
     String version = status.getVersion();
     if (!KNOWN.matcher(version).matches()) {
       bad("the old cluster runs version " + version + ": 3.4 or newer is required");
@@ -91,10 +82,7 @@ public final class Checks {
     if (status.getIsLearner()) {
       bad("the old cluster's endpoint is a learner: pass a voting member in --endpoints");
     }
-    var list =
-        Calls.await(
-            source.read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance()));
-    long learners = list.getMembersList().stream().filter(Member::getIsLearner).count();
+    long learners = Calls.members(source).stream().filter(Member::getIsLearner).count();
     if (learners > 0) {
       note(learners + " of its members are learners: membership is not migrated");
     }

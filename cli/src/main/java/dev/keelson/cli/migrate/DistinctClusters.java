@@ -1,7 +1,5 @@
 package dev.keelson.cli.migrate;
 
-import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
-import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 
 /** Refuses a migration of a cluster to itself, whose pause or cut-over would stop its writes. */
@@ -42,7 +40,6 @@ public final class DistinctClusters {
 
   private static StatusResponse status(Cluster cluster) throws InterruptedException {
     long _ = Calls.revision(cluster); // a linearizable read makes a lagging member catch up
-    var request = StatusRequest.getDefaultInstance();
-    return Calls.await(cluster.read(MaintenanceGrpc.getStatusMethod(), request));
+    return Calls.status(cluster);
   }
 }

@@ -5,6 +5,7 @@ import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Destination;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.Interruption;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Settings;
 import dev.keelson.cli.ctl.SnapshotSaveCommand;
@@ -72,16 +73,12 @@ public final class MigrateCommand implements CtlCommand {
     var endpoints = Arrays.stream(newCluster.split(",", -1)).toList();
     var there =
         Destination.settings(endpoints, arguments, session.settings(), session.settings().login());
-    var ending = new Thread(endOf(Thread.currentThread()), "end");
-    Runtime.getRuntime().addShutdownHook(ending);
-    try {
+    try (var _ = Interruption.runs("end", endOf(Thread.currentThread()))) {
       return run(arguments, session, there);
     } catch (MigrationException | CallFailedException e) {
       throw CtlException.failed(String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       throw CtlException.interrupted();
-    } finally {
-      forget(ending);
     }
   }
 
@@ -95,14 +92,6 @@ public final class MigrateCommand implements CtlCommand {
         Thread.currentThread().interrupt();
       }
     };
-  }
-
-  private static void forget(Thread ending) {
-    try {
-      var _ = Runtime.getRuntime().removeShutdownHook(ending);
-    } catch (IllegalStateException e) {
-      return; // it runs
-    }
   }
 
   private static int run(Arguments arguments, Session session, Settings there)

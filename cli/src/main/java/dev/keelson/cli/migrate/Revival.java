@@ -1,11 +1,8 @@
 package dev.keelson.cli.migrate;
 
-import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
-import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
-import dev.keelson.api.etcdserverpb.StatusRequest;
 import java.time.Duration;
 
 /**
@@ -41,12 +38,8 @@ final class Revival {
   }
 
   private void moveLeader() throws InterruptedException, MigrationException {
-    var status =
-        Calls.await(
-            target.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
-    var list =
-        target.read(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance());
-    for (Member member : Calls.await(list).getMembersList()) {
+    var status = Calls.status(target);
+    for (Member member : Calls.members(target)) {
       if (member.getID() != status.getLeader() && !member.getIsLearner()) {
         var request = MoveLeaderRequest.newBuilder().setTargetID(member.getID()).build();
         try {

@@ -1,6 +1,7 @@
 package dev.keelson.cli.undo;
 
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Interruption;
 import dev.keelson.cli.ctl.Prompt;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Terminal;
@@ -67,7 +68,7 @@ final class Dialogue {
       return CtlException.FAILED;
     }
     var reported = new CountDownLatch(1);
-    try (var _ = Interruption.runs(() -> stop(writer, reported))) {
+    try (var _ = Interruption.runs("keelson-undo-stop", () -> stop(writer, reported))) {
       return write(writer);
     } finally {
       reported.countDown();

@@ -1,7 +1,7 @@
-package dev.keelson.cli.undo;
+package dev.keelson.cli.ctl;
 
 /** Runs an action if Ctrl-C or SIGTERM stops the process while this is open. */
-final class Interruption implements AutoCloseable {
+public final class Interruption implements AutoCloseable {
   private final Thread hook;
 
   private Interruption(Thread hook) {
@@ -9,8 +9,8 @@ final class Interruption implements AutoCloseable {
   }
 
   /** The process exits when the action returns. */
-  static Interruption runs(Runnable action) {
-    var hook = new Thread(action, "keelson-undo-stop");
+  public static Interruption runs(String threadName, Runnable action) {
+    var hook = new Thread(action, threadName);
     Runtime.getRuntime().addShutdownHook(hook);
     return new Interruption(hook);
   }
