@@ -1,5 +1,8 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.cases.SignedIn.off;
+import static dev.keelson.conformance.cases.SignedIn.on;
+
 import com.google.protobuf.ByteString;
 import dev.keelson.api.authpb.Permission;
 import dev.keelson.api.etcdserverpb.AuthRoleGrantPermissionRequest;
@@ -37,117 +40,64 @@ public final class AccountCases {
 
   private static Stream<Case> enabling() {
     return Stream.of(
-        Case.of(
-                "OPS-1",
-                "authentication is disabled in a new store",
-                SignedIn.off(AccountCases::fresh))
+        off("OPS-1", "authentication is disabled in a new store", AccountCases::fresh)
             .tagged(Tag.NOT_ON_3_4, Tag.FRESH_MEMBER),
-        Case.of(
-            "OPS-2",
-            "enabling authentication requires the root user",
-            SignedIn.off(AccountCases::noRoot)),
-        Case.of(
-            "OPS-3",
-            "enabling authentication requires the root role",
-            SignedIn.off(AccountCases::noRole)),
-        Case.of(
-            "OPS-4",
-            "the root role does not have to be created",
-            SignedIn.off(AccountCases::noRecord)),
-        Case.of("OPS-5", "enabling authentication twice", SignedIn.on(AccountCases::enableAgain)),
-        Case.of(
+        off("OPS-2", "enabling authentication requires the root user", AccountCases::noRoot),
+        off("OPS-3", "enabling authentication requires the root role", AccountCases::noRole),
+        off("OPS-4", "the root role does not have to be created", AccountCases::noRecord),
+        on("OPS-5", "enabling authentication twice", AccountCases::enableAgain),
+        on(
                 "OPS-6",
                 "disabling authentication increments the auth revision once",
-                SignedIn.on(AccountCases::disable))
+                AccountCases::disable)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of(
-                "OPS-7",
-                "tokens are ignored while authentication is disabled",
-                SignedIn.off(AccountCases::anyToken))
+        off("OPS-7", "tokens are ignored while authentication is disabled", AccountCases::anyToken)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of(
-            "OPS-8",
-            "login fails while authentication is disabled",
-            SignedIn.off(AccountCases::loginWhenOff)),
-        Case.of(
-            "OPS-9",
-            "all calls are allowed while authentication is disabled",
-            SignedIn.off(AccountCases::open)));
+        off("OPS-8", "login fails while authentication is disabled", AccountCases::loginWhenOff),
+        off("OPS-9", "all calls are allowed while authentication is disabled", AccountCases::open));
   }
 
   private static Stream<Case> revisions() {
     return Stream.of(
-        Case.of(
-                "OPS-10",
-                "each change increments the auth revision once",
-                SignedIn.off(AccountCases::steps))
+        off("OPS-10", "each change increments the auth revision once", AccountCases::steps)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-11", "granting a role twice", SignedIn.off(AccountCases::roleAgain))
+        off("OPS-11", "granting a role twice", AccountCases::roleAgain).tagged(Tag.NOT_ON_3_4),
+        off("OPS-12", "granting a permission twice", AccountCases::grantAgain)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-12", "granting a permission twice", SignedIn.off(AccountCases::grantAgain))
+        off("OPS-13", "a failed change keeps the auth revision", AccountCases::failure)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of(
-                "OPS-13",
-                "a failed change keeps the auth revision",
-                SignedIn.off(AccountCases::failure))
-            .tagged(Tag.NOT_ON_3_4),
-        Case.of(
-            "OPS-14",
-            "auth changes keep the store revision",
-            SignedIn.off(AccountCases::storeRevision)));
+        off("OPS-14", "auth changes keep the store revision", AccountCases::storeRevision));
   }
 
   private static Stream<Case> usersAndRoles() {
     return Stream.of(
-        Case.of("OPS-15", "names must not be empty", SignedIn.off(AccountCases::emptyNames)),
-        Case.of("OPS-16", "names are unique", SignedIn.off(AccountCases::takenNames)),
-        Case.of("OPS-17", "an empty password is valid", SignedIn.on(AccountCases::emptyPassword)),
-        Case.of("OPS-18", "users without password", SignedIn.on(AccountCases::noPassword)),
-        Case.of(
-            "OPS-19",
-            "a client-supplied password hash is ignored",
-            SignedIn.on(AccountCases::ownHash)),
-        Case.of(
-                "OPS-20",
-                "a password change accepts a client-supplied hash",
-                SignedIn.on(AccountCases::changeToHash))
+        off("OPS-15", "names must not be empty", AccountCases::emptyNames),
+        off("OPS-16", "names are unique", AccountCases::takenNames),
+        on("OPS-17", "an empty password is valid", AccountCases::emptyPassword),
+        on("OPS-18", "users without password", AccountCases::noPassword),
+        on("OPS-19", "a client-supplied password hash is ignored", AccountCases::ownHash),
+        on("OPS-20", "a password change accepts a client-supplied hash", AccountCases::changeToHash)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-21", "neither password nor hash", SignedIn.on(AccountCases::changeToNone))
+        on("OPS-21", "neither password nor hash", AccountCases::changeToNone)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-22", "a password hash that is not base64", SignedIn.on(AccountCases::badHash))
+        on("OPS-22", "a password hash that is not base64", AccountCases::badHash)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-23", "a 73-byte password is too long", SignedIn.off(AccountCases::tooLong))
+        off("OPS-23", "a 73-byte password is too long", AccountCases::tooLong)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-24", "unknown users", SignedIn.off(AccountCases::unknownUser)),
-        Case.of("OPS-25", "unknown roles", SignedIn.off(AccountCases::unknownRole)),
-        Case.of(
-            "OPS-26",
-            "revoking a role that the user does not have",
-            SignedIn.off(AccountCases::notHeld)),
-        Case.of(
-            "OPS-27",
-            "root is protected while authentication is enabled",
-            SignedIn.on(AccountCases::keepRoot)),
-        Case.of("OPS-28", "names are listed in order", SignedIn.off(AccountCases::order)),
-        Case.of(
-            "OPS-29",
-            "a deleted role is revoked from all users",
-            SignedIn.off(AccountCases::deleteRole)),
-        Case.of("OPS-30", "permissions of the root role", SignedIn.off(AccountCases::rootRole))
+        off("OPS-24", "unknown users", AccountCases::unknownUser),
+        off("OPS-25", "unknown roles", AccountCases::unknownRole),
+        off("OPS-26", "revoking a role that the user does not have", AccountCases::notHeld),
+        on("OPS-27", "root is protected while authentication is enabled", AccountCases::keepRoot),
+        off("OPS-28", "names are listed in order", AccountCases::order),
+        off("OPS-29", "a deleted role is revoked from all users", AccountCases::deleteRole),
+        off("OPS-30", "permissions of the root role", AccountCases::rootRole)
             .tagged(Tag.NOT_ON_3_4),
-        Case.of("OPS-31", "a grant without a permission", SignedIn.off(AccountCases::noPermission))
+        off("OPS-31", "a grant without a permission", AccountCases::noPermission)
             .tagged(Tag.NOT_ON_3_4, Tag.CRASHES_3_4),
-        Case.of("OPS-32", "ranges without keys", SignedIn.off(AccountCases::badRanges))
-            .tagged(Tag.NOT_ON_3_4),
-        Case.of(
-            "OPS-33",
-            "only a granted permission can be revoked",
-            SignedIn.off(AccountCases::partRange)),
-        Case.of("OPS-34", "a grant replaces another", SignedIn.on(AccountCases::replace)),
-        Case.of(
-            "OPS-35",
-            "the root role makes a user an administrator",
-            SignedIn.on(AccountCases::otherRoot)));
+        off("OPS-32", "ranges without keys", AccountCases::badRanges).tagged(Tag.NOT_ON_3_4),
+        off("OPS-33", "only a granted permission can be revoked", AccountCases::partRange),
+        on("OPS-34", "a grant replaces another", AccountCases::replace),
+        on("OPS-35", "the root role makes a user an administrator", AccountCases::otherRoot));
   }
 
   private static void fresh(Store store, Keys keys) {

@@ -1,5 +1,8 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.cases.SignedIn.off;
+import static dev.keelson.conformance.cases.SignedIn.on;
+import static dev.keelson.conformance.cases.SignedIn.shared;
 import static dev.keelson.conformance.store.Txn.op;
 
 import com.google.protobuf.ByteString;
@@ -41,76 +44,68 @@ public final class PermissionCases {
 
   public static List<Case> cases() {
     return Stream.of(
-            on("OPS-62", "a permission must cover the whole range", PermissionCases::range),
-            on("OPS-63", "the permissions of several roles are combined", PermissionCases::joined),
-            on("OPS-64", "one key is a range too", PermissionCases::singleKey),
-            on(
+            shared("OPS-62", "a permission must cover the whole range", PermissionCases::range),
+            shared(
+                "OPS-63", "the permissions of several roles are combined", PermissionCases::joined),
+            shared("OPS-64", "one key is a range too", PermissionCases::singleKey),
+            shared(
                 "OPS-64-none",
                 "an empty range needs permission for its start key",
                 PermissionCases::backwards),
-            on("OPS-65", "open-ended ranges", PermissionCases::openEnds),
-            on("OPS-66", "write permission does not allow reads", PermissionCases::writeOnly),
-            on("OPS-67", "read permission does not allow writes", PermissionCases::readOnly),
-            on("OPS-68", "a lease that holds others' keys", PermissionCases::othersLease),
-            on(
+            shared("OPS-65", "open-ended ranges", PermissionCases::openEnds),
+            shared("OPS-66", "write permission does not allow reads", PermissionCases::writeOnly),
+            shared("OPS-67", "read permission does not allow writes", PermissionCases::readOnly),
+            shared("OPS-68", "a lease that holds others' keys", PermissionCases::othersLease),
+            shared(
                     "OPS-68-txn",
                     "a lease that holds others' keys, in a transaction",
                     PermissionCases::othersLeaseInTxn)
                 .tagged(Tag.NOT_ON_3_4),
-            on("OPS-69", "comparisons need read permission", PermissionCases::compare),
-            on("OPS-70", "the branch that is not taken", PermissionCases::otherBranch),
-            on("OPS-71", "nested transactions", PermissionCases::nested).tagged(Tag.NOT_ON_3_4),
-            on("OPS-72", "an empty transaction", PermissionCases::emptyTxn),
-            on("OPS-73", "compaction requires the root role", PermissionCases::compact)
+            shared("OPS-69", "comparisons need read permission", PermissionCases::compare),
+            shared("OPS-70", "the branch that is not taken", PermissionCases::otherBranch),
+            shared("OPS-71", "nested transactions", PermissionCases::nested).tagged(Tag.NOT_ON_3_4),
+            shared("OPS-72", "an empty transaction", PermissionCases::emptyTxn),
+            shared("OPS-73", "compaction requires the root role", PermissionCases::compact)
                 .tagged(Tag.NOT_ON_3_4),
-            on(
+            shared(
                 "OPS-76",
                 "a watch continues or is denied after its permission is revoked",
                 PermissionCases::runningWatch),
-            Case.of(
+            off(
                     "OPS-77",
                     "a watch from before authentication was enabled continues or can be resumed",
-                    SignedIn.off(PermissionCases::watchFromBefore))
+                    PermissionCases::watchFromBefore)
                 .tagged(Tag.WHOLE_STORE),
-            on("OPS-78", "granting a lease requires a user", PermissionCases::grant)
+            shared("OPS-78", "granting a lease requires a user", PermissionCases::grant)
                 .tagged(Tag.NOT_ON_3_4),
-            on("OPS-79", "revoking deletes keys", PermissionCases::revoke),
-            on("OPS-80", "renewing keeps keys", PermissionCases::renew).tagged(Tag.NOT_ON_3_4),
-            on("OPS-81", "the keys of a lease", PermissionCases::timeToLive).tagged(Tag.NOT_ON_3_4),
-            on("OPS-82", "the list of leases", PermissionCases::leases).tagged(Tag.NOT_ON_3_4),
-            on(
+            shared("OPS-79", "revoking deletes keys", PermissionCases::revoke),
+            shared("OPS-80", "renewing keeps keys", PermissionCases::renew).tagged(Tag.NOT_ON_3_4),
+            shared("OPS-81", "the keys of a lease", PermissionCases::timeToLive)
+                .tagged(Tag.NOT_ON_3_4),
+            shared("OPS-82", "the list of leases", PermissionCases::leases).tagged(Tag.NOT_ON_3_4),
+            shared(
                     "OPS-83",
                     "calls open to all users and calls that require root",
                     PermissionCases::administration)
                 .tagged(Tag.NOT_ON_3_4),
-            on("OPS-84", "what users may read about themselves", PermissionCases::oneself),
-            on(
+            shared("OPS-84", "what users may read about themselves", PermissionCases::oneself),
+            shared(
                 "OPS-85",
                 "ordinary users cannot change their own password",
                 PermissionCases::ownPassword),
-            on("OPS-86", "access to the authentication status", PermissionCases::status)
+            shared("OPS-86", "access to the authentication status", PermissionCases::status)
                 .tagged(Tag.NOT_ON_3_4),
-            Case.of(
-                    "OPS-87",
-                    "lease expiry needs no permission",
-                    SignedIn.on(PermissionCases::expiry))
+            on("OPS-87", "lease expiry needs no permission", PermissionCases::expiry)
                 .tagged(Tag.FRESH_MEMBER, Tag.SLOW),
-            Case.of(
-                    "OPS-88",
-                    "CORRUPT is reported before missing permissions",
-                    SignedIn.on(PermissionCases::corrupt))
+            on("OPS-88", "CORRUPT is reported before missing permissions", PermissionCases::corrupt)
                 .tagged(Tag.FRESH_MEMBER),
-            on(
+            shared(
                 "OPS-89",
                 "validation errors are reported before missing permissions",
                 PermissionCases::emptyKey),
-            on("OPS-91", "locks need permission for their keys", PermissionCases::lock))
+            shared("OPS-91", "locks need permission for their keys", PermissionCases::lock))
         .map(one -> one.tagged(Tag.USERS))
         .toList();
-  }
-
-  private static Case on(String id, String title, SignedIn.Body body) {
-    return Case.of(id, title, SignedIn.on(body)).tagged(Tag.WHOLE_STORE);
   }
 
   private static void denied(Runnable... calls) {

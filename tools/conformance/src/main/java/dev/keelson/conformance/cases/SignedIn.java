@@ -3,6 +3,7 @@ package dev.keelson.conformance.cases;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.authpb.Permission;
 import dev.keelson.conformance.Case;
+import dev.keelson.conformance.Tag;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
 import io.grpc.StatusRuntimeException;
@@ -29,21 +30,32 @@ final class SignedIn implements AutoCloseable {
   }
 
   /** A case that begins with authentication enabled and {@code root} as the only user. */
-  static Case.StoreBody on(Body body) {
-    return (store, keys) -> {
-      try (SignedIn signedIn = switchOn(store)) {
-        body.run(signedIn, keys);
-      }
-    };
+  static Case on(String id, String title, Body body) {
+    return Case.of(
+        id,
+        title,
+        (store, keys) -> {
+          try (SignedIn signedIn = switchOn(store)) {
+            body.run(signedIn, keys);
+          }
+        });
+  }
+
+  /** Like {@link #on}, for a case that needs the whole store but no member of its own. */
+  static Case shared(String id, String title, Body body) {
+    return on(id, title, body).tagged(Tag.WHOLE_STORE);
   }
 
   /** A case that begins with authentication disabled, and may enable it. */
-  static Case.StoreBody off(Case.StoreBody body) {
-    return (store, keys) -> {
-      try (SignedIn _ = new SignedIn(store, store)) {
-        body.run(store, keys);
-      }
-    };
+  static Case off(String id, String title, Case.StoreBody body) {
+    return Case.of(
+        id,
+        title,
+        (store, keys) -> {
+          try (SignedIn _ = new SignedIn(store, store)) {
+            body.run(store, keys);
+          }
+        });
   }
 
   static SignedIn switchOn(Store store) {

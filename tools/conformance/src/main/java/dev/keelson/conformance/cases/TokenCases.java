@@ -1,5 +1,7 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.cases.SignedIn.shared;
+
 import com.google.protobuf.ByteString;
 import dev.keelson.api.authpb.Permission;
 import dev.keelson.api.status.EtcdError;
@@ -57,10 +59,6 @@ public final class TokenCases {
                 .tagged(Tag.SLOW))
         .map(one -> one.tagged(Tag.USERS))
         .toList();
-  }
-
-  private static Case shared(String id, String title, SignedIn.Body body) {
-    return Case.of(id, title, SignedIn.on(body)).tagged(Tag.WHOLE_STORE);
   }
 
   private static void wrongTokens(SignedIn signedIn, Keys keys) {
@@ -172,14 +170,12 @@ public final class TokenCases {
   }
 
   private static void everywhere(Stage stage) {
-    SignedIn.on(
-            (signedIn, keys) -> {
-              String token = new Accounts(signedIn.anonymous()).login("root");
-              for (Store member : stage.members()) {
-                member.withToken(token).put(keys.put("a", member.endpoint()));
-              }
-            })
-        .run(stage.store(), stage.keys());
+    try (SignedIn signedIn = SignedIn.switchOn(stage.store())) {
+      String token = new Accounts(signedIn.anonymous()).login("root");
+      for (Store member : stage.members()) {
+        member.withToken(token).put(stage.keys().put("a", member.endpoint()));
+      }
+    }
   }
 
   private static void restart(Stage stage) {

@@ -1,5 +1,7 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.cases.SignedIn.on;
+
 import dev.keelson.api.authpb.Permission;
 import dev.keelson.conformance.Case;
 import dev.keelson.conformance.Tag;
@@ -23,22 +25,13 @@ public final class WatchAccessCases {
 
   public static List<Case> cases() {
     return Stream.of(
-            Case.of(
-                "211",
-                "a watch requires read permission",
-                SignedIn.on(WatchAccessCases::noPermission)),
-            Case.of(
-                "212",
-                "an unauthenticated caller cannot watch",
-                SignedIn.on(WatchAccessCases::nobody)),
-            Case.of(
-                "213",
-                "a revoked permission allows no new watch",
-                SignedIn.on(WatchAccessCases::revoked)),
-            Case.of(
+            on("211", "a watch requires read permission", WatchAccessCases::noPermission),
+            on("212", "an unauthenticated caller cannot watch", WatchAccessCases::nobody),
+            on("213", "a revoked permission allows no new watch", WatchAccessCases::revoked),
+            on(
                 "OPS-74",
                 "a watch needs permission for its whole range",
-                SignedIn.on(WatchAccessCases::beyondTheRange)))
+                WatchAccessCases::beyondTheRange))
         .map(one -> one.tagged(Tag.WHOLE_STORE, Tag.USERS))
         .toList();
   }
