@@ -1,5 +1,6 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.store.Txn.nestedTxn;
 import static dev.keelson.conformance.store.Txn.op;
 
 import dev.keelson.api.etcdserverpb.AlarmRequest.AlarmAction;
@@ -97,8 +98,8 @@ public final class AlarmCases {
         List.<Runnable>of(
             () -> store.put(keys.put("a", "2")),
             () -> store.delete(keys.delete("a")),
-            () -> store.txn(new Txn().then(op(keys.put("a", "3")))),
-            () -> store.txn(new Txn().then(op(keys.delete("absent")))),
+            () -> store.txn(op(keys.put("a", "3"))),
+            () -> store.txn(op(keys.delete("absent"))),
             () -> store.compact(now),
             () -> store.grantLease(0, 60),
             () -> store.revoke(lease))) {
@@ -107,8 +108,7 @@ public final class AlarmCases {
     Expect.equal("1", store.valueOf(keys.at("a")), "value");
     Expect.equal(
         1, store.range(keys.get("a").setSerializable(true)).getCount(), "serializable count");
-    Expect.isTrue(
-        store.txn(new Txn().then(op(keys.get("a")))).getSucceeded(), "a read-only txn succeeds");
+    Expect.isTrue(store.txn(op(keys.get("a"))).getSucceeded(), "a read-only txn succeeds");
     Expect.isTrue(store.txn(new Txn()).getSucceeded(), "an empty txn succeeds");
     Expect.equal(600, store.timeToLive(lease).getGrantedTTL(), "grantedTTL");
     Expect.isTrue(store.hashKv(0).getHash() != 0, "there is a hash");
@@ -163,11 +163,10 @@ public final class AlarmCases {
   private static void nestedRead(Store store, Keys keys) {
     store.put(keys.put("a", "1"));
     new Alarms(store).activate(STRANGER, AlarmType.CORRUPT);
-    Expect.error(
-        EtcdError.CORRUPT, () -> store.txn(new Txn().then(op(new Txn().then(op(keys.get("a")))))));
+    Expect.error(EtcdError.CORRUPT, () -> store.txn(nestedTxn(op(keys.get("a")))));
     Expect.equal(
         1,
-        store.txn(new Txn().then(op(keys.get("a")))).getResponses(0).getResponseRange().getCount(),
+        store.txn(op(keys.get("a"))).getResponses(0).getResponseRange().getCount(),
         "count a plain read-only txn finds");
   }
 

@@ -10,7 +10,6 @@ import dev.keelson.conformance.Tag;
 import dev.keelson.conformance.store.Expect;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
-import dev.keelson.conformance.store.Txn;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -101,11 +100,7 @@ public final class CompactionCases {
     try {
       return store.range(keys.get("a").setRevision(revision)).getCount() == 1;
     } catch (StatusRuntimeException e) {
-      Expect.error(
-          EtcdError.COMPACTED,
-          () -> {
-            throw e;
-          });
+      Expect.error(EtcdError.COMPACTED, e);
       return false;
     }
   }
@@ -225,7 +220,7 @@ public final class CompactionCases {
     Expect.equal(1084519789, store.hashKv(0).getHash(), "hash of the empty store");
     store.put(keys.put("a", "1"));
     store.delete(keys.delete("a"));
-    store.txn(new Txn().then(op(keys.put("x", "1")), op(keys.put("y", "2"))));
+    store.txn(op(keys.put("x", "1")), op(keys.put("y", "2")));
     Expect.equal(1907476390, store.hashKv(0).getHash(), "hash of the history");
   }
 }

@@ -145,7 +145,7 @@ public final class CompareCases {
       inner = new Txn().when(compare);
       inner = holds ? inner.then(op(put), next) : inner.otherwise(op(put), next);
     }
-    TxnResponse response = store.txn(new Txn().then(op(keys.put("n-1", "x")), op(inner)));
+    TxnResponse response = store.txn(op(keys.put("n-1", "x")), op(inner));
     response = response.getResponses(1).getResponseTxn();
     for (int level = 0; level < levels; level++) {
       Expect.equal(level % 3 != 1, response.getSucceeded(), "succeeded at level " + level);

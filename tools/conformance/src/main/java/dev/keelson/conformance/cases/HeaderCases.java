@@ -1,5 +1,6 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.store.Txn.nestedTxn;
 import static dev.keelson.conformance.store.Txn.op;
 
 import dev.keelson.api.etcdserverpb.AlarmRequest;
@@ -145,8 +146,7 @@ public final class HeaderCases {
   private static void onePerTxn(Store store, Keys keys) {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
     TxnResponse response =
-        store.txn(
-            new Txn().then(op(keys.put("b", "1")), op(keys.put("c", "1")), op(keys.put("d", "1"))));
+        store.txn(op(keys.put("b", "1")), op(keys.put("c", "1")), op(keys.put("d", "1")));
     Expect.equal(before + 1, response.getHeader().getRevision(), "outer header revision");
     for (KeyValue kv : store.range(keys.span("b", "e")).getKvsList()) {
       Expect.equal(before + 1, kv.getModRevision(), "mod_revision of " + keys.name(kv));
@@ -157,8 +157,7 @@ public final class HeaderCases {
 
   private static void innerHeaders(Store store, Keys keys) {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
-    TxnResponse response =
-        store.txn(new Txn().then(op(keys.get("a")), op(keys.put("b", "1")), op(keys.get("b"))));
+    TxnResponse response = store.txn(op(keys.get("a")), op(keys.put("b", "1")), op(keys.get("b")));
     Expect.equal(
         List.of(before, before + 1, before + 1),
         List.of(
@@ -174,7 +173,7 @@ public final class HeaderCases {
 
   private static void innerNothing(Store store, Keys keys) {
     long before = store.revision();
-    TxnResponse response = store.txn(new Txn().then(op(keys.delete("absent"))));
+    TxnResponse response = store.txn(op(keys.delete("absent")));
     Expect.equal(before, response.getHeader().getRevision(), "outer header revision");
     var inner = response.getResponses(0).getResponseDeleteRange();
     Expect.equal(before, inner.getHeader().getRevision(), "inner header revision");
@@ -183,8 +182,7 @@ public final class HeaderCases {
 
   private static void innerDelete(Store store, Keys keys) {
     long before = store.revision();
-    TxnResponse response =
-        store.txn(new Txn().then(op(keys.put("a", "1")), op(keys.delete("absent"))));
+    TxnResponse response = store.txn(op(keys.put("a", "1")), op(keys.delete("absent")));
     var inner = response.getResponses(1).getResponseDeleteRange();
     Expect.equal(before + 1, inner.getHeader().getRevision(), "the delete's header revision");
     Expect.equal(0, inner.getDeleted(), "deleted");
@@ -193,7 +191,7 @@ public final class HeaderCases {
 
   private static void nestedHeader(Store store, Keys keys) {
     long before = store.revision();
-    TxnResponse response = store.txn(new Txn().then(op(new Txn().then(op(keys.put("a", "1"))))));
+    TxnResponse response = store.txn(nestedTxn(op(keys.put("a", "1"))));
     TxnResponse nested = response.getResponses(0).getResponseTxn();
     Expect.isTrue(nested.hasHeader(), "the nested response has a header");
     Expect.equal(
@@ -206,7 +204,7 @@ public final class HeaderCases {
 
   private static void innerIds(Store store, Keys keys) {
     TxnResponse response =
-        store.txn(new Txn().then(op(keys.put("a", "1")), op(keys.get("a")), op(keys.delete("b"))));
+        store.txn(op(keys.put("a", "1")), op(keys.get("a")), op(keys.delete("b")));
     long revision = response.getHeader().getRevision();
     ResponseHeader bare = ResponseHeader.newBuilder().setRevision(revision).build();
     Expect.equal(bare, response.getResponses(0).getResponsePut().getHeader(), "put header");
@@ -269,7 +267,7 @@ public final class HeaderCases {
     Keys keys = stage.keys();
     store.putAll(keys, "a", "b", "c", "a");
     store.delete(keys.delete("b"));
-    store.txn(new Txn().then(op(keys.put("d", "1")), op(keys.put("c", "2"))));
+    store.txn(op(keys.put("d", "1")), op(keys.put("c", "2")));
     RangeResponse before = store.range(keys.everything());
     Expect.equal(List.of("a", "c", "d"), keys.names(before.getKvsList()), "keys before it");
     RangeResponse after = stage.restart().range(keys.everything());

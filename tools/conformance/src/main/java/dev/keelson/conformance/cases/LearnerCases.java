@@ -54,11 +54,7 @@ public final class LearnerCases {
     try (WatchSession watch = learner.watch()) {
       watch.send(stage.keys().watch("a"));
       Status end = watch.end(Duration.ofSeconds(60));
-      Expect.error(
-          EtcdError.NOT_SUPPORTED_FOR_LEARNER,
-          () -> {
-            throw end.asRuntimeException();
-          });
+      Expect.error(EtcdError.NOT_SUPPORTED_FOR_LEARNER, end.asRuntimeException());
     }
   }
 

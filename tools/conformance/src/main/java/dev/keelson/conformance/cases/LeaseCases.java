@@ -16,7 +16,6 @@ import dev.keelson.conformance.store.Expect;
 import dev.keelson.conformance.store.KeepAlive;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
-import dev.keelson.conformance.store.Txn;
 import dev.keelson.conformance.store.WatchSession;
 import io.grpc.Status;
 import java.time.Duration;
@@ -206,11 +205,9 @@ public final class LeaseCases {
     long lease = store.grantLease();
     store.put(keys.put("lc", "1").setLease(lease));
     store.txn(
-        new Txn()
-            .then(
-                op(keys.put("l1", "1").setLease(lease)),
-                op(keys.put("l2", "1").setLease(lease)),
-                op(keys.delete("lc"))));
+        op(keys.put("l1", "1").setLease(lease)),
+        op(keys.put("l2", "1").setLease(lease)),
+        op(keys.delete("lc")));
     Expect.equal(List.of("l1", "l2"), store.keysOf(lease, keys), "keys of the lease");
     store.revoke(lease);
     Expect.equal(0, store.range(keys.everything()).getCount(), "keys left");

@@ -67,8 +67,7 @@ public final class LimitCases {
     Expect.error(EtcdError.REQUEST_TOO_LARGE, () -> store.txn(puts));
     List<RequestOp> gets =
         longKeys(keys, 126).map(k -> op(RangeRequest.newBuilder().setKey(k))).toList();
-    Expect.error(
-        EtcdError.REQUEST_TOO_LARGE, () -> store.txn(new Txn().then(op(new Txn().then(gets)))));
+    Expect.error(EtcdError.REQUEST_TOO_LARGE, () -> store.txn(op(new Txn().then(gets))));
   }
 
   private static void largeDelete(Store store, Keys keys) {

@@ -3,6 +3,7 @@ package dev.keelson.conformance.cases;
 import static dev.keelson.conformance.cases.SignedIn.off;
 import static dev.keelson.conformance.cases.SignedIn.on;
 import static dev.keelson.conformance.cases.SignedIn.shared;
+import static dev.keelson.conformance.store.Txn.nestedTxn;
 import static dev.keelson.conformance.store.Txn.op;
 
 import com.google.protobuf.ByteString;
@@ -156,11 +157,11 @@ public final class PermissionCases {
     var deletion = keys.delete("b").setRangeEnd(keys.at("a"));
     Expect.equal(0, user.range(keys.span("b", "a")).getCount(), "count");
     Expect.equal(0, user.delete(deletion).getDeleted(), "deleted");
-    user.txn(new Txn().then(op(keys.span("b", "a")), op(keys.put("b", "1"))));
+    user.txn(op(keys.span("b", "a")), op(keys.put("b", "1")));
     denied(
         () -> user.range(keys.span("c", "a")),
         () -> user.delete(keys.delete("c").setRangeEnd(keys.at("a"))),
-        () -> user.txn(new Txn().then(op(keys.span("c", "a")), op(keys.put("b", "2")))));
+        () -> user.txn(op(keys.span("c", "a")), op(keys.put("b", "2"))));
     Expect.equal("1", user.valueOf(keys.at("b")), "b, which the refused txn would have changed");
     try (WatchSession watch = user.watch()) {
       watch.refuse(keys.watch("b", "a"), "mvcc: watcher range is empty");
@@ -216,7 +217,7 @@ public final class PermissionCases {
     long lease = signedIn.root().grantLease();
     signedIn.root().put(keys.put("k2", "1").setLease(lease));
     denied(
-        () -> user.txn(new Txn().then(op(keys.put("k", "2").setLease(lease)))),
+        () -> user.txn(op(keys.put("k", "2").setLease(lease))),
         () -> user.txn(new Txn().otherwise(op(keys.put("k", "2").setLease(lease)))));
     signedIn.root().revoke(lease);
   }
@@ -235,7 +236,7 @@ public final class PermissionCases {
     denied(
         () -> user.txn(new Txn().then(op(keys.put("a", "1"))).otherwise(op(keys.put("b", "1")))),
         () -> user.txn(new Txn().then(op(keys.get("a"))).otherwise(op(keys.get("b")))),
-        () -> user.txn(new Txn().then(op(keys.put("a", "1")), op(keys.delete("b")))));
+        () -> user.txn(op(keys.put("a", "1")), op(keys.delete("b"))));
     Expect.isFalse(signedIn.root().holds(keys.at("a")), "a is there");
     user.txn(new Txn().then(op(keys.put("a", "1"))).otherwise(op(keys.get("a"))));
   }
@@ -243,12 +244,8 @@ public final class PermissionCases {
   private static void nested(SignedIn signedIn, Keys keys) {
     Store user = signedIn.userWith("u", Permission.Type.READWRITE, keys, "a", "");
     denied(
-        () ->
-            user.txn(
-                new Txn().then(op(new Txn().then(op(new Txn().otherwise(op(keys.get("b")))))))),
-        () ->
-            user.txn(
-                new Txn().then(op(new Txn().when(keys.version("b", CompareResult.EQUAL, 0))))));
+        () -> user.txn(nestedTxn(op(new Txn().otherwise(op(keys.get("b")))))),
+        () -> user.txn(op(new Txn().when(keys.version("b", CompareResult.EQUAL, 0)))));
   }
 
   private static void emptyTxn(SignedIn signedIn, Keys keys) {

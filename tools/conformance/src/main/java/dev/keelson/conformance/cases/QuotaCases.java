@@ -57,12 +57,11 @@ public final class QuotaCases {
     Expect.error(EtcdError.NO_SPACE, () -> store.put(keys.put("small", "1")));
     Expect.error(EtcdError.NO_SPACE, () -> store.grantLease(0, 60));
     Expect.equal("1", store.valueOf(keys.at("leased")), "value");
-    Expect.isTrue(
-        store.txn(new Txn().then(op(keys.get("leased")))).getSucceeded(), "a read-only txn");
+    Expect.isTrue(store.txn(op(keys.get("leased"))).getSucceeded(), "a read-only txn");
     Expect.equal(1, store.delete(keys.delete("k0")).getDeleted(), "deleted");
     Expect.equal(
         now + 2,
-        store.txn(new Txn().then(op(keys.delete("k1")))).getHeader().getRevision(),
+        store.txn(op(keys.delete("k1"))).getHeader().getRevision(),
         "revision of a txn that deletes");
     Expect.equal(now + 3, store.revoke(lease).getHeader().getRevision(), "after the revocation");
     store.compact(now);
@@ -138,11 +137,7 @@ public final class QuotaCases {
         throw e;
       }
       Expect.isTrue(self != 0, "some puts fit");
-      Expect.error(
-          EtcdError.NO_SPACE,
-          () -> {
-            throw e;
-          });
+      Expect.error(EtcdError.NO_SPACE, e);
       return self;
     }
     throw new CaseFailure(MOST_PUTS + " values fit into a quota of " + QUOTA_BYTES + " bytes");

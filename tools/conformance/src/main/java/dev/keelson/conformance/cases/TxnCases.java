@@ -1,5 +1,6 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.store.Txn.nestedTxn;
 import static dev.keelson.conformance.store.Txn.op;
 
 import dev.keelson.api.etcdserverpb.Compare.CompareResult;
@@ -60,26 +61,24 @@ public final class TxnCases {
 
   private static void nestedCompare(Store store, Keys keys) {
     store.txn(
-        new Txn()
-            .then(
-                op(keys.put("n1", "1")),
-                op(
-                    new Txn()
-                        .when(keys.version("n1", CompareResult.EQUAL, 0))
-                        .then(op(keys.put("n2", "pre")))
-                        .otherwise(op(keys.put("n2", "post"))))));
+        op(keys.put("n1", "1")),
+        op(
+            new Txn()
+                .when(keys.version("n1", CompareResult.EQUAL, 0))
+                .then(op(keys.put("n2", "pre")))
+                .otherwise(op(keys.put("n2", "post")))));
     Expect.equal("pre", store.valueOf(keys.at("n2")), "n2");
   }
 
   /** Case 92 is the same put outside a transaction. */
   private static void leaseBeforeKey(Store store, Keys keys) {
     var put = keys.put("absent", "").setIgnoreValue(true).setLease(987_654_321);
-    Expect.error(EtcdError.LEASE_NOT_FOUND, () -> store.txn(new Txn().then(op(put))));
+    Expect.error(EtcdError.LEASE_NOT_FOUND, () -> store.txn(op(put)));
   }
 
   private static void ownWrites(Store store, Keys keys) {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
-    TxnResponse response = store.txn(new Txn().then(op(keys.put("a", "5")), op(keys.get("a"))));
+    TxnResponse response = store.txn(op(keys.put("a", "5")), op(keys.get("a")));
     KeyValue kv = response.getResponses(1).getResponseRange().getKvs(0);
     Expect.equal("5", kv.getValue().toStringUtf8(), "value");
     Expect.equal(before + 1, kv.getModRevision(), "mod_revision");
@@ -88,8 +87,7 @@ public final class TxnCases {
 
   private static void historyInside(Store store, Keys keys) {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
-    TxnResponse response =
-        store.txn(new Txn().then(op(keys.put("a", "5")), op(keys.get("a").setRevision(before))));
+    TxnResponse response = store.txn(op(keys.put("a", "5")), op(keys.get("a").setRevision(before)));
     KeyValue kv = response.getResponses(1).getResponseRange().getKvs(0);
     Expect.equal("1", kv.getValue().toStringUtf8(), "value");
   }
@@ -98,9 +96,7 @@ public final class TxnCases {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
     Expect.error(
         EtcdError.FUTURE_REV,
-        () ->
-            store.txn(
-                new Txn().then(op(keys.put("b", "1")), op(keys.get("a").setRevision(before + 1)))));
+        () -> store.txn(op(keys.put("b", "1")), op(keys.get("a").setRevision(before + 1))));
     Expect.isFalse(store.holds(keys.at("b")), "b was stored");
     Expect.equal(before, store.revision(), "revision afterwards");
   }
@@ -109,13 +105,9 @@ public final class TxnCases {
     long floor = compactedTo(store, keys);
     Expect.error(
         EtcdError.COMPACTED,
-        () ->
-            store.txn(
-                new Txn().then(op(keys.put("z", "1")), op(keys.get("a").setRevision(floor - 1)))));
+        () -> store.txn(op(keys.put("z", "1")), op(keys.get("a").setRevision(floor - 1))));
     Expect.isFalse(store.holds(keys.at("z")), "z was stored");
-    Expect.error(
-        EtcdError.COMPACTED,
-        () -> store.txn(new Txn().then(op(keys.get("a").setRevision(floor - 1)))));
+    Expect.error(EtcdError.COMPACTED, () -> store.txn(op(keys.get("a").setRevision(floor - 1))));
   }
 
   private static void compactedElse(Store store, Keys keys) {
@@ -131,23 +123,19 @@ public final class TxnCases {
 
   private static void negativeInside(Store store, Keys keys) {
     store.put(keys.put("a", "1"));
-    TxnResponse response = store.txn(new Txn().then(op(keys.get("a").setRevision(-1))));
+    TxnResponse response = store.txn(op(keys.get("a").setRevision(-1)));
     Expect.equal(1, response.getResponses(0).getResponseRange().getCount(), "count at -1");
-    Expect.error(
-        EtcdError.COMPACTED, () -> store.txn(new Txn().then(op(keys.get("a").setRevision(-2)))));
+    Expect.error(EtcdError.COMPACTED, () -> store.txn(op(keys.get("a").setRevision(-2))));
     long now = store.put(keys.put("a", "2")).getHeader().getRevision();
     store.compact(now);
-    Expect.error(
-        EtcdError.COMPACTED, () -> store.txn(new Txn().then(op(keys.get("a").setRevision(-1)))));
+    Expect.error(EtcdError.COMPACTED, () -> store.txn(op(keys.get("a").setRevision(-1))));
   }
 
   private static void unknownLease(Store store, Keys keys) {
     long before = store.revision();
     Expect.error(
         EtcdError.LEASE_NOT_FOUND,
-        () ->
-            store.txn(
-                new Txn().then(op(keys.put("q", "1")), op(keys.put("q2", "1").setLease(999)))));
+        () -> store.txn(op(keys.put("q", "1")), op(keys.put("q2", "1").setLease(999))));
     Expect.isFalse(store.holds(keys.at("q")), "q was stored");
     Expect.equal(before, store.revision(), "revision afterwards");
   }
@@ -166,30 +154,20 @@ public final class TxnCases {
     long before = store.revision();
     Expect.error(
         EtcdError.KEY_NOT_FOUND,
-        () ->
-            store.txn(
-                new Txn()
-                    .then(op(keys.put("b", "1")), op(keys.put("a", "").setIgnoreValue(true)))));
+        () -> store.txn(op(keys.put("b", "1")), op(keys.put("a", "").setIgnoreValue(true))));
     Expect.isFalse(store.holds(keys.at("b")), "b was stored");
     // T10: the check reads the state before the transaction, which has no a yet.
     Expect.error(
         EtcdError.KEY_NOT_FOUND,
         () ->
             store.txn(
-                new Txn()
-                    .then(
-                        op(new Txn().then(op(keys.put("b", "1")))),
-                        op(keys.put("a", "1").setIgnoreLease(true)))));
+                nestedTxn(op(keys.put("b", "1"))), op(keys.put("a", "1").setIgnoreLease(true))));
     Expect.equal(before, store.revision(), "revision afterwards");
   }
 
   private static void putThenDelete(Store store, Keys keys) {
     TxnResponse response =
-        store.txn(
-            new Txn()
-                .then(
-                    op(new Txn().then(op(keys.put("x", "1")))),
-                    op(new Txn().then(op(keys.delete("x"))))));
+        store.txn(nestedTxn(op(keys.put("x", "1"))), nestedTxn(op(keys.delete("x"))));
     DeleteRangeResponse deleted =
         response.getResponses(1).getResponseTxn().getResponses(0).getResponseDeleteRange();
     Expect.equal(1, deleted.getDeleted(), "deleted");
@@ -199,8 +177,7 @@ public final class TxnCases {
   private static void deleteThenPut(Store store, Keys keys) {
     store.put(keys.put("k1", "old"));
     long before = store.put(keys.put("k1", "older")).getHeader().getRevision();
-    TxnResponse response =
-        store.txn(new Txn().then(op(allFrom(keys, "k")), op(keys.put("k1", "new"))));
+    TxnResponse response = store.txn(op(allFrom(keys, "k")), op(keys.put("k1", "new")));
     Expect.equal(before + 1, response.getHeader().getRevision(), "header revision");
     Expect.equal(1, response.getResponses(0).getResponseDeleteRange().getDeleted(), "deleted");
     KeyValue kv = store.range(keys.get("k1")).getKvs(0);
@@ -214,7 +191,7 @@ public final class TxnCases {
   private static void putThenDeleteAll(Store store, Keys keys) {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
     TxnResponse response =
-        store.txn(new Txn().then(op(keys.put("b1", "1")), op(allFrom(keys, "a").setPrevKv(true))));
+        store.txn(op(keys.put("b1", "1")), op(allFrom(keys, "a").setPrevKv(true)));
     DeleteRangeResponse deleted = response.getResponses(1).getResponseDeleteRange();
     Expect.equal(List.of("a", "b1"), keys.names(deleted.getPrevKvsList()), "prev_kvs");
     Expect.equal(before + 1, deleted.getPrevKvs(1).getModRevision(), "mod_revision of b1");
@@ -223,7 +200,7 @@ public final class TxnCases {
 
   private static void emptyNested(Store store, Keys keys) {
     long before = store.revision();
-    TxnResponse response = store.txn(new Txn().then(op(new Txn())));
+    TxnResponse response = store.txn(op(new Txn()));
     TxnResponse nested = response.getResponses(0).getResponseTxn();
     Expect.isTrue(nested.getSucceeded(), "the nested txn succeeded");
     Expect.equal(0, nested.getResponsesCount(), "responses in it");
@@ -236,13 +213,11 @@ public final class TxnCases {
     var limited = keys.span("a", "b").setLimit(1);
     TxnResponse response =
         store.txn(
-            new Txn()
-                .then(
-                    op(limited),
-                    op(keys.put("a0", "1")),
-                    op(limited),
-                    op(keys.delete("a1")),
-                    op(keys.span("a", "b"))));
+            op(limited),
+            op(keys.put("a0", "1")),
+            op(limited),
+            op(keys.delete("a1")),
+            op(keys.span("a", "b")));
     RangeResponse before = response.getResponses(0).getResponseRange();
     Expect.equal(List.of("a1"), keys.names(before.getKvsList()), "keys before the put");
     Expect.equal(2, before.getCount(), "count before the put");
@@ -258,18 +233,16 @@ public final class TxnCases {
   private static void firstFailure(Store store, Keys keys) {
     var range = op(keys.get("a").setRevision(store.revision() + 100));
     var put = op(keys.put("b", "1").setLease(999));
-    Expect.error(EtcdError.FUTURE_REV, () -> store.txn(new Txn().then(range, put)));
-    Expect.error(EtcdError.LEASE_NOT_FOUND, () -> store.txn(new Txn().then(put, range)));
+    Expect.error(EtcdError.FUTURE_REV, () -> store.txn(range, put));
+    Expect.error(EtcdError.LEASE_NOT_FOUND, () -> store.txn(put, range));
   }
 
   private static void previousInside(Store store, Keys keys) {
     long before = store.put(keys.put("a", "1")).getHeader().getRevision();
     TxnResponse response =
         store.txn(
-            new Txn()
-                .then(
-                    op(new Txn().then(op(keys.put("a", "2").setPrevKv(true)))),
-                    op(new Txn().then(op(keys.delete("a").setPrevKv(true))))));
+            nestedTxn(op(keys.put("a", "2").setPrevKv(true))),
+            nestedTxn(op(keys.delete("a").setPrevKv(true))));
     KeyValue overwritten =
         response.getResponses(0).getResponseTxn().getResponses(0).getResponsePut().getPrevKv();
     Expect.equal("1", overwritten.getValue().toStringUtf8(), "value the put replaced");
@@ -290,17 +263,12 @@ public final class TxnCases {
         EtcdError.KEY_NOT_FOUND,
         () ->
             store.txn(
-                new Txn()
-                    .then(
-                        op(keys.put("a", "1")),
-                        op(allFrom(keys, "k")),
-                        op(keys.put("k1", "").setIgnoreValue(true)))));
+                op(keys.put("a", "1")),
+                op(allFrom(keys, "k")),
+                op(keys.put("k1", "").setIgnoreValue(true))));
     Expect.error(
         EtcdError.KEY_NOT_FOUND,
-        () ->
-            store.txn(
-                new Txn()
-                    .then(op(allFrom(keys, "k")), op(keys.put("k1", "2").setIgnoreLease(true)))));
+        () -> store.txn(op(allFrom(keys, "k")), op(keys.put("k1", "2").setIgnoreLease(true))));
     Expect.equal(before, store.revision(), "revision afterwards");
     Expect.isFalse(store.holds(keys.at("a")), "a was stored");
     Expect.equal("1", store.valueOf(keys.at("k1")), "k1");

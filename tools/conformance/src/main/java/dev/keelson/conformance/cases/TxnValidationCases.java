@@ -1,5 +1,6 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.store.Txn.nestedTxn;
 import static dev.keelson.conformance.store.Txn.op;
 
 import com.google.protobuf.ByteString;
@@ -92,14 +93,9 @@ public final class TxnValidationCases {
   private static void nested(Store store, Keys keys) {
     RequestOp put = op(keys.put("x", "1"));
     RequestOp delete = op(keys.delete("x"));
-    refused(store, keys, EtcdError.DUPLICATE_KEY, op(new Txn().then(put)), delete);
-    refused(store, keys, EtcdError.DUPLICATE_KEY, op(new Txn().then(delete)), put);
-    refused(
-        store,
-        keys,
-        EtcdError.DUPLICATE_KEY,
-        op(new Txn().then(put)),
-        op(new Txn().otherwise(put)));
+    refused(store, keys, EtcdError.DUPLICATE_KEY, nestedTxn(put), delete);
+    refused(store, keys, EtcdError.DUPLICATE_KEY, nestedTxn(delete), put);
+    refused(store, keys, EtcdError.DUPLICATE_KEY, nestedTxn(put), op(new Txn().otherwise(put)));
     refused(store, keys, EtcdError.DUPLICATE_KEY, op(new Txn().otherwise(put)), put);
   }
 
@@ -108,8 +104,8 @@ public final class TxnValidationCases {
         store,
         keys,
         EtcdError.DUPLICATE_KEY,
-        op(new Txn().then(op(keys.delete("x")))),
-        op(new Txn().then(op(keys.put("x", "1")))));
+        nestedTxn(op(keys.delete("x"))),
+        nestedTxn(op(keys.put("x", "1"))));
   }
 
   private static void thenAndElse(Store store, Keys keys) {
@@ -126,7 +122,7 @@ public final class TxnValidationCases {
     Compare[] compares =
         Collections.nCopies(129, keys.version("a", CompareResult.EQUAL, 0)).toArray(Compare[]::new);
     Expect.error(EtcdError.TOO_MANY_OPS, () -> store.txn(new Txn().when(compares)));
-    Expect.error(EtcdError.TOO_MANY_OPS, () -> store.txn(new Txn().then(tooMany)));
+    Expect.error(EtcdError.TOO_MANY_OPS, () -> store.txn(tooMany));
     Expect.error(EtcdError.TOO_MANY_OPS, () -> store.txn(new Txn().otherwise(tooMany)));
     TxnResponse response =
         store.txn(
@@ -158,7 +154,7 @@ public final class TxnValidationCases {
   private static void unsetOp(Store store, Keys keys) {
     RequestOp unset = RequestOp.getDefaultInstance();
     refused(store, keys, EtcdError.KEY_NOT_FOUND, op(keys.put("a", "1")), unset);
-    refused(store, keys, EtcdError.KEY_NOT_FOUND, op(new Txn().then(unset)));
+    refused(store, keys, EtcdError.KEY_NOT_FOUND, nestedTxn(unset));
     Expect.error(EtcdError.KEY_NOT_FOUND, () -> store.txn(new Txn().otherwise(unset)));
   }
 
@@ -170,7 +166,7 @@ public final class TxnValidationCases {
     refused(store, keys, EtcdError.EMPTY_KEY, op(RangeRequest.newBuilder()));
     Expect.error(
         EtcdError.EMPTY_KEY,
-        () -> store.txn(new Txn().otherwise(op(new Txn().then(op(PutRequest.newBuilder()))))));
+        () -> store.txn(new Txn().otherwise(nestedTxn(op(PutRequest.newBuilder())))));
   }
 
   private static void ignoreValue(Store store, Keys keys) {
@@ -195,7 +191,7 @@ public final class TxnValidationCases {
   }
 
   private static TxnResponse accepted(Store store, RequestOp... ops) {
-    TxnResponse response = store.txn(new Txn().then(ops));
+    TxnResponse response = store.txn(ops);
     Expect.isTrue(response.getSucceeded(), "succeeded");
     return response;
   }
@@ -203,7 +199,7 @@ public final class TxnValidationCases {
   /** Expects this error for the operations, alone and beside a put, and that nothing is stored. */
   private static void refused(Store store, Keys keys, EtcdError error, RequestOp... ops) {
     long before = store.revision();
-    Expect.error(error, () -> store.txn(new Txn().then(ops)));
+    Expect.error(error, () -> store.txn(ops));
     Expect.equal(before, store.revision(), "revision after the refusal");
     Expect.isFalse(store.holds(keys.at("b")), "something was stored");
   }

@@ -1,5 +1,6 @@
 package dev.keelson.conformance.cases;
 
+import static dev.keelson.conformance.store.Txn.nestedTxn;
 import static dev.keelson.conformance.store.Txn.op;
 
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
@@ -13,7 +14,6 @@ import dev.keelson.conformance.Tag;
 import dev.keelson.conformance.store.Expect;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
-import dev.keelson.conformance.store.Txn;
 import dev.keelson.conformance.store.WatchSession;
 import java.util.HashSet;
 import java.util.List;
@@ -84,12 +84,7 @@ public final class WatchEventCases {
       watch.create(keys.watch("o", "p"));
       long txn =
           store
-              .txn(
-                  new Txn()
-                      .then(
-                          op(keys.put("o3", "3")),
-                          op(keys.put("o1", "1")),
-                          op(keys.put("o2", "2"))))
+              .txn(op(keys.put("o3", "3")), op(keys.put("o1", "1")), op(keys.put("o2", "2")))
               .getHeader()
               .getRevision();
       WatchResponse response = watch.nextEvents(0);
@@ -188,13 +183,8 @@ public final class WatchEventCases {
       long txn =
           store
               .txn(
-                  new Txn()
-                      .then(
-                          op(
-                              DeleteRangeRequest.newBuilder()
-                                  .setKey(keys.at("k"))
-                                  .setRangeEnd(Keys.NO_END)),
-                          op(keys.put("k1", "new"))))
+                  op(DeleteRangeRequest.newBuilder().setKey(keys.at("k")).setRangeEnd(Keys.NO_END)),
+                  op(keys.put("k1", "new")))
               .getHeader()
               .getRevision();
       WatchResponse response = watch.nextEvents(0);
@@ -215,11 +205,7 @@ public final class WatchEventCases {
   private static void putAndDelete(Store store, Keys keys) {
     try (WatchSession watch = store.watch()) {
       watch.create(keys.watch("x").setPrevKv(true));
-      store.txn(
-          new Txn()
-              .then(
-                  op(new Txn().then(op(keys.put("x", "1")))),
-                  op(new Txn().then(op(keys.delete("x"))))));
+      store.txn(nestedTxn(op(keys.put("x", "1"))), nestedTxn(op(keys.delete("x"))));
       WatchResponse response = watch.nextEvents(0);
       Expect.equal(
           List.of(EventType.PUT, EventType.DELETE),
@@ -276,7 +262,7 @@ public final class WatchEventCases {
       for (int i = 0; i < 3; i++) {
         watch.create(keys.watchEverything());
       }
-      store.txn(new Txn().then(op(keys.put("a", "1")), op(keys.put("b", "1"))));
+      store.txn(op(keys.put("a", "1")), op(keys.put("b", "1")));
       var told = new HashSet<Long>();
       for (int i = 0; i < 3; i++) {
         WatchResponse response = watch.next();

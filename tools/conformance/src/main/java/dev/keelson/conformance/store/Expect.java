@@ -39,6 +39,15 @@ public final class Expect {
     errorText(Status.fromCodeValue(expected.code().number()).getCode(), expected.message(), call);
   }
 
+  /** Checks a failure that was already caught. */
+  public static void error(EtcdError expected, StatusRuntimeException failure) {
+    error(
+        expected,
+        () -> {
+          throw failure;
+        });
+  }
+
   /** Expects a call to fail with a code that the text is otherwise not sent with. */
   public static void errorText(Status.Code code, String text, Runnable call) {
     Status status = failure(text, call);

@@ -28,6 +28,7 @@ import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.RangeStreamResponse;
+import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
@@ -149,6 +150,11 @@ public final class Store implements AutoCloseable {
     return response;
   }
 
+  /** Runs the operations in a transaction without comparisons. */
+  public TxnResponse txn(RequestOp... ops) {
+    return txn(new Txn().then(ops));
+  }
+
   public TxnResponse txn(Txn txn) {
     TxnResponse response =
         ClientCalls.blockingUnaryCall(
@@ -170,15 +176,11 @@ public final class Store implements AutoCloseable {
   }
 
   public HashKVResponse hashKv(long revision) {
-    return MaintenanceGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-        .hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
+    return maintenance().hashKV(HashKVRequest.newBuilder().setRevision(revision).build());
   }
 
   public StatusResponse status() {
-    return MaintenanceGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
-        .status(StatusRequest.getDefaultInstance());
+    return maintenance().status(StatusRequest.getDefaultInstance());
   }
 
   public MemberListResponse memberList() {

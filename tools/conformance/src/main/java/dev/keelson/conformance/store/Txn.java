@@ -47,6 +47,11 @@ public final class Txn {
     return RequestOp.newBuilder().setRequestDeleteRange(delete).build();
   }
 
+  /** A nested transaction that runs the operations without comparisons. */
+  public static RequestOp nestedTxn(RequestOp... ops) {
+    return op(new Txn().then(ops));
+  }
+
   public static RequestOp op(Txn nested) {
     return RequestOp.newBuilder().setRequestTxn(nested.request()).build();
   }
