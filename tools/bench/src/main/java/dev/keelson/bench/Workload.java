@@ -26,7 +26,9 @@ interface Workload {
 
   Request next(int client);
 
-  Outcome judge(int client, Message response);
+  default Outcome judge(int client, Message response) {
+    return Outcome.DONE;
+  }
 
   /** The request of this client failed or timed out: its effect is unknown. */
   default void failed(int client) {}

@@ -279,11 +279,6 @@ final class Workloads {
     public Request next(int client) {
       return grant();
     }
-
-    @Override
-    public Outcome judge(int client, Message response) {
-      return Outcome.DONE;
-    }
   }
 
   /** Requests numbered from 0, each sent once: event loop {@code first} of {@code step}. */
@@ -310,11 +305,6 @@ final class Workloads {
       var request = requests.apply(next);
       next += step;
       return request;
-    }
-
-    @Override
-    public Outcome judge(int client, Message response) {
-      return Outcome.DONE;
     }
 
     @Override
@@ -357,11 +347,6 @@ final class Workloads {
     @Override
     public Request next(int client) {
       return put(keys.key(0), stamped(values.any(random)));
-    }
-
-    @Override
-    public Outcome judge(int client, Message response) {
-      return Outcome.DONE;
     }
   }
 

@@ -180,8 +180,7 @@ final class FloodConnections implements AutoCloseable {
     try {
       latch.await(); // every call has a deadline
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
   }
 

@@ -117,8 +117,7 @@ public final class Members {
         return "";
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
     return switch (process.exitValue()) {
       case 0 -> {
@@ -170,8 +169,7 @@ public final class Members {
     try {
       TimeUnit.MILLISECONDS.sleep(millis);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
   }
 

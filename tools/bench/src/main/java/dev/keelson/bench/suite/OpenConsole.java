@@ -45,8 +45,7 @@ record OpenConsole(ScenarioRun run, int seconds) {
         var _ = done.await(TICK_MILLIS, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
   }
 

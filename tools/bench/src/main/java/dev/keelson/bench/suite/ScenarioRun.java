@@ -141,8 +141,7 @@ final class ScenarioRun {
               ? String.valueOf(cause.getMessage())
               : e.toString());
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
   }
 

@@ -7,4 +7,10 @@ public final class SuiteException extends Exception {
   public SuiteException(String message) {
     super(message);
   }
+
+  /** Restores the interrupt flag of the current thread, and returns the failure to throw. */
+  static SuiteException interrupted() {
+    Thread.currentThread().interrupt();
+    return new SuiteException("interrupted");
+  }
 }

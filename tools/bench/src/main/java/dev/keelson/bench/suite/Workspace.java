@@ -96,8 +96,7 @@ public final class Workspace implements AutoCloseable {
             "'%s' timed out after %d minutes".formatted(command, COMMAND_MINUTES));
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
     if (process.exitValue() != 0) {
       throw new SuiteException(
@@ -155,8 +154,7 @@ public final class Workspace implements AutoCloseable {
       throw new SuiteException(
           "process " + process.pid() + " did not exit within " + END_SECONDS + " s");
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new SuiteException("interrupted");
+      throw SuiteException.interrupted();
     }
   }
 
