@@ -214,9 +214,7 @@ public record ServerConfig(
    * @param extensive the duration of calls
    * @param prefixes the sizes of the largest prefixes
    */
-  public record Metrics(boolean extensive, boolean prefixes) {
-    public static final Metrics BASIC = new Metrics(false, false);
-  }
+  public record Metrics(boolean extensive, boolean prefixes) {}
 
   /**
    * Calls as spans of OpenTelemetry.

@@ -40,10 +40,6 @@ final class Variables {
     return found;
   }
 
-  boolean isEmpty() {
-    return given.isEmpty();
-  }
-
   /** The value of a flag's variable; empty if it is not set. */
   String text(Flag flag) {
     return given.getOrDefault(dialect.variable(flag.flagName()), "");

@@ -448,7 +448,6 @@ public final class MvccStore implements AutoCloseable {
     return new StoreStats(
         Math.max(sizes.bytesOnDisk(), stored), // the newest data is in memory only
         stored,
-        sizes.bytesInMemory(),
         totals.keys(),
         totals.bytes());
   }

@@ -5,9 +5,7 @@ package dev.keelson.storage.mvcc;
  *
  * @param bytesOnDisk allocated files (Status.dbSize)
  * @param bytesInUse of all stored versions (Status.dbSizeInUse, the quota)
- * @param bytesInMemory the engine's memory outside the heap
  * @param keys visible keys, exact
  * @param keyBytes encoded size of the visible keys with their values, exact
  */
-public record StoreStats(
-    long bytesOnDisk, long bytesInUse, long bytesInMemory, long keys, long keyBytes) {}
+public record StoreStats(long bytesOnDisk, long bytesInUse, long keys, long keyBytes) {}

@@ -119,7 +119,7 @@ final class InboundPeer implements FrameHandler {
           var ping = Frames.parse(body, Ping::parseFrom);
           connection.send(FrameKind.PONG, context.presence().pong(ping));
         } else {
-          counters.received(1, Frames.HEADER_BYTES + Frames.KIND_BYTES + body.readableBytes());
+          counters.received(Frames.HEADER_BYTES + Frames.KIND_BYTES + body.readableBytes());
           onPeerFrame(peer, kind, body);
         }
       }

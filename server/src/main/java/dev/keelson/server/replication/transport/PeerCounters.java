@@ -7,20 +7,16 @@ import java.util.concurrent.atomic.LongAdder;
 final class PeerCounters {
   private final LongAdder sentBytes = new LongAdder();
   private final LongAdder receivedBytes = new LongAdder();
-  private final LongAdder sentMessages = new LongAdder();
-  private final LongAdder receivedMessages = new LongAdder();
   private final LongAdder droppedMessages = new LongAdder();
   private final LongAdder disconnects = new LongAdder();
   private final Distribution roundTrips = Distribution.ofSeconds(0.0001, 2, 16);
   private volatile long roundTripNanos;
 
-  void sent(long messages, long bytes) {
-    sentMessages.add(messages);
+  void sent(long bytes) {
     sentBytes.add(bytes);
   }
 
-  void received(long messages, long bytes) {
-    receivedMessages.add(messages);
+  void received(long bytes) {
     receivedBytes.add(bytes);
   }
 
@@ -44,8 +40,6 @@ final class PeerCounters {
         roundTripNanos,
         sentBytes.sum(),
         receivedBytes.sum(),
-        sentMessages.sum(),
-        receivedMessages.sum(),
         queuedBytes,
         droppedMessages.sum(),
         disconnects.sum(),

@@ -141,7 +141,6 @@ final class PeerLink implements FrameHandler {
   }
 
   private void encodeSmall(ByteBuf out) {
-    int messages = 0;
     for (var message = sendQueue.peek(); message != null; message = sendQueue.peek()) {
       long bound = MessageCodec.boundOf(message);
       if (sendQueue.bytes() > out.writableBytes()
@@ -150,9 +149,8 @@ final class PeerLink implements FrameHandler {
       }
       sendQueue.remove(message);
       MessageCodec.write(message, out);
-      messages++;
     }
-    counters.sent(messages, out.readableBytes());
+    counters.sent(out.readableBytes());
   }
 
   /** A member that has just been elected may still be connected to an address that was claimed. */
@@ -282,14 +280,14 @@ final class PeerLink implements FrameHandler {
       }
     }
     pack.push();
-    counters.sent(pack.messages(), pack.bytes());
+    counters.sent(pack.bytes());
   }
 
   /** Sends a frame at once, or drops it: its sender repeats it. */
   void send(FrameKind kind, MessageLite body) {
     if (state instanceof State.Ready(var connection) && connection.isWritable()) {
       connection.send(kind, body);
-      counters.sent(1, Frames.HEADER_BYTES + Frames.KIND_BYTES + (long) body.getSerializedSize());
+      counters.sent(Frames.HEADER_BYTES + Frames.KIND_BYTES + (long) body.getSerializedSize());
     } else {
       counters.dropped(1);
     }

@@ -18,8 +18,6 @@ public record PeerStats(
     long roundTripNanos,
     long sentBytes,
     long receivedBytes,
-    long sentMessages,
-    long receivedMessages,
     long queuedBytes,
     long droppedMessages,
     long disconnects,

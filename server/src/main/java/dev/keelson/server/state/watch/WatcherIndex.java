@@ -54,10 +54,6 @@ final class WatcherIndex {
     }
   }
 
-  int size() {
-    return size;
-  }
-
   /** Calls the action for every watcher. The index must not change meanwhile. */
   void forEach(Consumer<Watcher> action) {
     ofKeys.values().forEach(set -> set.forEach(action));

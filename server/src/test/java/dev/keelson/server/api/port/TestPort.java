@@ -371,7 +371,7 @@ public final class TestPort implements AutoCloseable {
 
     @Override
     public StoreStats stats() {
-      return new StoreStats(bytes, bytes / 2, 0, 0, 0);
+      return new StoreStats(bytes, bytes / 2, 0, 0);
     }
 
     @Override

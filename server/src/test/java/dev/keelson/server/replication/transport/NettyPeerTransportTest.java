@@ -362,9 +362,7 @@ class NettyPeerTransportTest {
     var sent = one.stats().getFirst();
     var received = two.stats().getFirst();
     assertThat(sent.peer()).isEqualTo(2);
-    assertThat(sent.sentMessages()).isEqualTo(100);
     assertThat(sent.queuedBytes()).isZero();
-    assertThat(received.receivedMessages()).isEqualTo(100);
     assertThat(received.receivedBytes()).isEqualTo(sent.sentBytes()).isPositive();
     await().until(() -> one.stats().getFirst().roundTripNanos() > 0);
   }

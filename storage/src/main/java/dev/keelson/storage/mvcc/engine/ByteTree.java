@@ -20,11 +20,6 @@ final class ByteTree {
     this.root = root;
   }
 
-  /** The size of all keys and values. */
-  long bytes() {
-    return root.bytes();
-  }
-
   Optional<byte[]> get(byte[] key) {
     Node node = root;
     while (node instanceof Inner inner) {
@@ -127,8 +122,6 @@ final class ByteTree {
   private sealed interface Node {
     int width();
 
-    long bytes();
-
     /** The lowest key of this subtree. */
     byte[] low();
 
@@ -153,26 +146,15 @@ final class ByteTree {
   private static final class Leaf implements Node {
     private final byte[][] keys;
     private final byte[][] values;
-    private final long bytes;
 
     Leaf(byte[][] keys, byte[][] values) {
       this.keys = keys;
       this.values = values;
-      long sum = 0;
-      for (int i = 0; i < keys.length; i++) {
-        sum += keys[i].length + (long) values[i].length;
-      }
-      this.bytes = sum;
     }
 
     @Override
     public int width() {
       return keys.length;
-    }
-
-    @Override
-    public long bytes() {
-      return bytes;
     }
 
     @Override
@@ -241,27 +223,18 @@ final class ByteTree {
   private static final class Inner implements Node {
     private final Node[] children;
     private final byte[][] lows;
-    private final long bytes;
 
     Inner(Node[] children) {
       this.children = children;
       this.lows = new byte[children.length][];
-      long sum = 0;
       for (int i = 0; i < children.length; i++) {
         lows[i] = children[i].low();
-        sum += children[i].bytes();
       }
-      this.bytes = sum;
     }
 
     @Override
     public int width() {
       return children.length;
-    }
-
-    @Override
-    public long bytes() {
-      return bytes;
     }
 
     @Override

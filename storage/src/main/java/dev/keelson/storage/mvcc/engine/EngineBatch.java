@@ -105,10 +105,6 @@ public final class EngineBatch {
     return count == 0;
   }
 
-  public int count() {
-    return count;
-  }
-
   public int sizeBytes() {
     return piecesBytes + size;
   }

@@ -11,6 +11,4 @@ public record EngineWork(
     long pendingCompactionBytes,
     long runningCompactions,
     long runningFlushes,
-    long delayedBytesPerSecond) {
-  public static final EngineWork NONE = new EngineWork(0, 0, 0, 0, 0);
-}
+    long delayedBytesPerSecond) {}

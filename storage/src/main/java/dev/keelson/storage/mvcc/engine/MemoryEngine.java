@@ -56,10 +56,6 @@ public final class MemoryEngine implements KvEngine {
       return trees.get(family.number());
     }
 
-    long bytes() {
-      return trees.stream().mapToLong(ByteTree::bytes).sum();
-    }
-
     State with(EngineBatch batch) {
       var changed = new ArrayList<>(trees);
       batch.forEach(
@@ -260,7 +256,7 @@ public final class MemoryEngine implements KvEngine {
   @Override
   public EngineStats stats() {
     checkOpen();
-    return new EngineStats(files.bytes(), state.bytes(), new EngineStats.Memory(0, 0, 0));
+    return new EngineStats(files.bytes(), new EngineStats.Memory(0, 0, 0));
   }
 
   @Override

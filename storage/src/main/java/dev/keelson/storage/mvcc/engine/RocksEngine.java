@@ -385,16 +385,14 @@ public final class RocksEngine implements KvEngine {
     return use(
         () -> {
           try {
-            long memtables = db.getAggregatedLongProperty("rocksdb.size-all-mem-tables");
             var memory =
                 new EngineStats.Memory(
-                    memtables,
+                    db.getAggregatedLongProperty("rocksdb.size-all-mem-tables"),
                     resources.cacheBytes(),
                     db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"));
             return new EngineStats(
-                db.getAggregatedLongProperty("rocksdb.total-sst-files-size"),
-                db.getAggregatedLongProperty("rocksdb.estimate-live-data-size") + memtables,
-                memory);
+                db.getAggregatedLongProperty("rocksdb.total-sst-files-size"), memory);
+
           } catch (RocksDBException e) {
             throw new EngineException("failed to read the statistics of " + directory, e);
           }

@@ -101,6 +101,5 @@ class ByteTreeTest {
           expected.add(value);
         });
     assertThat(found).usingElementComparator(Arrays::compareUnsigned).isEqualTo(expected);
-    assertThat(tree.bytes()).isEqualTo(expected.stream().mapToLong(part -> part.length).sum());
   }
 }

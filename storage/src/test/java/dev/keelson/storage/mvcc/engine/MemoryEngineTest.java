@@ -289,7 +289,6 @@ class MemoryEngineTest {
     }
     assertThat(engine.work().tableFiles()).isLessThan(16);
     assertThat(engine.stats().bytesOnDisk()).isLessThan(2 * stored);
-    assertThat(engine.stats().bytesLive()).isEqualTo(2_000 * 102);
     engine.close();
     assertThat(content(disk).entries()).hasSize(2_000);
   }
