@@ -10,12 +10,7 @@ package dev.keelson.lease;
 public record LessorConfig(long extensionNanos, long checkpointNanos, long retryNanos) {
   private static final long SECOND = 1_000_000_000;
 
-  /** The production bounds. */
-  public static LessorConfig defaults(long electionNanos) {
-    return of(electionNanos, 300 * SECOND);
-  }
-
-  /** The production bounds with another interval between checkpoints. */
+  /** The production bounds with this interval between checkpoints. */
   public static LessorConfig of(long electionNanos, long checkpointNanos) {
     return new LessorConfig(electionNanos, checkpointNanos, 5 * SECOND + 2 * electionNanos);
   }

@@ -15,7 +15,7 @@ class LessorTest {
   private static final long SECOND = 1_000_000_000;
   private static final int ALL = Integer.MAX_VALUE;
 
-  private final Lessor lessor = new Lessor(LessorConfig.defaults(SECOND));
+  private final Lessor lessor = new Lessor(LessorConfig.of(SECOND, 300 * SECOND));
   private long now = 100 * SECOND;
   private long epoch;
 

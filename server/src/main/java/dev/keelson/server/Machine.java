@@ -42,30 +42,6 @@ public record Machine(
     DiskSpace space,
     PeerFilter peers) {
 
-  /** With a wall clock that counts only seconds. */
-  public Machine(
-      MemberTuning tuning,
-      Clock clock,
-      LongSupplier epochSeconds,
-      RandomSource random,
-      Workers workers,
-      Disk disk,
-      EngineFactory engines,
-      DiskSpace space,
-      PeerFilter peers) {
-    this(
-        tuning,
-        clock,
-        epochSeconds,
-        () -> epochSeconds.getAsLong() * 1_000,
-        random,
-        workers,
-        disk,
-        engines,
-        space,
-        peers);
-  }
-
   /** With the time and the chance of the JVM. */
   public Machine(
       MemberTuning tuning,

@@ -133,7 +133,8 @@ class LogSetupTest {
   }
 
   private static LogSetting setting(Format format, Path file, Optional<Rotation> rotation) {
-    return new LogSetting(LogLevel.INFO, format, List.of(new Output.ToFile(file)), rotation);
+    return new LogSetting(
+        LogLevel.INFO, format, List.of(new Output.ToFile(file)), rotation, Optional.empty());
   }
 
   private static boolean isActive(Path file) {

@@ -20,16 +20,4 @@ public record BackupSource(
     ReadRate rate,
     Clock clock,
     LongSupplier epochSeconds,
-    RandomSource random) {
-  /** Of a member that writes only while it leads. */
-  public BackupSource(
-      Supplier<ReadView> views,
-      LongSupplier leadsInTerm,
-      BackupWriters disks,
-      ReadRate rate,
-      Clock clock,
-      LongSupplier epochSeconds,
-      RandomSource random) {
-    this(views, leadsInTerm, () -> 0, disks, rate, clock, epochSeconds, random);
-  }
-}
+    RandomSource random) {}

@@ -22,19 +22,11 @@ public record LogSetting(
           ServerConfig.LogLevel.INFO,
           Format.CONSOLE,
           List.of(new Output.StandardError()),
+          Optional.empty(),
           Optional.empty());
 
   public LogSetting {
     outputs = List.copyOf(outputs);
-  }
-
-  /** Without an audit log. */
-  public LogSetting(
-      ServerConfig.LogLevel level,
-      Format format,
-      List<Output> outputs,
-      Optional<Rotation> rotation) {
-    this(level, format, outputs, rotation, Optional.empty());
   }
 
   /**

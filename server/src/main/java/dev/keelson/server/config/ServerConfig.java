@@ -119,11 +119,6 @@ public record ServerConfig(
           (name, own) -> urls.put(name, own.stream().map(MemberUrl::toString).toList()));
       return urls;
     }
-
-    /** The peer URLs of the member with this name. */
-    public List<MemberUrl> own(String name) {
-      return members.getOrDefault(name, List.of());
-    }
   }
 
   /**
@@ -250,13 +245,10 @@ public record ServerConfig(
       int keep,
       long retentionSeconds,
       Recipients recipients) {
-    public Backup(BackupLocation location, long intervalSeconds, int keep, long retentionSeconds) {
-      this(location, intervalSeconds, keep, retentionSeconds, Recipients.NONE);
-    }
 
     /** Backups stay for as long as {@code keep} regular ones take, however many are written. */
     public Backup(BackupLocation location, long intervalSeconds, int keep) {
-      this(location, intervalSeconds, keep, intervalSeconds * keep);
+      this(location, intervalSeconds, keep, intervalSeconds * keep, Recipients.NONE);
     }
   }
 
@@ -289,23 +281,6 @@ public record ServerConfig(
       long network = new HeapShare(heapBytes).of(NETWORK_BYTES);
       return heapBytes + Math.max(blockCacheBytes, memtableBytes) + JVM_BYTES + network;
     }
-
-    /** Without scrubbing and backups. */
-    public Resources(
-        long walSegmentBytes,
-        long walCacheBytes,
-        long blockCacheBytes,
-        long memtableBytes,
-        long snapshotSendBytesPerSecond) {
-      this(
-          walSegmentBytes,
-          walCacheBytes,
-          blockCacheBytes,
-          memtableBytes,
-          snapshotSendBytesPerSecond,
-          Scrub.NEVER,
-          Optional.empty());
-    }
   }
 
   /**
@@ -313,9 +288,7 @@ public record ServerConfig(
    *
    * @param intervalNanos from one pass to the next; 0 for none
    */
-  public record Scrub(long intervalNanos, long bytesPerSecond) {
-    public static final Scrub NEVER = new Scrub(0, 1);
-  }
+  public record Scrub(long intervalNanos, long bytesPerSecond) {}
 
   /** The lowest level that is logged. */
   public enum LogLevel {

@@ -134,6 +134,7 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
               new BackupSource(
                   store::openView,
                   () -> leader == number ? term : 0,
+                  () -> 0,
                   new BackupWriters(first + number, id -> id >= first && id < first + MEMBERS),
                   new ReadRate(0, clock),
                   seen,

@@ -65,6 +65,7 @@ class BackupsTest {
             new BackupSource(
                 this::openView,
                 () -> leadsInTerm,
+                () -> 0,
                 new BackupWriters(7, _ -> false),
                 new ReadRate(0, clock),
                 clock,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,9 @@ class RetentionTest {
   private BackupMember member(long disk, int keep, long retentionSeconds) {
     var location = new BackupLocation.Directory(directory);
     return new BackupMember(
-        disk, clock, new ServerConfig.Backup(location, HOUR, keep, retentionSeconds));
+        disk,
+        clock,
+        new ServerConfig.Backup(location, HOUR, keep, retentionSeconds, Recipients.NONE));
   }
 
   private static void backUpHourly(BackupMember member, int hours) {

@@ -64,6 +64,7 @@ class SavedStoreTest {
             new BackupSource(
                 store::openView,
                 () -> leads ? 1 : 0,
+                () -> 0,
                 new BackupWriters(7, _ -> false),
                 new ReadRate(0, clock),
                 clock,

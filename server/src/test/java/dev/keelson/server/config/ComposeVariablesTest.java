@@ -45,7 +45,8 @@ class ComposeVariablesTest {
       assertThat(settings.clientCertificates()).isTrue();
     }
     assertThat(run.config().listeners().listenClientUrls().toString()).contains("https://");
-    assertThat(run.config().initialCluster().own(member).toString()).contains("https://" + member);
+    assertThat(run.config().initialCluster().members().get(member).toString())
+        .contains("https://" + member);
   }
 
   private static Map<String, String> variables(String file, String member) throws IOException {

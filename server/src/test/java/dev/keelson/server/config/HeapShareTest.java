@@ -3,6 +3,7 @@ package dev.keelson.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.server.api.call.CallBudget;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +24,14 @@ class HeapShareTest {
     long heap = limit * MIB / 2;
     var share = new HeapShare(heap);
     var resources =
-        new ServerConfig.Resources(MIB, MIB, share.of(128 * MIB), share.of(64 * MIB), 0);
+        new ServerConfig.Resources(
+            MIB,
+            MIB,
+            share.of(128 * MIB),
+            share.of(64 * MIB),
+            0,
+            new ServerConfig.Scrub(0, 1),
+            Optional.empty());
 
     assertThat(resources.memoryBytes(heap)).isLessThanOrEqualTo(limit * MIB);
   }

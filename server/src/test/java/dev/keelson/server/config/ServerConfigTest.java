@@ -198,7 +198,7 @@ class ServerConfigTest {
             "--initial-cluster=a=http://db-0.db:2380,b=http://db-1.db:2380",
             "--initial-advertise-peer-urls=http://10.0.0.1:2380");
 
-    assertThat(config.initialCluster().own("a"))
+    assertThat(config.initialCluster().members().get("a"))
         .map(MemberUrl::toString)
         .containsExactly("http://db-0.db:2380");
   }
@@ -249,7 +249,7 @@ class ServerConfigTest {
             "--initial-cluster=default=http://127.0.0.1:2380,default=http://localhost:2380");
 
     assertThat(config.listeners().advertiseClientUrls()).hasSize(2);
-    assertThat(config.initialCluster().own("default")).hasSize(2);
+    assertThat(config.initialCluster().members().get("default")).hasSize(2);
   }
 
   @ParameterizedTest(name = "{0} is {1}")

@@ -91,11 +91,6 @@ public final class WalWriter implements AutoCloseable {
     return true;
   }
 
-  /** Whether an append of this size could be submitted without waiting. */
-  public boolean hasRoomFor(long payloadBytes) {
-    return queue.hasRoomFor(payloadBytes);
-  }
-
   /** The number of appends, releases and resets that wait for the worker. */
   public int queued() {
     return queue.size();

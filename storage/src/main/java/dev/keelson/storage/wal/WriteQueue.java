@@ -89,16 +89,6 @@ final class WriteQueue {
     }
   }
 
-  /** Whether a request of this size would be accepted now. */
-  boolean hasRoomFor(long payloadBytes) {
-    lock.lock();
-    try {
-      return fits(payloadBytes);
-    } finally {
-      lock.unlock();
-    }
-  }
-
   private boolean fits(long more) {
     return waiting.isEmpty() || (waiting.size() < maxRequests && bytes + more <= maxBytes);
   }

@@ -168,7 +168,7 @@ class WalWriterTest {
                   }
                 });
 
-    await().atMost(HANGS).until(() -> !writer.hasRoomFor(100));
+    await().atMost(HANGS).until(() -> writer.queued() == 2);
     assertThat(submitted.get()).isLessThanOrEqualTo(4);
     await().atMost(HANGS).until(() -> writer.busyNanos() > 0);
     goOn.countDown();

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A member over all its restarts: its address, its disk, and the process that runs now, if any. */
@@ -350,10 +351,12 @@ public final class SimulatedMember {
   }
 
   private Machine machine(MemberLife starting) {
+    LongSupplier epochSeconds = () -> world.wallSeconds() + wallOffsetSeconds;
     return new Machine(
         tuning,
         starting.clock(),
-        () -> world.wallSeconds() + wallOffsetSeconds,
+        epochSeconds,
+        () -> epochSeconds.getAsLong() * 1_000,
         chance.split(),
         new SimulatedWorkers(starting),
         world.backups().mountOn(disk),

@@ -47,12 +47,7 @@ public final class EtcdBuckets {
 
   private EtcdBuckets() {}
 
-  /** All buckets of a store. */
-  public static List<BucketContent> of(ChangeSource changes, StoreState state) {
-    return of(new ChangesBucket(changes), state);
-  }
-
-  /** The same with a bucket {@link #KEY} of a store that has its changes encoded as etcd has. */
+  /** All buckets of a store, whose changes are given as bucket {@link #KEY} in etcd's encoding. */
   public static List<BucketContent> of(BucketContent changes, StoreState state) {
     if (!changes.name().equals(KEY)) {
       throw new IllegalArgumentException("changes must be written to bucket " + KEY);
@@ -139,23 +134,6 @@ public final class EtcdBuckets {
 
   private static byte[] number(long number) {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-  }
-
-  /** The history, encoded change by change. */
-  private record ChangesBucket(ChangeSource source) implements BucketContent {
-    @Override
-    public String name() {
-      return KEY;
-    }
-
-    @Override
-    public void forEach(ItemConsumer items) throws IOException {
-      source.changes(
-          change ->
-              items.item(
-                  new ChangeKey(change.main(), change.sub(), change.delete()).encoded(),
-                  change.keyValue().toByteArray()));
-    }
   }
 
   /** Items that are all in memory. */

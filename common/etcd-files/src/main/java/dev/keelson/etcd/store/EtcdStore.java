@@ -26,7 +26,7 @@ import java.util.Optional;
  * Reads the state of an etcd member from its database: a snapshot file, or {@code member/snap/db}
  * of a data directory. Not thread-safe.
  */
-public final class EtcdStore implements ChangeSource, Closeable {
+public final class EtcdStore implements Closeable {
   private final Path path;
   private final BoltFile file;
 
@@ -91,7 +91,6 @@ public final class EtcdStore implements ChangeSource, Closeable {
    * compaction has removed those before. Rows without a key, with which a restore raises the
    * revision, are left out.
    */
-  @Override
   public void changes(ChangeConsumer consumer) throws IOException {
     file.forEach(
         EtcdBuckets.KEY,
@@ -191,11 +190,6 @@ public final class EtcdStore implements ChangeSource, Closeable {
   /** The index of the last entry of etcd's log that the database holds; 0 if it tells none. */
   public long consistentIndex() throws IOException {
     return number(EtcdBuckets.META, "consistent_index");
-  }
-
-  /** The Raft term of that entry. */
-  public long term() throws IOException {
-    return number(EtcdBuckets.META, "term");
   }
 
   /** The version of etcd whose format it is; empty before 3.6. */

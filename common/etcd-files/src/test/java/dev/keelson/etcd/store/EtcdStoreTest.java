@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.keelson.etcd.Samples;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.bolt.BoltWriter;
+import dev.keelson.etcd.bolt.BucketContent;
+import dev.keelson.etcd.bolt.ItemConsumer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,7 +48,6 @@ class EtcdStoreTest {
     try (EtcdStore store = EtcdStore.open(file)) {
       assertThat(Rows.of(store)).isEqualTo(expected.stream().filter(OTHERS.negate()).toList());
       assertThat(store.consistentIndex()).isEqualTo(number(expected, "consistent_index"));
-      assertThat(store.term()).isEqualTo(number(expected, "term"));
       assertThat(store.compactedRevision()).isEqualTo(number(expected, "scheduledCompactRev"));
       assertThat(store.storageVersion()).isEqualTo(meta(expected, "storageVersion"));
     }
@@ -86,7 +87,7 @@ class EtcdStoreTest {
   void whatIsWrittenFromAStoreIsTheSameStore(String name) throws IOException {
     Path copy = folder.resolve("copy.db");
     try (EtcdStore store = EtcdStore.open(Samples.snapshot(name, folder))) {
-      var writer = BoltWriter.measured(EtcdBuckets.of(store, store.state()));
+      var writer = BoltWriter.measured(EtcdBuckets.of(new ChangesBucket(store), store.state()));
       try (var out = Files.newOutputStream(copy)) {
         writer.write(out);
       }
@@ -111,5 +112,22 @@ class EtcdStoreTest {
     assertThatThrownBy(() -> EtcdStore.open(file))
         .isInstanceOf(BoltException.class)
         .hasMessage(file + ": directory: no bucket \"key\": not an etcd database");
+  }
+
+  /** The history, encoded change by change. */
+  private record ChangesBucket(EtcdStore source) implements BucketContent {
+    @Override
+    public String name() {
+      return EtcdBuckets.KEY;
+    }
+
+    @Override
+    public void forEach(ItemConsumer items) throws IOException {
+      source.changes(
+          change ->
+              items.item(
+                  new ChangeKey(change.main(), change.sub(), change.delete()).encoded(),
+                  change.keyValue().toByteArray()));
+    }
   }
 }

@@ -25,19 +25,14 @@ public final class CallMeasures {
 
   /** Counts alone. */
   public CallMeasures() {
-    this(Optional.empty());
+    this(Optional.empty(), null);
   }
 
   /**
-   * As above, and the duration of calls.
+   * As above, and the duration of calls and the load by client and key.
    *
-   * @param clock empty to measure none, which costs nothing
+   * @param clock empty to measure no durations, which costs nothing
    */
-  public CallMeasures(Optional<Clock> clock) {
-    this(clock, null);
-  }
-
-  /** As above, and the load by client and key. */
   public CallMeasures(Optional<Clock> clock, @Nullable CallLoad load) {
     this.clock = clock;
     this.load = load;

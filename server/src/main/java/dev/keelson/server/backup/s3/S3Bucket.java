@@ -53,10 +53,6 @@ public final class S3Bucket implements BackupPlace {
    *
    * @param connect makes a client, which may have to ask for credentials and region
    */
-  public S3Bucket(BackupLocation.Bucket bucket, Supplier<S3Client> connect) {
-    this(bucket, connect, Identities.NONE);
-  }
-
   public S3Bucket(BackupLocation.Bucket bucket, Supplier<S3Client> connect, Identities identities) {
     this.identities = identities;
     this.bucket = bucket;

@@ -35,11 +35,6 @@ public final class PendingProposals {
     this.clock = clock;
   }
 
-  /** An empty table that does not measure durations. */
-  public PendingProposals(int limit) {
-    this(limit, () -> 0);
-  }
-
   /** An empty histogram with the buckets of {@link #durations}, from 0.1 ms to 9 s. */
   public static Distribution newDurations() {
     return Distribution.ofSeconds(0.0001, Math.sqrt(2), 34);

@@ -25,9 +25,4 @@ public record DecodedValue(
     /** Masked as a whole. */
     HIDDEN
   }
-
-  /** Whether the stored bytes (not {@link #text}) are UTF-8 text that a person may edit. */
-  public boolean isEditable() {
-    return !masked && (format == Format.JSON || format == Format.TEXT);
-  }
 }

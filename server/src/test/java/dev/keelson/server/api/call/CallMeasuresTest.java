@@ -13,7 +13,7 @@ class CallMeasuresTest {
   @Test
   void callsAreTimedByTheGivenClock() {
     var now = new AtomicLong(-5);
-    var put = new CallMeasures(Optional.of(now::get)).method(PUT, "unary");
+    var put = new CallMeasures(Optional.of(now::get), null).method(PUT, "unary");
 
     long started = put.callStarted();
     now.addAndGet(7_000_000);

@@ -10,6 +10,7 @@ import dev.keelson.raft.LogPosition;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.support.age.Identities;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
@@ -36,7 +37,8 @@ class S3BucketTest {
 
   S3BucketTest() throws IOException {
     server = new S3Double();
-    bucket = new S3Bucket(new BackupLocation.Bucket("backups", "a/b/"), server::client);
+    bucket =
+        new S3Bucket(new BackupLocation.Bucket("backups", "a/b/"), server::client, Identities.NONE);
   }
 
   @BeforeEach

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.server.api.port.TestCertificates;
 import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.support.age.Identities;
 import dev.keelson.tls.CertificateAuthority;
 import dev.keelson.tls.CertificateProfile;
 import java.io.IOException;
@@ -34,7 +35,8 @@ class S3ConnectionTest {
   private final S3Bucket bucket =
       new S3Bucket(
           new BackupLocation.Bucket("backups", ""),
-          () -> S3Connection.open(new S3Settings(environment)));
+          () -> S3Connection.open(new S3Settings(environment)),
+          Identities.NONE);
 
   @BeforeAll
   static void neverAskTheMachine() {

@@ -15,7 +15,7 @@ final class HeldProposalsTest {
   private static final long DEADLINE = 1_000;
 
   private final List<Outcome<ApplyResult>> answers = new ArrayList<>();
-  private final PendingProposals pending = new PendingProposals(10);
+  private final PendingProposals pending = new PendingProposals(10, () -> 0);
   private final HeldProposals held = new HeldProposals(pending, 500, 700);
 
   /** Else an outage of the majority fills the heap with what clients have long given up. */

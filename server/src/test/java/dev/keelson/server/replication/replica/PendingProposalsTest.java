@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class PendingProposalsTest {
   private static final ApplyResult DONE = new ApplyResult.CompactionDone(7);
 
-  private final PendingProposals pending = new PendingProposals(2);
+  private final PendingProposals pending = new PendingProposals(2, () -> 0);
   private final List<Outcome<ApplyResult>> outcomes = new ArrayList<>();
 
   @Test

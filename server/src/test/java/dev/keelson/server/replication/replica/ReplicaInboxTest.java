@@ -24,7 +24,8 @@ class ReplicaInboxTest {
   private static final ReplicaLimits LIMITS = ReplicaLimits.of(100, 1_000);
   private static final long APPLIED = 100;
 
-  private final PendingProposals pending = new PendingProposals(LIMITS.maxPendingProposals());
+  private final PendingProposals pending =
+      new PendingProposals(LIMITS.maxPendingProposals(), () -> 0);
   private final ReplicaInbox inbox =
       new ReplicaInbox(
           new ManualWorker(),

@@ -34,7 +34,7 @@ final class ScriptedReplica {
   boolean watched = true;
   boolean syncsAtOnce = true;
   private long lastAppend;
-  final PendingProposals pending = new PendingProposals(100);
+  final PendingProposals pending = new PendingProposals(100, () -> 0);
   final ReplicaInbox inbox;
   private final ReplicaLoop loop;
   final ManualWorker worker = new ManualWorker();

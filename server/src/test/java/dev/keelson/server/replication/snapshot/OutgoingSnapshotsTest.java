@@ -85,7 +85,7 @@ class OutgoingSnapshotsTest {
         replica,
         new RaftStatus(1, Role.LEADER, TERM, 1, 1, 1, 1, ALONE, false),
         limits,
-        new PendingProposals(limits.maxPendingProposals()),
+        new PendingProposals(limits.maxPendingProposals(), () -> 0),
         new DurabilityGate(transport),
         new SystemClock(),
         1);

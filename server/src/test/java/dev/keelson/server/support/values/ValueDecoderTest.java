@@ -76,7 +76,7 @@ class ValueDecoderTest {
     var decoded = decoder.decode(deployment.key, deployment.value, false);
 
     assertThat(decoded.description()).isEqualTo("apps/v1 Deployment (protobuf)");
-    assertThat(decoded.isEditable()).isFalse();
+    assertThat(decoded.format()).isEqualTo(DecodedValue.Format.KUBERNETES_PROTOBUF);
     assertThat(decoded.text())
         .startsWith("apiVersion: apps/v1\nkind: Deployment\nmetadata:\n  annotations:\n")
         .contains("    flag: \"true\"\n", "    note: |\n      two\n      lines\n")
@@ -107,7 +107,7 @@ class ValueDecoderTest {
       for (var key : List.of(secret.key, KEY)) {
         var masked = decoder.decode(key, value, false);
         assertThat(masked.text()).contains("kind: Secret").doesNotContain(PASSWORD, ENCODED);
-        assertThat(masked.isEditable()).isFalse();
+        assertThat(masked.masked()).isTrue();
         assertThat(decoder.isMasked(key, value)).isTrue();
         assertThat(decoder.decode(key, value, true).text()).contains(PASSWORD);
       }
@@ -147,7 +147,7 @@ class ValueDecoderTest {
     assertThat(decoded.text())
         .isEqualTo(
             "{\n  \"b\": 12345678901234567890.10,\n  \"a\": [\n    null,\n    \"<\"\n  ]\n}\n");
-    assertThat(decoded.isEditable()).isTrue();
+    assertThat(decoded.format()).isEqualTo(DecodedValue.Format.JSON);
   }
 
   /** Examples from RFC 8949, appendix A. */
