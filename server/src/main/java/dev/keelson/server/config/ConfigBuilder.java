@@ -168,7 +168,7 @@ final class ConfigBuilder {
   }
 
   private ServerConfig.Limits limits() throws ConfigException {
-    var requestSize = RequestSize.of(settings, typed);
+    var requestSize = RequestSize.of(typed);
     limitWarnings = requestSize.warnings();
     long quota = typed.bytes(Flag.QUOTA_BACKEND_BYTES, Long.MIN_VALUE, Long.MAX_VALUE);
     return new ServerConfig.Limits(
@@ -253,7 +253,7 @@ final class ConfigBuilder {
 
   private AutoCompaction autoCompaction() throws ConfigException {
     String mode = typed.word(Flag.AUTO_COMPACTION_MODE);
-    String retention = settings.text(Flag.AUTO_COMPACTION_RETENTION).strip();
+    String retention = typed.stripped(Flag.AUTO_COMPACTION_RETENTION);
     boolean plain = WholeNumber.parse(retention).isPresent();
     return switch (mode) {
       case "periodic" -> {
@@ -339,7 +339,7 @@ final class ConfigBuilder {
   }
 
   private Optional<BackupLocation> backupLocation() throws ConfigException {
-    String text = settings.text(Flag.BACKUP_DIR).strip();
+    String text = typed.stripped(Flag.BACKUP_DIR);
     if (!BackupLocation.Bucket.isMeant(text)) {
       return typed.file(Flag.BACKUP_DIR).map(BackupLocation.Directory::new);
     }

@@ -17,34 +17,33 @@ record DiscoveryBuilder(TypedSettings typed) {
       List.of(Flag.INITIAL_CLUSTER, Flag.DISCOVERY_SRV, Flag.DISCOVERY_ENDPOINTS);
 
   Discovery discovery() throws ConfigException {
-    var given = WAYS.stream().filter(flag -> !text(flag).isEmpty()).toList();
+    var given = WAYS.stream().filter(flag -> !typed.stripped(flag).isEmpty()).toList();
     if (given.size() > 1) {
-      throw typed
-          .settings()
-          .refuse(
-              given.get(1),
-              "cannot be combined with --"
-                  + given.getFirst().flagName()
-                  + "; specify only one of them");
+      throw typed.refuse(
+          given.get(1),
+          "cannot be combined with --"
+              + given.getFirst().flagName()
+              + "; specify only one of them");
     }
     requireBoth(Flag.DISCOVERY_ENDPOINTS, Flag.DISCOVERY_TOKEN);
     requireBoth(Flag.DISCOVERY_TOKEN, Flag.DISCOVERY_ENDPOINTS);
-    if (!text(Flag.DISCOVERY_SRV).isEmpty()) {
-      return new Discovery.Records(text(Flag.DISCOVERY_SRV), text(Flag.DISCOVERY_SRV_NAME));
+    if (!typed.stripped(Flag.DISCOVERY_SRV).isEmpty()) {
+      return new Discovery.Records(
+          typed.stripped(Flag.DISCOVERY_SRV), typed.stripped(Flag.DISCOVERY_SRV_NAME));
     }
-    return text(Flag.DISCOVERY_ENDPOINTS).isEmpty() ? new Discovery.None() : registry();
+    return typed.stripped(Flag.DISCOVERY_ENDPOINTS).isEmpty() ? new Discovery.None() : registry();
   }
 
   private void requireBoth(Flag given, Flag missing) throws ConfigException {
-    if (!text(given).isEmpty() && text(missing).isEmpty()) {
-      throw typed.settings().refuse(given, "requires --" + missing.flagName() + " to be set");
+    if (!typed.stripped(given).isEmpty() && typed.stripped(missing).isEmpty()) {
+      throw typed.refuse(given, "requires --" + missing.flagName() + " to be set");
     }
   }
 
   private Discovery.Registry registry() throws ConfigException {
-    String token = text(Flag.DISCOVERY_TOKEN);
+    String token = typed.stripped(Flag.DISCOVERY_TOKEN);
     if (token.contains("/")) {
-      throw typed.settings().refuse(Flag.DISCOVERY_TOKEN, "must not contain a slash");
+      throw typed.refuse(Flag.DISCOVERY_TOKEN, "must not contain a slash");
     }
     var endpoints = typed.list(Flag.DISCOVERY_ENDPOINTS);
     var places = new ArrayList<String>();
@@ -62,11 +61,9 @@ record DiscoveryBuilder(TypedSettings typed) {
         return url.toString().substring(url.scheme().length() + "://".length());
       }
     } catch (ConfigException e) {
-      throw typed.settings().refuse(Flag.DISCOVERY_ENDPOINTS, "'" + endpoint + "' " + e.line());
+      throw typed.refuse(Flag.DISCOVERY_ENDPOINTS, "'" + endpoint + "' " + e.line());
     }
-    throw typed
-        .settings()
-        .refuse(Flag.DISCOVERY_ENDPOINTS, "'" + endpoint + "' must have the form host:port");
+    throw typed.refuse(Flag.DISCOVERY_ENDPOINTS, "'" + endpoint + "' must have the form host:port");
   }
 
   /** As in etcd's clients, the first endpoint decides for all. */
@@ -106,15 +103,11 @@ record DiscoveryBuilder(TypedSettings typed) {
       return Optional.empty();
     }
     if (password.isEmpty() && colon < 0) {
-      throw typed.settings().refuse(Flag.DISCOVERY_USER, "requires --discovery-password to be set");
+      throw typed.refuse(Flag.DISCOVERY_USER, "requires --discovery-password to be set");
     }
     return Optional.of(
         password.isEmpty()
             ? new Discovery.Login(user.substring(0, colon), user.substring(colon + 1))
             : new Discovery.Login(user, password));
-  }
-
-  private String text(Flag flag) {
-    return typed.settings().text(flag).strip();
   }
 }

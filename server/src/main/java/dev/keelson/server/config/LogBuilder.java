@@ -22,9 +22,7 @@ record LogBuilder(TypedSettings typed) {
     Optional<LogSetting.Rotation> rotation = Optional.empty();
     if (typed.isOn(Flag.ENABLE_LOG_ROTATION)) {
       if (outputs.stream().filter(Output.ToFile.class::isInstance).count() != 1) {
-        throw typed
-            .settings()
-            .refuse(Flag.LOG_OUTPUTS, "must be a single file with --enable-log-rotation");
+        throw typed.refuse(Flag.LOG_OUTPUTS, "must be a single file with --enable-log-rotation");
       }
       rotation = Optional.of(rotation());
     }
@@ -32,11 +30,11 @@ record LogBuilder(TypedSettings typed) {
   }
 
   private Optional<LogSetting.Audit> audit(List<Output> outputs) throws ConfigException {
-    String name = typed.settings().text(Flag.AUDIT_LOG).strip();
+    String name = typed.stripped(Flag.AUDIT_LOG);
     var prefixes = typed.list(Flag.AUDIT_LOG_READS);
     if (name.isEmpty()) {
       if (!prefixes.isEmpty()) {
-        throw typed.settings().refuse(Flag.AUDIT_LOG_READS, "requires --audit-log");
+        throw typed.refuse(Flag.AUDIT_LOG_READS, "requires --audit-log");
       }
       return Optional.empty();
     }
@@ -45,7 +43,7 @@ record LogBuilder(TypedSettings typed) {
     }
     var file = typed.path(Flag.AUDIT_LOG, name);
     if (name.equals("stderr") || outputs.contains(new Output.ToFile(file))) {
-      throw typed.settings().refuse(Flag.AUDIT_LOG, "must be 'stdout' or a file of its own");
+      throw typed.refuse(Flag.AUDIT_LOG, "must be 'stdout' or a file of its own");
     }
     return Optional.of(new LogSetting.Audit(Optional.of(file), prefixes));
   }
@@ -57,10 +55,7 @@ record LogBuilder(TypedSettings typed) {
       case "warn", "warning" -> ServerConfig.LogLevel.WARN;
       // etcd's two levels above error end the process; here they mean error.
       case "error", "panic", "fatal" -> ServerConfig.LogLevel.ERROR;
-      default ->
-          throw typed
-              .settings()
-              .refuse(Flag.LOG_LEVEL, "must be 'debug', 'info', 'warn' or 'error'");
+      default -> throw typed.refuse(Flag.LOG_LEVEL, "must be 'debug', 'info', 'warn' or 'error'");
     };
   }
 
@@ -68,7 +63,7 @@ record LogBuilder(TypedSettings typed) {
     return switch (typed.word(Flag.LOG_FORMAT)) {
       case "console", "" -> LogSetting.Format.CONSOLE;
       case "json" -> LogSetting.Format.JSON;
-      default -> throw typed.settings().refuse(Flag.LOG_FORMAT, "must be 'console' or 'json'");
+      default -> throw typed.refuse(Flag.LOG_FORMAT, "must be 'console' or 'json'");
     };
   }
 
@@ -134,6 +129,6 @@ record LogBuilder(TypedSettings typed) {
   }
 
   private ConfigException refuse(String reason) {
-    return typed.settings().refuse(Flag.LOG_ROTATION_CONFIG_JSON, reason);
+    return typed.refuse(Flag.LOG_ROTATION_CONFIG_JSON, reason);
   }
 }

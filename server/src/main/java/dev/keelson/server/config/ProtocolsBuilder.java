@@ -15,18 +15,14 @@ record ProtocolsBuilder(TypedSettings typed) {
     boolean from13 = version(Flag.TLS_MIN_VERSION).filter(TLS_1_3::equals).isPresent();
     boolean upTo12 = version(Flag.TLS_MAX_VERSION).filter(TLS_1_2::equals).isPresent();
     if (from13 && upTo12) {
-      throw typed
-          .settings()
-          .refuse(Flag.TLS_MAX_VERSION, "is below --tls-min-version, which is TLS1.3");
+      throw typed.refuse(Flag.TLS_MAX_VERSION, "is below --tls-min-version, which is TLS1.3");
     }
     var suites = suites();
     if (from13 && !suites.isEmpty()) {
-      throw typed
-          .settings()
-          .refuse(
-              Flag.CIPHER_SUITES,
-              "applies only to TLS 1.2, which --tls-min-version=TLS1.3 disables; remove one of"
-                  + " the flags");
+      throw typed.refuse(
+          Flag.CIPHER_SUITES,
+          "applies only to TLS 1.2, which --tls-min-version=TLS1.3 disables; remove one of"
+              + " the flags");
     }
     List<String> versions =
         from13 ? List.of(TLS_1_3) : upTo12 ? List.of(TLS_1_2) : List.of(TLS_1_2, TLS_1_3);
@@ -38,7 +34,7 @@ record ProtocolsBuilder(TypedSettings typed) {
       case "" -> Optional.empty();
       case "tls1.2" -> Optional.of(TLS_1_2);
       case "tls1.3" -> Optional.of(TLS_1_3);
-      default -> throw typed.settings().refuse(flag, "must be 'TLS1.2' or 'TLS1.3'");
+      default -> throw typed.refuse(flag, "must be 'TLS1.2' or 'TLS1.3'");
     };
   }
 
@@ -49,10 +45,8 @@ record ProtocolsBuilder(TypedSettings typed) {
           CipherSuites.find(name)
               .orElseThrow(
                   () ->
-                      typed
-                          .settings()
-                          .refuse(
-                              Flag.CIPHER_SUITES, "'" + name + "' is not a known cipher suite")));
+                      typed.refuse(
+                          Flag.CIPHER_SUITES, "'" + name + "' is not a known cipher suite")));
     }
     return suites;
   }

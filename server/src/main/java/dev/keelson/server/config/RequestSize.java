@@ -13,8 +13,8 @@ import java.util.List;
 record RequestSize(long configured, int heapLimit) {
   private static final long RECOMMENDED_BYTES = 10 << 20;
 
-  static RequestSize of(Settings settings, TypedSettings typed) throws ConfigException {
-    String text = settings.text(Flag.MAX_REQUEST_BYTES).strip();
+  static RequestSize of(TypedSettings typed) throws ConfigException {
+    String text = typed.stripped(Flag.MAX_REQUEST_BYTES);
     boolean exceedsLong = text.matches("\\d{19,20}") && new BigInteger(text).bitLength() == 64;
     return new RequestSize(
         exceedsLong ? Long.MAX_VALUE : typed.bytes(Flag.MAX_REQUEST_BYTES, 1, Long.MAX_VALUE),

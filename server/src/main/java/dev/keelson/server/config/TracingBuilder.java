@@ -11,21 +11,21 @@ record TracingBuilder(TypedSettings typed) {
     if (!typed.isOn(Flag.ENABLE_DISTRIBUTED_TRACING)) {
       return Optional.empty();
     }
-    String service = text(Flag.DISTRIBUTED_TRACING_SERVICE_NAME);
+    String service = typed.stripped(Flag.DISTRIBUTED_TRACING_SERVICE_NAME);
     if (service.isEmpty()) {
-      throw typed.settings().refuse(Flag.DISTRIBUTED_TRACING_SERVICE_NAME, "must not be empty");
+      throw typed.refuse(Flag.DISTRIBUTED_TRACING_SERVICE_NAME, "must not be empty");
     }
     return Optional.of(
         new ServerConfig.Tracing(
             address(),
             service,
-            text(Flag.DISTRIBUTED_TRACING_INSTANCE_ID),
+            typed.stripped(Flag.DISTRIBUTED_TRACING_INSTANCE_ID),
             (int) typed.number(Flag.DISTRIBUTED_TRACING_SAMPLING_RATE, 0, MILLION)));
   }
 
   /** Programs name their collector by a URL too, so a scheme may stand before the address. */
   private String address() throws ConfigException {
-    String text = text(Flag.DISTRIBUTED_TRACING_ADDRESS);
+    String text = typed.stripped(Flag.DISTRIBUTED_TRACING_ADDRESS);
     var url = url(text.contains("://") ? text : SCHEME + text);
     if (!url.scheme().equals("http") || url.port() == 0) {
       throw refuse(
@@ -43,10 +43,6 @@ record TracingBuilder(TypedSettings typed) {
   }
 
   private ConfigException refuse(String reason) {
-    return typed.settings().refuse(Flag.DISTRIBUTED_TRACING_ADDRESS, reason);
-  }
-
-  private String text(Flag flag) {
-    return typed.settings().text(flag).strip();
+    return typed.refuse(Flag.DISTRIBUTED_TRACING_ADDRESS, reason);
   }
 }

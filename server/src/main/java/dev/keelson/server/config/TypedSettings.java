@@ -17,9 +17,19 @@ record TypedSettings(Settings settings) {
   private static final long MEBIBYTE = 1L << 20;
   private static final long GIBIBYTE = 1L << 30;
 
+  /** See {@link Settings#refuse}. */
+  ConfigException refuse(Flag flag, String reason) {
+    return settings.refuse(flag, reason);
+  }
+
+  /** The text without white space around it. */
+  String stripped(Flag flag) {
+    return settings.text(flag).strip();
+  }
+
   /** One of a few words, in lower case; the setting may have any case. */
   String word(Flag flag) {
-    return settings.text(flag).strip().toLowerCase(Locale.ROOT);
+    return stripped(flag).toLowerCase(Locale.ROOT);
   }
 
   /** An absolute path; relative ones begin where the process was started. */
@@ -27,13 +37,13 @@ record TypedSettings(Settings settings) {
     try {
       return Path.of(text).toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
-      throw settings.refuse(flag, PathRefusal.reason(e));
+      throw refuse(flag, PathRefusal.reason(e));
     }
   }
 
   /** A file; empty if none is named. */
   Optional<Path> file(Flag flag) throws ConfigException {
-    String text = settings.text(flag).strip();
+    String text = stripped(flag);
     return text.isEmpty() ? Optional.empty() : Optional.of(path(flag, text));
   }
 
@@ -43,7 +53,7 @@ record TypedSettings(Settings settings) {
     var elements = new ArrayList<String>();
     for (String element : text.isBlank() ? new String[0] : text.split(",", -1)) {
       if (element.isBlank()) {
-        throw settings.refuse(flag, "has an empty element");
+        throw refuse(flag, "has an empty element");
       }
       elements.add(element.strip());
     }
@@ -52,20 +62,19 @@ record TypedSettings(Settings settings) {
 
   boolean isOn(Flag flag) throws ConfigException {
     return Switch.parse(settings.text(flag))
-        .orElseThrow(() -> settings.refuse(flag, "must be true or false"));
+        .orElseThrow(() -> refuse(flag, "must be true or false"));
   }
 
   long number(Flag flag, long least, long most) throws ConfigException {
     long value =
-        WholeNumber.parse(settings.text(flag).strip())
-            .orElseThrow(
-                () -> settings.refuse(flag, "must be an integer" + alsoWithin(least, most)));
+        WholeNumber.parse(stripped(flag))
+            .orElseThrow(() -> refuse(flag, "must be an integer" + alsoWithin(least, most)));
     return within(flag, value, least, most);
   }
 
   /** A number of bytes, plain as in etcd, or with KiB, MiB or GiB. */
   long bytes(Flag flag, long least, long most) throws ConfigException {
-    String text = settings.text(flag).strip();
+    String text = stripped(flag);
     long unit = text.endsWith("KiB") ? KIBIBYTE : text.endsWith("MiB") ? MEBIBYTE : 1;
     unit = text.endsWith("GiB") ? GIBIBYTE : unit;
     String digits = unit == 1 ? text : text.substring(0, text.length() - 3).strip();
@@ -73,7 +82,7 @@ record TypedSettings(Settings settings) {
         WholeNumber.parse(digits, unit)
             .orElseThrow(
                 () ->
-                    settings.refuse(
+                    refuse(
                         flag,
                         "must be a number of bytes, such as 1048576, 64MiB or 8GiB"
                             + alsoWithin(least, most)));
@@ -82,13 +91,13 @@ record TypedSettings(Settings settings) {
 
   /** A duration in nanoseconds; empty if the text is none. Zero needs no unit. */
   OptionalLong nanos(Flag flag) {
-    String text = settings.text(flag).strip();
+    String text = stripped(flag);
     return text.equals("0") ? OptionalLong.of(0) : GoDuration.parse(text);
   }
 
   private long within(Flag flag, long value, long least, long most) throws ConfigException {
     if (value < least || value > most) {
-      throw settings.refuse(flag, "must be " + range(least, most));
+      throw refuse(flag, "must be " + range(least, most));
     }
     return value;
   }
