@@ -3,7 +3,7 @@ package dev.keelson.server.api.call;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.replication.replica.MemberFailure;
-import java.util.concurrent.atomic.AtomicLong;
+import dev.keelson.server.support.log.LogLimiter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,32 +13,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class FailureLog {
   private static final Logger log = LoggerFactory.getLogger(FailureLog.class);
-  private static final long INTERVAL_NANOS = 1_000_000_000;
 
-  private final Clock clock;
+  private final LogLimiter limiter;
   private final MemberFailure failure;
-  private final AtomicLong nextNanos;
-  private final AtomicLong unreported = new AtomicLong();
 
   public FailureLog(Clock clock, MemberFailure failure) {
-    this.clock = clock;
+    this.limiter = new LogLimiter(clock);
     this.failure = failure;
-    this.nextNanos = new AtomicLong(clock.nanoTime());
   }
 
   public void callFailed(String method, Throwable cause) {
     if (Damage.isShownBy(cause)) {
       failure.memberFailed(Thread.currentThread().getName(), cause);
     }
-    long count = unreported.incrementAndGet();
-    long due = nextNanos.get();
-    long now = clock.nanoTime();
-    if (now - due >= 0 && nextNanos.compareAndSet(due, now + INTERVAL_NANOS)) {
-      unreported.addAndGet(-count);
+    var suppressed = limiter.admit("internal error");
+    if (suppressed.isPresent()) {
       log.error(
           "request failed with an internal error method={} failed_since_last_line={}",
           method,
-          count,
+          suppressed.getAsLong() + 1,
           cause);
     }
   }

@@ -7,6 +7,7 @@ import static dev.keelson.server.api.call.Right.PARTS;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.api.v3electionpb.CampaignRequest;
@@ -27,6 +28,7 @@ import dev.keelson.server.api.call.LinearizableReads;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** v3electionpb.Election: elections of keys, leases and watches (E1 to E8). */
 final class ElectionService {
@@ -134,32 +136,28 @@ final class ElectionService {
     if (position.found().isEmpty() || position.found().get().getValue().equals(value)) {
       wait.run();
     } else {
-      proclaim(candidacy, position, wait);
+      // E2: the same lease with another value.
+      var txn =
+          QueueKeys.proclaim(candidacy.key(), position.createRevision(), value, candidacy.lease);
+      ifLeader(txn, candidacy.call, candidacy.answer, unused -> wait.run());
     }
   }
 
-  /** E2: the same lease with another value. */
-  private void proclaim(Candidacy candidacy, QueuePosition position, Runnable next) {
+  /** Runs a transaction that succeeds only while the leader's key exists. */
+  private void ifLeader(
+      TxnRequest txn, CallContext call, Answer<?> answer, Consumer<ResponseHeader> then) {
     kv.txn(
-        QueueKeys.proclaim(
-            candidacy.key(),
-            position.createRevision(),
-            candidacy.request.getValue(),
-            candidacy.lease),
-        candidacy.call,
+        txn,
+        call,
         new UnknownErrors<TxnResponse>(
             response -> {
               if (response.getSucceeded()) {
-                next.run();
+                then.accept(response.getHeader());
               } else {
-                failNotLeader(candidacy.answer);
+                answer.fail(StatusCode.UNKNOWN, "election: not leader");
               }
             },
-            candidacy.answer));
-  }
-
-  private static void failNotLeader(Answer<?> answer) {
-    answer.fail(StatusCode.UNKNOWN, "election: not leader");
+            answer));
   }
 
   /** E4: only the key that won may speak; E8: without a lease it gets one. */
@@ -174,19 +172,11 @@ final class ElectionService {
         call,
         answer,
         lease ->
-            kv.txn(
+            ifLeader(
                 QueueKeys.proclaim(leader.getKey(), leader.getRev(), request.getValue(), lease),
                 call,
-                new UnknownErrors<TxnResponse>(
-                    response -> {
-                      if (response.getSucceeded()) {
-                        answer.success(
-                            ProclaimResponse.newBuilder().setHeader(response.getHeader()).build());
-                      } else {
-                        failNotLeader(answer);
-                      }
-                    },
-                    answer)));
+                answer,
+                header -> answer.success(ProclaimResponse.newBuilder().setHeader(header).build())));
   }
 
   /** E5: deletes the key that won, if it is still that one. */

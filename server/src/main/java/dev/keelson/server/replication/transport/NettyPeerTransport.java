@@ -199,19 +199,12 @@ public final class NettyPeerTransport implements MemberTransport {
 
   @Override
   public int spokenBy(long peer) {
-    return Arrays.stream(links)
-        .filter(link -> link.peer() == peer)
-        .mapToInt(PeerLink::spoken)
-        .findFirst()
-        .orElse(ClusterVersion.AWAY);
+    return link(peer).map(PeerLink::spoken).orElse(ClusterVersion.AWAY);
   }
 
   @Override
   public Optional<Capabilities> capabilitiesOf(long peer) {
-    return Arrays.stream(links)
-        .filter(link -> link.peer() == peer)
-        .findFirst()
-        .flatMap(PeerLink::capabilities);
+    return link(peer).flatMap(PeerLink::capabilities);
   }
 
   @Override
@@ -221,11 +214,7 @@ public final class NettyPeerTransport implements MemberTransport {
 
   @Override
   public OptionalLong epochMillisOf(long peer) {
-    return Arrays.stream(links)
-        .filter(link -> link.peer() == peer)
-        .map(PeerLink::epochMillis)
-        .findFirst()
-        .orElse(OptionalLong.empty());
+    return link(peer).map(PeerLink::epochMillis).orElse(OptionalLong.empty());
   }
 
   @Override
@@ -235,11 +224,7 @@ public final class NettyPeerTransport implements MemberTransport {
 
   @Override
   public Ping.Condition conditionOf(long peer) {
-    return Arrays.stream(links)
-        .filter(link -> link.peer() == peer)
-        .map(PeerLink::condition)
-        .findFirst()
-        .orElse(Ping.Condition.CONDITION_UNSPECIFIED);
+    return link(peer).map(PeerLink::condition).orElse(Ping.Condition.CONDITION_UNSPECIFIED);
   }
 
   @Override
@@ -459,6 +444,10 @@ public final class NettyPeerTransport implements MemberTransport {
     }
     acceptor.close();
     transfers.close();
+  }
+
+  private Optional<PeerLink> link(long peer) {
+    return Arrays.stream(links).filter(link -> link.peer() == peer).findFirst();
   }
 
   private PeerCounters countersOf(long peer) {
