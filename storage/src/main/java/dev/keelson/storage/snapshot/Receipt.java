@@ -2,8 +2,6 @@ package dev.keelson.storage.snapshot;
 
 /** What became of a chunk. The position is where the sender goes on. */
 public sealed interface Receipt {
-  ChunkPosition next();
-
   /** It is written. */
   record Accepted(ChunkPosition next) implements Receipt {}
 

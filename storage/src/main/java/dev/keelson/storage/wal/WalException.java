@@ -15,23 +15,8 @@ public abstract sealed class WalException extends IOException {
           + " intact copy, or remove the member from the cluster and add it again with an"
           + " empty data directory.";
 
-  private final transient Path file;
-  private final long offset;
-
-  private WalException(Path file, long offset, String message) {
+  private WalException(String message) {
     super(message);
-    this.file = file;
-    this.offset = offset;
-  }
-
-  /** The damaged file, or the directory if a file is missing. */
-  public Path file() {
-    return file;
-  }
-
-  /** The offset in the file; 0 if the whole file is meant. */
-  public long offset() {
-    return offset;
   }
 
   /** Data that was durable cannot be read any more (DK-torn). */
@@ -39,7 +24,7 @@ public abstract sealed class WalException extends IOException {
     private static final long serialVersionUID = 1;
 
     Corrupt(Path file, long offset, String found) {
-      super(file, offset, file + " is corrupt at offset " + offset + ": " + found + "." + WAYS_OUT);
+      super(file + " is corrupt at offset " + offset + ": " + found + "." + WAYS_OUT);
     }
   }
 
@@ -54,8 +39,6 @@ public abstract sealed class WalException extends IOException {
 
     SegmentMissing(Path directory, long sequence, String witness) {
       super(
-          directory,
-          0,
           String.format(
               "WAL segment %016x is missing from %s: %s.%s",
               sequence, directory, witness, WAYS_OUT));
@@ -67,7 +50,7 @@ public abstract sealed class WalException extends IOException {
     private static final long serialVersionUID = 1;
 
     SegmentMisplaced(Path file, String found) {
-      super(file, 0, file + " is misplaced or was renamed: " + found + "." + WAYS_OUT);
+      super(file + " is misplaced or was renamed: " + found + "." + WAYS_OUT);
     }
   }
 
@@ -79,8 +62,6 @@ public abstract sealed class WalException extends IOException {
 
     Foreign(Path file, WalIdentity expected, WalIdentity found) {
       super(
-          file,
-          0,
           file
               + " belongs to "
               + found
@@ -102,8 +83,6 @@ public abstract sealed class WalException extends IOException {
 
     UnknownVersion(Path file, int version, int known) {
       super(
-          file,
-          0,
           file
               + " has WAL format "
               + Integer.toUnsignedString(version)

@@ -259,10 +259,8 @@ class WalDamageTest {
     WalException refused = catchThrowableOfType(WalException.class, this::openLarge);
 
     assertThat(refused).isInstanceOf(WalException.Corrupt.class);
-    assertThat(refused.file()).isEqualTo(onlySegment());
-    assertThat(refused.offset()).isEqualTo(offset);
     assertThat(refused)
-        .hasMessageContaining("corrupt at offset " + offset)
+        .hasMessageStartingWith(onlySegment() + " is corrupt at offset " + offset + ":")
         .hasMessageContaining("intact up to entry 3")
         .hasMessageContaining("remove the member from the cluster and add it again");
   }

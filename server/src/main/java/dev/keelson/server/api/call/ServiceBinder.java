@@ -23,10 +23,6 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
   /** Put on every connection when it is accepted. */
   public static final Attributes.Key<CallLane> LANE = Attributes.Key.create("keelson-lane");
 
-  public ServiceBinder(CallEnvironment environment) {
-    this(environment, CallDecorator.NONE, CallAudit.NONE);
-  }
-
   /** The services that the methods make up. */
   public List<ServerServiceDefinition> bind(Collection<ApiMethod<?, ?>> methods) {
     var services = new LinkedHashMap<String, ServerServiceDefinition.Builder>();

@@ -21,6 +21,7 @@ import dev.keelson.storage.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One client that observes an election: the leader of the moment, all that it proclaims, and then
@@ -159,11 +160,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     }
   }
 
-  private interface Changed {
-    void accept(List<Change> changes);
-  }
-
-  private void follow(KeyRange range, long fromRevision, Changed changed) {
+  private void follow(KeyRange range, long fromRevision, Consumer<List<Change>> changed) {
     unfollow();
     int mine = round;
     following =

@@ -120,11 +120,6 @@ public final class CertificateWatch extends ReportingRound implements AutoClosea
     return Stream.of(clients, peers).flatMap(Optional::stream).toList();
   }
 
-  /** The first file that cannot be used, and its fault. */
-  public Optional<String> problem() {
-    return sides().stream().flatMap(side -> side.problem().stream()).findFirst();
-  }
-
   public void start() {
     if (!sides().isEmpty()) {
       worker.start(this);

@@ -13,7 +13,6 @@ final class FramePack {
 
   private final FrameConnection connection;
   private @Nullable ByteBuf buffer;
-  private long messages;
   private long bytes;
 
   FramePack(FrameConnection connection) {
@@ -35,7 +34,6 @@ final class FramePack {
     }
     int before = current.writerIndex();
     MessageCodec.write(message, current);
-    messages++;
     bytes += current.writerIndex() - before;
   }
 
@@ -45,10 +43,6 @@ final class FramePack {
       connection.write(buffer);
       buffer = null;
     }
-  }
-
-  long messages() {
-    return messages;
   }
 
   long bytes() {

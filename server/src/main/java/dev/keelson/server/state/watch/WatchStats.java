@@ -18,9 +18,4 @@ public record WatchStats(
     long waitingBytes,
     long eventsSent) {
   public static final WatchStats NONE = new WatchStats(0, 0, 0, 0, 0, 0);
-
-  /** Whether there are no watchers and no waiting deliveries. */
-  boolean isIdle() {
-    return watchers == 0 && watchersBehind == 0 && slowStreams == 0 && waitingBytes == 0;
-  }
 }

@@ -75,7 +75,10 @@ public final class StreamPort implements AutoCloseable {
             MAX_MESSAGE_BYTES);
     var lane = new CallLane(loops.group().next(), store::openView);
     var method = ApiMethod.stream(WatchGrpc.getWatchMethod(), handler).needs(Right.KEYS);
-    var service = new ServiceBinder(environment).bind(List.of(method)).getFirst();
+    var service =
+        new ServiceBinder(environment, CallDecorator.NONE, CallAudit.NONE)
+            .bind(List.of(method))
+            .getFirst();
     server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -10,7 +10,9 @@ import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.ApiMethod;
+import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallBudget;
+import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.CallEnvironment;
 import dev.keelson.server.api.call.CallGate;
 import dev.keelson.server.api.call.CallLanes;
@@ -77,7 +79,7 @@ final class GatewayPort implements AutoCloseable {
     var gateway =
         new JsonGateway(
             api,
-            new ServiceBinder(environment).bind(api),
+            new ServiceBinder(environment, CallDecorator.NONE, CallAudit.NONE).bind(api),
             new UnknownMethods(Set.of()),
             new CallLanes(store::openView),
             environment);

@@ -81,7 +81,7 @@ class CertificateWatchTest {
     Files.writeString(files.key(), "broken");
     worker.run();
     assertThat(log.list).as("it may be written at this moment").isEmpty();
-    assertThat(watch.problem()).contains(files.key() + ": no private key found");
+    assertThat(watch.sides().getFirst().problem()).contains(files.key() + ": no private key found");
     worker.run();
     worker.run();
     assertThat(log.list)

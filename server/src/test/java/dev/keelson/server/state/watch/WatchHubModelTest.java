@@ -95,7 +95,7 @@ class WatchHubModelTest {
       clients.forEach(CheckedClient::checkComplete);
       clients.forEach(client -> client.outlet.stream.close());
       world.settle();
-      assertThat(world.hub.stats().isIdle()).isTrue();
+      assertThat(world.isIdle()).isTrue();
     }
 
     private void checkThatReadersDoNotWait() {

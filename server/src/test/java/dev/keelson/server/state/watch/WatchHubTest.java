@@ -584,7 +584,7 @@ class WatchHubTest {
     world.settle();
 
     assertThat(client.deliveries).isEmpty();
-    assertThat(world.hub.stats().isIdle()).isTrue();
+    assertThat(world.isIdle()).isTrue();
   }
 
   private record Heard(List<String> words) implements WatchListener {
@@ -638,7 +638,7 @@ class WatchHubTest {
     world.settle();
 
     assertThat(heard).containsExactly("2", "3", "4");
-    assertThat(world.hub.stats().isIdle()).isTrue();
+    assertThat(world.isIdle()).isTrue();
   }
 
   private List<Delivery.Events> eventDeliveries() {

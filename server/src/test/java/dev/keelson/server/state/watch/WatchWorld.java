@@ -181,4 +181,13 @@ final class WatchWorld implements WatchHistory {
       }
     };
   }
+
+  /** Whether the hub has no watchers and no waiting deliveries. */
+  boolean isIdle() {
+    var stats = hub.stats();
+    return stats.watchers() == 0
+        && stats.watchersBehind() == 0
+        && stats.slowStreams() == 0
+        && stats.waitingBytes() == 0;
+  }
 }
