@@ -21,8 +21,4 @@ public record Decisions(List<Expiry> expiries, List<Checkpoint> checkpoints) {
     expiries = List.copyOf(expiries);
     checkpoints = List.copyOf(checkpoints);
   }
-
-  public boolean isEmpty() {
-    return expiries.isEmpty() && checkpoints.isEmpty();
-  }
 }

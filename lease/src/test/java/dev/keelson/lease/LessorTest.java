@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class LessorTest {
   private static final long SECOND = 1_000_000_000;
   private static final int ALL = Integer.MAX_VALUE;
+  private static final Decisions NOTHING = new Decisions(List.of(), List.of());
 
   private final Lessor lessor = new Lessor(LessorConfig.of(SECOND, 300 * SECOND));
   private long now = 100 * SECOND;
@@ -130,14 +131,14 @@ class LessorTest {
     grant(1, 2);
     now += 60 * SECOND;
 
-    assertThat(lessor.decide(now, ALL).isEmpty()).isTrue();
+    assertThat(lessor.decide(now, ALL)).isEqualTo(NOTHING);
     assertThat(lessor.renew(1, now)).isEqualTo(new Renewal.NotPrimary());
     assertThat(lessor.timeToLive(1, now)).isEqualTo(new Remaining.NotPrimary());
 
     primary();
     lessor.demote();
     now += 60 * SECOND;
-    assertThat(lessor.decide(now, ALL).isEmpty()).isTrue();
+    assertThat(lessor.decide(now, ALL)).isEqualTo(NOTHING);
     assertThat(lessor.nextDueNanos()).isEqualTo(Long.MAX_VALUE);
   }
 
@@ -298,7 +299,7 @@ class LessorTest {
     for (int i = 0; i < 20; i++) {
       now += 100 * SECOND;
       lessor.renew(1, now);
-      assertThat(lessor.decide(now, ALL).isEmpty()).isTrue();
+      assertThat(lessor.decide(now, ALL)).isEqualTo(NOTHING);
     }
   }
 
@@ -350,11 +351,11 @@ class LessorTest {
     primary();
     grant(1, 9_000_000_000L);
 
-    assertThat(lessor.decide(now, ALL).isEmpty()).isTrue();
+    assertThat(lessor.decide(now, ALL)).isEqualTo(NOTHING);
     assertThat(lessor.renew(1, now)).isEqualTo(new Renewal.Renewed(9_000_000_000L, false));
     assertThat(((Remaining.Living) lessor.timeToLive(1, now)).seconds()).isPositive();
     lessor.promote(now);
-    assertThat(lessor.decide(now, ALL).isEmpty()).isTrue();
+    assertThat(lessor.decide(now, ALL)).isEqualTo(NOTHING);
   }
 
   @Test

@@ -199,9 +199,7 @@ public record ServerConfig(
    * @param commonNameIsUser whether the common name of a client's certificate is the name of its
    *     user (AU22); a certificate may be demanded without that (AU27)
    */
-  public record Security(TlsSettings clients, TlsSettings peers, boolean commonNameIsUser) {
-    public static final Security PLAIN = new Security(TlsSettings.NONE, TlsSettings.NONE, false);
-  }
+  public record Security(TlsSettings clients, TlsSettings peers, boolean commonNameIsUser) {}
 
   /**
    * Which optional metrics are exported.

@@ -68,8 +68,6 @@ public record MetricsPage(List<Sample> samples) {
 
   /** Their values; none if the member does not have it. */
   public DoubleStream values(String name) {
-    return samples.stream()
-        .filter(sample -> sample.name.equals(name))
-        .mapToDouble(sample -> sample.value);
+    return named(name).stream().mapToDouble(Sample::value);
   }
 }

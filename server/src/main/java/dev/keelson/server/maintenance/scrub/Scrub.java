@@ -1,7 +1,7 @@
 package dev.keelson.server.maintenance.scrub;
 
 import dev.keelson.machine.time.Clock;
-import dev.keelson.machine.work.Round;
+import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.raft.RandomSource;
 import dev.keelson.server.state.apply.LiveStore;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * while the peers still have the data (DK-scrub). Damage ends the member before any client is
  * answered from it.
  */
-public final class Scrub implements Round, AutoCloseable {
+public final class Scrub extends ReportingRound implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Scrub.class);
   private static final double NANOS_PER_SECOND = 1e9;
 
@@ -33,7 +33,6 @@ public final class Scrub implements Round, AutoCloseable {
   private final Supplier<WalAudit> logs;
   private final Clock clock;
   private final Pace pace;
-  private final Consumer<Throwable> failed;
   private final Worker worker;
   private final LongAdder passes = new LongAdder();
   private final LongAdder bytes = new LongAdder();
@@ -65,11 +64,11 @@ public final class Scrub implements Round, AutoCloseable {
       RandomSource random,
       Consumer<Throwable> failed,
       Worker worker) {
+    super(failed);
     this.store = store;
     this.logs = logs;
     this.clock = clock;
     this.pace = pace;
-    this.failed = failed;
     this.worker = worker;
     double share = pace.intervalNanos() == 0 ? 0 : random.nextInt(DRAWS) / (double) DRAWS;
     this.dueNanos = clock.nanoTime() + (long) ((double) pace.intervalNanos() / SPREAD * share);
@@ -150,7 +149,7 @@ public final class Scrub implements Round, AutoCloseable {
 
   @Override
   public void failed(Throwable cause) {
-    failed.accept(cause);
+    super.failed(cause);
     letGo();
   }
 

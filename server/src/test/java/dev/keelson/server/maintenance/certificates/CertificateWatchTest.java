@@ -115,7 +115,8 @@ class CertificateWatchTest {
 
   @Test
   void withoutTlsThereIsNothingToDo() throws Exception {
-    var watch = CertificateWatch.open(ServerConfig.Security.PLAIN, List.of(), cause -> {}, worker);
+    var plain = new ServerConfig.Security(TlsSettings.NONE, TlsSettings.NONE, false);
+    var watch = CertificateWatch.open(plain, List.of(), cause -> {}, worker);
 
     watch.start();
 

@@ -392,7 +392,6 @@ public final class RocksEngine implements KvEngine {
                     db.getAggregatedLongProperty("rocksdb.estimate-table-readers-mem"));
             return new EngineStats(
                 db.getAggregatedLongProperty("rocksdb.total-sst-files-size"), memory);
-
           } catch (RocksDBException e) {
             throw new EngineException("failed to read the statistics of " + directory, e);
           }
