@@ -45,7 +45,7 @@ class ComposeVariablesTest {
       assertThat(settings.clientCertificates()).isTrue();
     }
     assertThat(run.config().listeners().listenClientUrls().toString()).contains("https://");
-    assertThat(run.config().initialCluster().members().get(member).toString())
+    assertThat(String.valueOf(run.config().initialCluster().members().get(member)))
         .contains("https://" + member);
   }
 

@@ -3,8 +3,6 @@ package dev.keelson.storage.wal;
 /** Receives the durations of the log's work, on the {@code keelson-wal} thread. */
 @FunctionalInterface
 public interface WalStatistics {
-  WalStatistics NONE = (syncNanos, appends, payloadBytes) -> {};
-
   /**
    * A batch was synced.
    *

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
-import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,8 +27,7 @@ class KeyCursorTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    store =
-        MvccStore.open(RocksEngine.open(directory, EngineConfig.defaults()), MvccConfig.defaults());
+    store = MvccStore.open(RocksEngine.open(directory, TestEngines.LARGE), MvccConfig.defaults());
     put("a");
     put("z");
   }

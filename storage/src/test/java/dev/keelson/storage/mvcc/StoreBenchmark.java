@@ -3,7 +3,6 @@ package dev.keelson.storage.mvcc;
 import com.sun.management.OperatingSystemMXBean;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
-import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -47,8 +46,7 @@ final class StoreBenchmark {
   private void run() throws IOException {
     Path directory = Files.createTempDirectory("keelson-store");
     try (var store =
-        MvccStore.open(
-            RocksEngine.open(directory, EngineConfig.defaults()), MvccConfig.defaults())) {
+        MvccStore.open(RocksEngine.open(directory, TestEngines.LARGE), MvccConfig.defaults())) {
       print("%d keys of %d bytes, %d puts a batch", keys, value.length(), batch);
       measure("put, new key, in order", keys, () -> puts(store, keys, true));
       measure("put, existing key, random", keys, () -> puts(store, keys, false));

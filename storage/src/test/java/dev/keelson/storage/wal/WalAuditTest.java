@@ -202,7 +202,7 @@ class WalAuditTest {
         new WalWriter(
             Wal.open(new PosixDisk(), directory, IDENTITY, config),
             listener,
-            WalStatistics.NONE,
+            (_, _, _) -> {},
             System::nanoTime,
             new WorkerThreads())) {
       var writing = new AtomicBoolean(true);

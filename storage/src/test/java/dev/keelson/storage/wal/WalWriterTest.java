@@ -215,7 +215,7 @@ class WalWriterTest {
         new WalWriter(
             Wal.open(real, directory, IDENTITY, config),
             listener,
-            WalStatistics.NONE,
+            (_, _, _) -> {},
             System::nanoTime,
             new WorkerThreads());
     var model = new ArrayList<Entry>();
@@ -256,7 +256,7 @@ class WalWriterTest {
 
   private WalWriter start(WalConfig config) throws IOException {
     return new WalWriter(
-        open(config), listener, WalStatistics.NONE, System::nanoTime, new WorkerThreads());
+        open(config), listener, (_, _, _) -> {}, System::nanoTime, new WorkerThreads());
   }
 
   private Wal open(WalConfig config) throws IOException {

@@ -15,10 +15,6 @@ public record EngineConfig(
     int backgroundJobs,
     boolean compressed) {
 
-  public static EngineConfig defaults() {
-    return new EngineConfig(256L << 20, 64L << 20, 1024, 2, false);
-  }
-
   /** For tests, and for members on small machines. */
   public static EngineConfig small() {
     return new EngineConfig(16L << 20, 8L << 20, 128, 2, false);
