@@ -122,8 +122,8 @@ public final class ReconcileCommand implements CtlCommand {
       }
       var problem = retry(wait, this::changeMembers);
       if (problem.filter(NO_PASSWORD::equals).isPresent()) {
-        throw CtlException.failed(
-            NO_PASSWORD); // the upgrade would delete the Secret, and then fail
+        // The upgrade would delete the Secret, and then fail.
+        throw CtlException.failed(NO_PASSWORD);
       }
       if (problem.isPresent() && wanted.replicas() < applied.replicas()) {
         throw CtlException.failed(
