@@ -81,11 +81,6 @@ public final class MemberPublisher implements Round, AutoCloseable {
   }
 
   @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
   public void failed(Throwable cause) {
     failure.memberFailed(NAME, cause);
   }

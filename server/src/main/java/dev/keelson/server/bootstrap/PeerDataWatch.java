@@ -145,11 +145,6 @@ public final class PeerDataWatch implements Round, AutoCloseable {
   }
 
   @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
   public void failed(Throwable cause) {
     parts.failure.memberFailed(WORKER, cause);
   }

@@ -100,11 +100,6 @@ public final class AbandonedReplacement implements Round, AutoCloseable {
   }
 
   @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
   public void failed(Throwable cause) {
     failure.memberFailed(Rejoin.WORKER, cause);
   }

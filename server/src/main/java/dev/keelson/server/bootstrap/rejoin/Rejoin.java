@@ -269,11 +269,6 @@ public final class Rejoin implements Round, AutoCloseable {
   }
 
   @Override
-  public boolean hasWork() {
-    return false;
-  }
-
-  @Override
   public void failed(Throwable cause) {
     parts.failure.memberFailed(WORKER, cause);
   }
