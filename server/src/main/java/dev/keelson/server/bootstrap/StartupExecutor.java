@@ -167,6 +167,8 @@ public final class StartupExecutor {
     var identity = new ServerIdentity(cluster.clusterId(), id, context.random().nextLong() | 1);
     var file = new MemberFile(identity, config.identity().name());
     file.write(context.disk(), directory.home());
+    // Otherwise the next start with the same flags would remove all other members.
+    directory.recordForced(config.membership().forceNewCluster());
     return Optional.of(
         new MemberStorage(
             config,

@@ -37,6 +37,17 @@ class StartupRefusalTest {
   }
 
   @Test
+  void forceFlagOfTheFirstStartDoesNotRemoveMembersAtTheSecond() throws IOException {
+    var start = new StartupCase("missing", Flags.FORCE, Peers.SILENT);
+    var disk = start.createDisk(root, 1);
+    assertThat(start.outcome(disk, root, () -> {})).contains("3 members");
+
+    assertThat(start.outcome(disk, root, () -> {}))
+        .startsWith("exits with 1")
+        .contains("remove the flag");
+  }
+
+  @Test
   void peerThatCallsAfterItWasSilentIsQueriedAgain() throws IOException {
     var start = new StartupCase("restored alone", Flags.MOVED, Peers.SILENT);
     var context =
