@@ -59,7 +59,8 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
 
   private static final String REPLACE =
       "Do not delete or edit its files. While a majority of the other members is running, move the"
-          + " directory aside and start the member with an empty one.";
+          + " directory aside and start the member with an empty one. If it is the"
+          + " only member, restore a backup.";
 
   /**
    * Examines a directory.
@@ -176,7 +177,11 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                     .map(Throwable.class::cast)
                     .orElse(requireNonNullElse(exception.getCause(), exception))
                     .getMessage(),
-                REPLACE);
+                isRebuildable()
+                    ? "Start the member with its initial flags, and it rebuilds the store from its"
+                        + " WAL. If it refuses: "
+                        + REPLACE
+                    : REPLACE);
         default ->
             urgent(
                 observer.state() instanceof MemberData || observer.state() instanceof Etcd
@@ -185,6 +190,14 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                 "A start exits with code %d: %s."
                     .formatted(refusal.reason().exitCode(), exception.getMessage()));
       };
+    }
+
+    /** Whether a start rebuilds the store depends on the flags, which are not known here. */
+    private boolean isRebuildable() throws IOException {
+      var directory = observer.directory();
+      return observer.data().map(data -> data.summary().wal()).orElse(null)
+              instanceof WalCheck.Continues
+          && directory.disk().list(directory.store()).isEmpty();
     }
 
     private Optional<IOException> recoveryError() {

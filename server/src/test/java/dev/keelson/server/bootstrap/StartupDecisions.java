@@ -251,7 +251,7 @@ final class StartupDecisions {
               SILENT,
               "A file is corrupt or missing, or the store and the WAL do not match"
                   + " (`is corrupt`)",
-              CAPITAL_REPLACE),
+              CAPITAL_REPLACE + ". If it is the only one, [restore](../operate/restore.md)"),
           row(
               Refusal.DIVERGED,
               "diverged",
