@@ -67,7 +67,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     if (!begun) {
       begun = true;
       prefix = QueueKeys.prefix(request.getName());
-      sink.hold(2L * prefix.size()); // both ends of the watched range
+      charge();
       look();
     }
   }
@@ -215,6 +215,11 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     writable();
   }
 
+  /** The hub holds both ends of the watched range. */
+  private void charge() {
+    sink.hold(2L * prefix.size() + waitingBytes);
+  }
+
   private void fail(EtcdError error) {
     sink.fail(StatusCode.UNKNOWN, error.message());
   }
@@ -231,7 +236,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
       waitingBytes -= next.getSerializedSize();
       sink.send(next);
     }
-    sink.hold(waitingBytes);
+    charge();
     if (waiting.isEmpty()) {
       var next = whenTaken;
       whenTaken = () -> {};

@@ -57,6 +57,15 @@ class ObserveStreamTest {
 
   @Test
   @Tag("MEM-bound")
+  void watchedRangeStaysCharged() {
+    observe();
+    observer.writable();
+
+    assertThat(sink.held).isEqualTo(2L * "e/".length());
+  }
+
+  @Test
+  @Tag("MEM-bound")
   void endedObserverIsReleasedOnlyWithItsWatch() {
     var released = new AtomicBoolean();
     observer.ended();
@@ -137,6 +146,7 @@ class ObserveStreamTest {
     final List<LeaderResponse> sent = new ArrayList<>();
     String failure = "";
     boolean writable;
+    long held;
     private final MemoryStore store;
 
     Sink(MemoryStore store) {
@@ -157,6 +167,11 @@ class ObserveStreamTest {
     @Override
     public void send(LeaderResponse message) {
       sent.add(message);
+    }
+
+    @Override
+    public void hold(long bytes) {
+      held = bytes;
     }
 
     @Override
