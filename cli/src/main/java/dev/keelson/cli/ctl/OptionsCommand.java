@@ -1,6 +1,5 @@
 package dev.keelson.cli.ctl;
 
-
 /** {@code options}: lists the flags that every command has. */
 final class OptionsCommand implements LocalCommand {
   @Override

@@ -154,8 +154,12 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
           "has no WAL in " + observer.directory().wal(),
           ("If the WAL is elsewhere, mount it and run %s. If it is lost, move this"
                   + " directory aside and start the member while a majority of the others is"
-                  + " running.")
-              .formatted(again));
+                  + " running.%s")
+              .formatted(
+                  again,
+                  data.wal() == WalState.NOT_CREATED
+                      ? " If the member has never served, start it again."
+                      : ""));
     }
 
     private DirectoryExamination of(Refuse refusal) throws IOException {
