@@ -1,6 +1,7 @@
 package dev.keelson.cli.pod;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.keelson.cli.KeelsonProcess;
 import dev.keelson.machine.net.ReservedPort;
@@ -93,19 +94,52 @@ final class FakeStatefulSet implements AutoCloseable {
 
   /** Returns the hook's output. */
   String hook(String phase, String settings, String wait, int exitCode) throws IOException {
-    return run(
-        exitCode,
-        "reconcile",
-        phase,
-        endpoints(PodSettings.parse(settings.lines().toList()).replicas()),
-        peerUrl(),
-        "--settings=" + settings,
-        "--applied=settings",
-        "--wait=" + wait);
+    return run(exitCode, hookArguments(phase, settings, wait));
+  }
+
+  private String[] hookArguments(String phase, String settings, String wait) throws IOException {
+    return new String[] {
+      "reconcile",
+      phase,
+      endpoints(replicas(settings)),
+      peerUrl(),
+      "--settings=" + settings,
+      "--applied=settings",
+      "--wait=" + wait
+    };
+  }
+
+  private static int replicas(String settings) throws IOException {
+    return PodSettings.parse(settings.lines().toList()).replicas();
   }
 
   void awaitHealthy(String settings) throws IOException {
-    hook("check", settings, "150s", 0);
+    var command = KeelsonProcess.command(hookArguments("check", settings, "150s"));
+    try (var check = KeelsonProcess.start(directory, variables, command)) {
+      await()
+          .pollInSameThread()
+          .atMost(TestProcess.PATIENCE.multipliedBy(2))
+          .until(
+              () -> {
+                restartOutdatedPods(replicas(settings));
+                return !check.isAlive();
+              });
+      assertThat(check.awaitExit())
+          .as(() -> check.logText() + pods.values().stream().map(TestProcess::logTail).toList())
+          .isZero();
+    }
+  }
+
+  /** A pod exits if it chose its flags from an outdated member list. The kubelet restarts it. */
+  private void restartOutdatedPods(int replicas) throws IOException {
+    for (int i = 0; i < replicas; i++) {
+      if (!pod(i).isAlive()) {
+        assertThat(pod(i).logText())
+            .containsAnyOf("member count is unequal", "permanently removed");
+        System.out.println("restarting pod " + i + "\n" + pod(i).logTail());
+        start(i);
+      }
+    }
   }
 
   void put(String key) throws IOException {
