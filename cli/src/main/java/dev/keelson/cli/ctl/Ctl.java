@@ -4,6 +4,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.GoText;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.client.KeelsonException;
+import dev.keelson.server.backup.Scratch;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ public final class Ctl {
       String reason = Failures.line(call.program(), e.getStatus());
       terminal.say("Error: the response is incomplete: " + reason);
       return CtlException.FAILED;
-    } catch (Output.WriteException e) {
+    } catch (Output.WriteException | Scratch.UnusableException e) {
       terminal.say("Error: " + e.getMessage());
       return CtlException.FAILED;
     } catch (InvalidPathException e) {

@@ -5,7 +5,6 @@ import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.server.Machine;
 import dev.keelson.server.admin.DirectoryRestore;
 import dev.keelson.server.admin.SnapshotRestore;
-import dev.keelson.server.backup.PlainSnapshot;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
 import dev.keelson.server.cluster.ClusterBirth;
@@ -186,10 +185,8 @@ final class SnapshotRestoreCommand implements LocalCommand {
               + " snapshot file");
     }
     boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
-    try (var plain = PlainSnapshot.open(RawText.path(from), identities)) {
-      var source = new SnapshotRestore.Source(plain.path(), skipHashCheck, bump);
-      return SnapshotRestore.run(tools, source, config);
-    }
+    var source = new SnapshotRestore.Source(RawText.path(from), skipHashCheck, bump, identities);
+    return SnapshotRestore.run(tools, source, config);
   }
 
   private static Optional<String> text(Arguments arguments, Flag flag) {

@@ -65,7 +65,7 @@ final class SnapshotStatusCommand implements LocalCommand {
               : "invalid database: " + name + " is a directory");
     }
     try (var plain = PlainSnapshot.open(file, identities)) {
-      session.printer().answer(new SnapshotAnswer(SnapshotStatus.read(plain.path())));
+      session.printer().answer(new SnapshotAnswer(SnapshotStatus.read(plain)));
       return 0;
     } catch (DamagedSnapshotException e) {
       throw CtlException.ofLines(

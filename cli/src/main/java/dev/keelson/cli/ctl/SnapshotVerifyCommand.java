@@ -75,7 +75,7 @@ final class SnapshotVerifyCommand implements LocalCommand {
       return new VerifyAnswer(name, List.of(), List.of(none));
     }
     try (var plain = PlainSnapshot.open(file, identities)) {
-      return new VerifyAnswer(name, List.of(), SnapshotCheck.of(plain.path()).stream().toList());
+      return new VerifyAnswer(name, List.of(), SnapshotCheck.of(plain).stream().toList());
     }
   }
 }

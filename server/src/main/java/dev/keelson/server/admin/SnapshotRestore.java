@@ -6,6 +6,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.SystemEntries;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.PlainSnapshot;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
 import dev.keelson.server.bootstrap.restore.EtcdImport;
@@ -23,6 +24,7 @@ import dev.keelson.server.datadir.MemberFile;
 import dev.keelson.server.datadir.PartialDirectory;
 import dev.keelson.server.datadir.StorageEnvironment;
 import dev.keelson.server.state.apply.StateImport;
+import dev.keelson.server.support.age.Identities;
 import dev.keelson.storage.mvcc.MvccStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,8 +54,13 @@ public final class SnapshotRestore {
    * @param path a snapshot, or the data directory of an etcd that was stopped
    * @param skipHashCheck for a database that was copied from a data directory, and has no digest
    * @param bumpRevision added to the revision; see {@link StateImport#raiseRevision}
+   * @param identities decrypt an encrypted snapshot
    */
-  public record Source(Path path, boolean skipHashCheck, long bumpRevision) {}
+  public record Source(Path path, boolean skipHashCheck, long bumpRevision, Identities identities) {
+    public Source(Path path, boolean skipHashCheck, long bumpRevision) {
+      this(path, skipHashCheck, bumpRevision, Identities.NONE);
+    }
+  }
 
   /**
    * A new member that was not started yet.
@@ -179,14 +186,16 @@ public final class SnapshotRestore {
   }
 
   private Restored fromFile(Source source) throws IOException {
-    if (!source.skipHashCheck) {
-      if (!SnapshotDigest.isPresent(Files.size(source.path))) {
-        throw new RestoreException("snapshot missing hash but --skip-hash-check=false");
+    try (var file = PlainSnapshot.open(source.path, source.identities)) {
+      if (!source.skipHashCheck) {
+        if (!SnapshotDigest.isPresent(file.size())) {
+          throw new RestoreException("snapshot missing hash but --skip-hash-check=false");
+        }
+        SnapshotDigest.check(file, file.content());
       }
-      SnapshotDigest.check(source.path);
-    }
-    try (var from = EtcdStore.open(source.path)) {
-      return write((store, members, unused) -> EtcdImport.run(source.path, from, store, members));
+      try (var from = EtcdStore.open(file)) {
+        return write((store, members, unused) -> EtcdImport.run(source.path, from, store, members));
+      }
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.etcd.bolt.BoltFile;
+import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.DiskFile;
@@ -282,14 +283,9 @@ public final class BackupDirectory implements BackupPlace {
     return Optional.of(directory.resolve(name));
   }
 
-  /** Copies a file of another place, for as long as it is needed here. */
-  Path receive(String name, InputStream content) throws IOException {
-    DataDirectoryLock.createDurably(disk, directory);
-    Path copy = directory.resolve(name);
-    try (var out = new BufferedOutputStream(new Appending(create(copy)), BUFFER_BYTES)) {
-      var unused = content.transferTo(out);
-    }
-    return copy;
+  /** Copies a file of another location. The copy has no name, and is gone when it is closed. */
+  OpenFile receive(String name, InputStream content) throws IOException {
+    return TemporaryCopy.of(Path.of(name), content, directory);
   }
 
   @Override

@@ -133,7 +133,8 @@ public final class Coverage {
       var found = opener.first(List.of(file), problems::add);
       if (found.isPresent()) {
         try (var backup = found.get()) {
-          var fault = thorough ? SnapshotCheck.ofContent(backup.path()) : Optional.<Problem>empty();
+          var fault =
+              thorough ? SnapshotCheck.ofContent(backup.content()) : Optional.<Problem>empty();
           fault.ifPresent(problems::add);
           if (fault.isEmpty()) {
             pieces.addAll(pieces(stream, backup, next, inexact));

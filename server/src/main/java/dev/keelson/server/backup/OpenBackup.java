@@ -2,6 +2,7 @@ package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.SavedChange;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
@@ -9,8 +10,6 @@ import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.support.age.IdentityException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -21,9 +20,8 @@ import java.util.function.Consumer;
  */
 final class OpenBackup implements Closeable {
   private final BackupFile file;
-  private final Path path;
+  private final OpenFile content;
   private final EtcdStore store;
-  private final Closeable copy;
 
   /**
    * Opens the backups of one location.
@@ -32,25 +30,28 @@ final class OpenBackup implements Closeable {
    * @param reading must end a read with an unchecked exception, or the file counts as unreadable
    */
   record Opener(BackupPlace place, BackupDirectory temporary, ReadListener reading) {
-    /** Opens the first usable one of these backups, and reports those before it. */
+    /**
+     * Opens the first usable one of these backups, and reports those before it.
+     *
+     * @throws Scratch.UnusableException if a copy cannot be written
+     */
     Optional<OpenBackup> first(List<BackupFile> files, Consumer<Problem> skipped)
         throws IOException {
       for (BackupFile file : files) {
         var local = place.local(file.name()).filter(unused -> !file.encrypted());
-        Closeable copy = local.isPresent() ? () -> {} : () -> temporary.delete(file.name());
         try {
-          return Optional.of(open(file, local.isPresent() ? local.get() : download(file), copy));
+          return Optional.of(
+              open(file, local.isPresent() ? OpenFile.of(local.get()) : download(file)));
         } catch (IdentityException e) {
           throw e; // an older backup is no remedy for a missing key
         } catch (IOException e) {
-          copy.close();
           skipped.accept(Problem.unusable(file.name(), e));
         }
       }
       return Optional.empty();
     }
 
-    private Path download(BackupFile file) throws IOException {
+    private OpenFile download(BackupFile file) throws IOException {
       try (var content = new ListenedInput(place.read(file.name()), reading)) {
         return temporary.receive(
             file.name(),
@@ -58,37 +59,34 @@ final class OpenBackup implements Closeable {
       }
     }
 
-    private OpenBackup open(BackupFile file, Path path, Closeable copy) throws IOException {
-      try (var content = new ListenedInput(Files.newInputStream(path), reading)) {
-        SnapshotDigest.check(path, content);
-      }
-      var store = EtcdStore.open(path);
+    private OpenBackup open(BackupFile file, OpenFile content) throws IOException {
       try {
+        SnapshotDigest.check(content, new ListenedInput(content.content(), reading));
+        var store = EtcdStore.open(content);
         if (store.revision() != file.revision()) {
           throw new IOException(
               "it holds revision %d, not %d".formatted(store.revision(), file.revision()));
         }
-        return new OpenBackup(file, path, store, copy);
-      } catch (IOException e) {
-        store.close();
+        return new OpenBackup(file, content, store);
+      } catch (IOException | RuntimeException e) {
+        content.close();
         throw e;
       }
     }
   }
 
-  private OpenBackup(BackupFile file, Path path, EtcdStore store, Closeable copy) {
+  private OpenBackup(BackupFile file, OpenFile content, EtcdStore store) {
     this.file = file;
-    this.path = path;
+    this.content = content;
     this.store = store;
-    this.copy = copy;
   }
 
   BackupFile file() {
     return file;
   }
 
-  Path path() {
-    return path;
+  OpenFile content() {
+    return content;
   }
 
   EtcdStore store() {
@@ -123,7 +121,7 @@ final class OpenBackup implements Closeable {
 
   @Override
   public void close() throws IOException {
-    try (copy) {
+    try (content) {
       store.close();
     }
   }

@@ -63,6 +63,36 @@ class EncryptedBackupTest {
   }
 
   @Test
+  void theDecryptedCopyHasNoNameWhileItIsWrittenOrRead() throws IOException {
+    var member = member(11, key.recipients());
+    write(member, "hunter");
+    Path copies = Files.createDirectory(folder.resolve("copy"));
+    var place = new BackupDirectory(new PosixDisk(), member.directory, key.identities());
+    var opener =
+        new OpenBackup.Opener(
+            place,
+            new BackupDirectory(new PosixDisk(), copies),
+            _ -> assertThat(copies).isEmptyDirectory());
+    var file = BackupFile.of(member.files(BackupFile.PREFIX).getFirst()).orElseThrow();
+
+    try (var backup = opener.first(List.of(file), _ -> {}).orElseThrow()) {
+      assertThat(copies).isEmptyDirectory();
+      assertThat(backup.store().revision()).isEqualTo(file.revision());
+    }
+  }
+
+  @Test
+  void anUnusableTemporaryDirectoryIsNoReasonToUseAnOlderBackup() throws IOException {
+    write(member(11, Recipients.NONE), "a");
+    write(member(11, key.recipients(), "a"), "b");
+    Path unusable = Files.createFile(folder.resolve("copy"));
+
+    assertThatThrownBy(() -> restore(key.identities()))
+        .isInstanceOf(Scratch.UnusableException.class)
+        .hasMessageStartingWith("failed to write a temporary file in " + unusable);
+  }
+
+  @Test
   void aNewLeaderContinuesTheStreamWithoutReadingIt() throws IOException {
     write(member(11, key.recipients()), "a", "b");
     var next = member(12, key.recipients(), "a", "b");

@@ -48,7 +48,15 @@ public final class BoltFile implements Closeable {
 
   /** Reads the directory; a {@link BoltException} tells if the file is no database. */
   public static BoltFile open(Path file) throws IOException {
-    PageSource source = PageSource.open(file);
+    return open(PageSource.open(file));
+  }
+
+  /** The same for a file that the caller closes. */
+  public static BoltFile open(OpenFile file) throws IOException {
+    return open(PageSource.open(file, () -> {}));
+  }
+
+  private static BoltFile open(PageSource source) throws IOException {
     try {
       var buckets = new LinkedHashMap<String, Bucket>();
       var tree = new TreeReader(source);

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -20,15 +19,24 @@ final class PageSource implements Closeable {
   private final Path file;
   private final FileChannel channel;
   private final MetaPage meta;
+  private final Closeable owned;
 
-  private PageSource(Path file, FileChannel channel, MetaPage meta) {
+  private PageSource(Path file, FileChannel channel, MetaPage meta, Closeable owned) {
+    this.owned = owned;
     this.file = file;
     this.channel = channel;
     this.meta = meta;
   }
 
   static PageSource open(Path file) throws IOException {
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+    var opened = OpenFile.of(file);
+    return open(opened, opened);
+  }
+
+  /** Closes {@code owned} when it fails or is closed. */
+  static PageSource open(OpenFile opened, Closeable owned) throws IOException {
+    Path file = opened.name();
+    FileChannel channel = opened.channel();
     try {
       MetaPage meta =
           newest(channel)
@@ -36,9 +44,9 @@ final class PageSource implements Closeable {
                   () ->
                       new BoltException(file, "start", "no valid meta page: not an etcd database"));
       check(meta, file, channel.size());
-      return new PageSource(file, channel, meta);
+      return new PageSource(file, channel, meta, owned);
     } catch (IOException | RuntimeException e) {
-      channel.close();
+      owned.close();
       throw e;
     }
   }
@@ -139,6 +147,6 @@ final class PageSource implements Closeable {
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    owned.close();
   }
 }

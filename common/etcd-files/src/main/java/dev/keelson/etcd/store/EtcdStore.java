@@ -10,6 +10,7 @@ import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.bolt.BoltFile;
+import dev.keelson.etcd.bolt.OpenFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,15 @@ public final class EtcdStore implements Closeable {
 
   /** Refuses a file that is no database of etcd with a {@link BoltException}. */
   public static EtcdStore open(Path path) throws IOException {
-    BoltFile file = BoltFile.open(path);
+    return open(path, BoltFile.open(path));
+  }
+
+  /** The same for a file that the caller closes. */
+  public static EtcdStore open(OpenFile file) throws IOException {
+    return open(file.name(), BoltFile.open(file));
+  }
+
+  private static EtcdStore open(Path path, BoltFile file) throws IOException {
     try {
       for (String bucket : List.of(EtcdBuckets.KEY, EtcdBuckets.META)) {
         if (!file.has(bucket)) {

@@ -1,9 +1,9 @@
 package dev.keelson.etcd.store;
 
 import dev.keelson.etcd.bolt.BoltException;
+import dev.keelson.etcd.bolt.OpenFile;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -28,14 +28,15 @@ public final class SnapshotDigest {
 
   /** Reads the whole file; a {@link BoltException} tells if it is not what the digest says. */
   public static void check(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      check(file, in);
+    try (var opened = OpenFile.of(file)) {
+      check(opened, opened.content());
     }
   }
 
   /** The same for a reader that follows what is read of the file. */
-  public static void check(Path file, InputStream in) throws IOException {
-    long data = Files.size(file) - BYTES;
+  public static void check(OpenFile opened, InputStream in) throws IOException {
+    Path file = opened.name();
+    long data = opened.size() - BYTES;
     MessageDigest digest = sha256();
     var buffer = new byte[BUFFER];
     for (long left = data; left > 0; ) {

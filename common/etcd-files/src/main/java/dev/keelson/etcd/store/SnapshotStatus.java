@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.etcd.bolt.BoltFile;
+import dev.keelson.etcd.bolt.OpenFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -28,8 +29,15 @@ public record SnapshotStatus(
    * DamagedSnapshotException} what is wrong with one.
    */
   public static SnapshotStatus read(Path path) throws IOException {
-    try (BoltFile file = BoltFile.open(path)) {
-      return read(path, file);
+    try (var file = OpenFile.of(path)) {
+      return read(file);
+    }
+  }
+
+  /** The same for a file that the caller closes. */
+  public static SnapshotStatus read(OpenFile opened) throws IOException {
+    try (BoltFile file = BoltFile.open(opened)) {
+      return read(opened.name(), file);
     }
   }
 
