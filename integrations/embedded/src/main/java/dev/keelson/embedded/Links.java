@@ -1,5 +1,6 @@
 package dev.keelson.embedded;
 
+import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.PeerQuery;
@@ -13,6 +14,7 @@ import dev.keelson.storage.snapshot.SnapshotSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -118,6 +120,11 @@ final class Links implements PeerFilter {
     @Override
     public int spokenBy(long peer) {
       return transport.spokenBy(peer);
+    }
+
+    @Override
+    public Optional<Capabilities> capabilitiesOf(long peer) {
+      return transport.capabilitiesOf(peer);
     }
 
     @Override
