@@ -66,7 +66,7 @@ final class BackgroundTasks {
             machine.random(),
             environment.failureOf(SCRUB),
             environment.worker(SCRUB));
-    this.backups = MemberBackups.open(config, environment, storage, writePath.inbox::status);
+    this.backups = MemberBackups.open(config, environment, storage, writePath.writes);
   }
 
   void start(ClusterVersionUpdater.Support support) {

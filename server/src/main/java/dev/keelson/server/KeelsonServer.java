@@ -180,6 +180,7 @@ public final class KeelsonServer implements AutoCloseable {
   private void listenToPeers() throws StartException {
     var router = machine.peers().incoming(runtime().identity().memberId(), runtime().router());
     transport().speak(runtime().store().version()::current);
+    transport().compareRestores(runtime().store()::timeline);
     try {
       transport().start(router, runtime().incoming());
     } catch (IOException e) {

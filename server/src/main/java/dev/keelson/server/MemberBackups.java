@@ -9,11 +9,15 @@ import dev.keelson.server.backup.ReadRate;
 import dev.keelson.server.backup.RestoreTrial;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.replication.TimestampingReplica;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.LiveStore;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** Wires the backups of a member. */
 final class MemberBackups {
@@ -27,7 +31,7 @@ final class MemberBackups {
       ServerConfig config,
       MemberEnvironment environment,
       MemberStorage storage,
-      Supplier<RaftStatus> status)
+      TimestampingReplica replica)
       throws StartException {
     var rule = config.resources().backup();
     if (rule.isEmpty()) {
@@ -38,12 +42,14 @@ final class MemberBackups {
     var source =
         new BackupSource(
             store::openView,
-            () -> termAs(true, status.get(), store),
-            () -> termAs(false, status.get(), store),
+            () -> termAs(true, replica.status(), store),
+            () -> termAs(false, replica.status(), store),
+            () -> new Barrier(replica, store),
+            storage.identity().clusterId(),
             disks(storage),
             new ReadRate(config.limits().snapshotSaveBytesPerSecond(), machine.clock()),
             machine.clock(),
-            machine.epochSeconds(),
+            replica::epochSeconds,
             machine.random());
     try {
       var place = BackupPlaces.open(rule.get().location(), machine.disk());
@@ -55,6 +61,31 @@ final class MemberBackups {
       return Optional.of(backups);
     } catch (IOException e) {
       throw new StartException("--backup-dir: " + e.getMessage(), e);
+    }
+  }
+
+  /** Becomes true once the store has reached a read index. Asks again after a failure. */
+  private static final class Barrier implements BooleanSupplier {
+    private static final long NOT_ASKED = -1;
+
+    private final Replica replica;
+    private final LiveStore store;
+    private final AtomicLong index = new AtomicLong(NOT_ASKED);
+
+    Barrier(Replica replica, LiveStore store) {
+      this.replica = replica;
+      this.store = store;
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+      if (index.compareAndSet(NOT_ASKED, Long.MAX_VALUE)) {
+        replica.awaitReadIndex(
+            outcome ->
+                index.set(outcome instanceof Outcome.Success<Long>(var read) ? read : NOT_ASKED));
+      }
+      long awaited = index.get();
+      return awaited != NOT_ASKED && store.current().applied().index() >= awaited;
     }
   }
 

@@ -47,8 +47,9 @@ final class SnapshotRestoreCommand implements LocalCommand {
       Flag.number("revision", 0, "restore this revision from a backup directory or bucket");
   private static final Flag TIME =
       Flag.text("time", "", "restore to this point in time, such as 2026-12-24T10:00:00Z");
-  private static final Flag HISTORY =
-      Flag.text("history", "", "the history to restore, if the backups hold several");
+  private static final Flag TIMELINE =
+      Flag.text("timeline", "", "the timeline to restore, if the backups hold several");
+  private static final Flag HISTORY = Flag.text("history", "", "the same as --timeline");
   private static final Flag ALLOW_STALE_STATE =
       Flag.on(
           "allow-stale-state",
@@ -86,7 +87,14 @@ final class SnapshotRestoreCommand implements LocalCommand {
     var flags = new ArrayList<>(List.of(DATA_DIR));
     flags.addAll(OF_MEMBER);
     flags.addAll(
-        List.of(REVISION, TIME, HISTORY, ALLOW_STALE_STATE, SOURCE_WAL_DIR, INCLUDE_UNCOMMITTED));
+        List.of(
+            REVISION,
+            TIME,
+            TIMELINE,
+            HISTORY,
+            ALLOW_STALE_STATE,
+            SOURCE_WAL_DIR,
+            INCLUDE_UNCOMMITTED));
     flags.add(BackupFlags.IDENTITY);
     flags.addAll(List.of(SKIP_HASH_CHECK, BUMP_REVISION, MARK_COMPACTED, MEMORY_MAP));
     return flags;
@@ -98,7 +106,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     long bump = bump(arguments);
     var request =
         new SavedStore.Request(
-            wanted(arguments), text(arguments, HISTORY), arguments.isOn(ALLOW_STALE_STATE.name()));
+            wanted(arguments), timeline(arguments), arguments.isOn(ALLOW_STALE_STATE.name()));
     try {
       var config = config(arguments, session);
       var restored = restore(from, arguments, request, bump, config);
@@ -181,7 +189,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     if (isPointInTime) {
       throw CtlException.failed(
           from
-              + " is not a backup location: --revision, --time and --history do not apply to a"
+              + " is not a backup location: --revision, --time and --timeline do not apply to a"
               + " snapshot file");
     }
     boolean skipHashCheck = arguments.isOn(SKIP_HASH_CHECK.name());
@@ -191,6 +199,13 @@ final class SnapshotRestoreCommand implements LocalCommand {
 
   private static Optional<String> text(Arguments arguments, Flag flag) {
     return Optional.of(arguments.text(flag.name())).filter(text -> !text.isEmpty());
+  }
+
+  private static Optional<String> timeline(Arguments arguments) throws CtlException {
+    if (arguments.isGiven(TIMELINE.name()) && arguments.isGiven(HISTORY.name())) {
+      throw CtlException.badArgs("--timeline and --history cannot be used together");
+    }
+    return text(arguments, TIMELINE).or(() -> text(arguments, HISTORY));
   }
 
   private static Wanted wanted(Arguments arguments) throws CtlException {

@@ -90,6 +90,10 @@ final class SnapshotStatusCommand implements LocalCommand {
       try (var place = found.get()) {
         var coverage = Coverage.of(place);
         session.printer().answer(new CoverageAnswer(coverage.histories()));
+        if (coverage.tree().size() > 1) { // on standard error, because scripts parse the rows
+          session.terminal().say("Timelines:");
+          coverage.tree().forEach(line -> session.terminal().say("  " + line));
+        }
         coverage.problems().forEach(each -> session.terminal().say("Warning: " + each.line()));
         return true;
       }

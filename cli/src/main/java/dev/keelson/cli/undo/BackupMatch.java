@@ -16,9 +16,9 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * How far backups hold the history of the running cluster. They do not name their cluster, and a
- * restored cluster reuses revisions, so saved writes are compared with the cluster's keys. Two
- * histories that agree at a revision agree at all earlier ones.
+ * How far backups hold the history of the running cluster. Only root learns the timeline of the
+ * cluster, and earlier releases recorded none, so saved writes are compared with the cluster's
+ * keys. Two histories that agree at a revision agree at all earlier ones.
  *
  * @param confirmed the last revision at which both agree; 0 if none is known
  * @param differs whether the backups have a write that the cluster does not have

@@ -43,6 +43,10 @@ final class BackupReader implements AutoCloseable {
 
   private String location;
   private Set<Long> memberDisks = Set.of();
+
+  /** What the members write to; empty if they do not say. */
+  private List<String> timelines = List.of();
+
   private @Nullable BackupPlace place;
   private @Nullable SavedRevisions saved;
 
@@ -143,6 +147,12 @@ final class BackupReader implements AutoCloseable {
   private BackupPlace openPlace() throws IOException, CtlException {
     List<MemberState> members = askCluster();
     memberDisks = members.stream().map(MemberState::getDataDirectoryId).collect(Collectors.toSet());
+    timelines =
+        members.stream()
+            .map(member -> member.getBackups().getTimeline())
+            .filter(id -> !id.isEmpty())
+            .distinct()
+            .toList();
     boolean given = !options.location().isEmpty();
     List<String> locations =
         given
@@ -195,7 +205,7 @@ final class BackupReader implements AutoCloseable {
       var all = SavedRevisions.candidates(opened);
       var growing =
           all.stream()
-              .filter(found -> memberDisks.isEmpty() || isOwn(found))
+              .filter(found -> timelines.isEmpty() || isOwn(found))
               .filter(found -> found.lastWritten().plus(LONGEST_SILENCE).isAfter(Instant.now()))
               .toList();
       if (growing.isEmpty() || growing.getFirst().lastRevision() >= revision || !retries.pause()) {
@@ -205,7 +215,17 @@ final class BackupReader implements AutoCloseable {
   }
 
   private boolean isOwn(Candidate candidate) {
-    return !Collections.disjoint(candidate.writers(), memberDisks);
+    return lastShared(candidate) == Long.MAX_VALUE;
+  }
+
+  /** The last revision at which the backups are recorded to be the cluster's history. */
+  private long lastShared(Candidate candidate) {
+    if (timelines.isEmpty()) {
+      // Earlier releases record only who wrote a file.
+      boolean wrote = !Collections.disjoint(candidate.writers(), memberDisks);
+      return wrote && !candidate.namesTimeline() ? Long.MAX_VALUE : 0;
+    }
+    return timelines.stream().mapToLong(candidate::lastSharedWith).max().orElseThrow();
   }
 
   private SavedRevisions select(List<Candidate> candidates, BackupDirectory temporary)
@@ -224,13 +244,14 @@ final class BackupReader implements AutoCloseable {
       saved = found.get();
       var match =
           BackupMatch.of(candidate, found.get(), base, clusterRevision, this::isReadable, store);
-      trusted = isOwn(candidate) && !match.differs() ? Long.MAX_VALUE : match.confirmed();
+      long recorded = isOwn(candidate) && match.differs() ? 0 : lastShared(candidate);
+      trusted = Math.max(recorded, match.confirmed());
       if (trusted >= base) {
         return found.get();
       }
       found.get().close();
       saved = null;
-      refusal = match.differs() ? foreign(candidate) : unconfirmed();
+      refusal = match.differs() || recorded > 0 ? foreign(candidate) : unconfirmed();
     }
     throw refusal != null ? refusal : outside(candidates);
   }

@@ -234,6 +234,7 @@ public final class SnapshotRestore {
                     new MemberFile(member, config.identity().name()),
                     store -> {
                       var copy = content.fill(store, members, download);
+                      copy.markRestored();
                       if (bumpRevision > 0) {
                         copy.raiseRevision(bumpRevision);
                       }

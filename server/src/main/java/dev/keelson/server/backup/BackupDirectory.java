@@ -5,6 +5,7 @@ import dev.keelson.etcd.bolt.OpenFile;
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.DiskFile;
+import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.support.age.Identities;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -21,9 +22,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A directory for backups, which all members may share. */
 public final class BackupDirectory implements BackupPlace {
+  private static final Logger log = LoggerFactory.getLogger(BackupDirectory.class);
   private static final int BUFFER_BYTES = 1 << 20;
   private static final Pace PACE = new Pace(5, 1);
 
@@ -68,7 +72,9 @@ public final class BackupDirectory implements BackupPlace {
   @Override
   public List<Stored> list(String prefix) throws IOException {
     var found = new ArrayList<Stored>();
-    for (String name : disk.list(directory)) {
+    String folder = prefix.substring(0, prefix.lastIndexOf('/') + 1);
+    for (String entry : disk.list(directory.resolve(folder))) {
+      String name = folder + entry;
       if (name.startsWith(prefix)) {
         // Only regular files: opening a FIFO would block.
         attributes(name)
@@ -78,6 +84,13 @@ public final class BackupDirectory implements BackupPlace {
       }
     }
     return found;
+  }
+
+  @Override
+  public List<String> folders(String prefix) throws IOException {
+    return disk.list(directory).stream()
+        .filter(name -> name.startsWith(prefix) && Files.isDirectory(directory.resolve(name)))
+        .toList();
   }
 
   /** Empty if the file does not exist: another member may have deleted it just now. */
@@ -115,6 +128,7 @@ public final class BackupDirectory implements BackupPlace {
     for (var stored : list(BackupFile.PREFIX)) {
       if (stored.name().endsWith(PART) && stored.written().isBefore(now.minus(ABANDONED))) {
         deleteIfThere(directory.resolve(stored.name()));
+        log.info("deleted an incomplete backup place={} file={}", this, stored.name());
       }
     }
   }

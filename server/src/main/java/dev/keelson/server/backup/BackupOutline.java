@@ -64,9 +64,9 @@ public final class BackupOutline {
   static BackupListing of(BackupPlace place) throws IOException {
     var spans = new ArrayList<BackupSpan>();
     var listing = BackupListing.newBuilder();
-    for (var stream : SavedStream.all(place, unused -> {})) {
-      if (!stream.backups().isEmpty()) {
-        spans.addAll(spans(stream));
+    for (var timeline : Timelines.read(place, unused -> {}).all()) {
+      for (var stream : timeline.streams()) {
+        spans.addAll(spans(timeline.id(), stream));
         listing.setEncrypted(
             listing.getEncrypted() || stream.backups().stream().anyMatch(BackupFile::encrypted));
         stream.problems().stream()
@@ -80,7 +80,7 @@ public final class BackupOutline {
     return listing.addAllSpans(spans.reversed().stream().limit(MAX_ROWS).toList()).build();
   }
 
-  private static List<BackupSpan> spans(SavedStream stream) throws IOException {
+  private static List<BackupSpan> spans(String timeline, SavedStream stream) throws IOException {
     var runs = runs(stream);
     var spans = new ArrayList<BackupSpan.Builder>();
     for (var backup : stream.backups()) {
@@ -88,7 +88,7 @@ public final class BackupOutline {
       if (spans.isEmpty() || first.revision() > spans.getLast().getLastRevision() + 1) {
         spans.add(
             BackupSpan.newBuilder()
-                .setHistory(stream.id())
+                .setHistory(timeline)
                 .setFirstRevision(first.revision())
                 .setFirstMillis(first.time().toEpochMilli()));
       }

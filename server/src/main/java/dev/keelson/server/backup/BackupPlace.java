@@ -30,6 +30,9 @@ public interface BackupPlace extends AutoCloseable {
   /** The files whose names begin so, in any order; none if the place is not there yet. */
   List<Stored> list(String prefix) throws IOException;
 
+  /** The names of the folders in this place that begin so. "FOLDER/NAME" names a file in one. */
+  List<String> folders(String prefix) throws IOException;
+
   /**
    * Writes a snapshot file. It has its name once it is durable and was read back without a fault.
    *

@@ -44,7 +44,12 @@ public final class BackupPlaces {
 
   /** Whether members have written any there. */
   public static boolean hasBackups(BackupPlace place) throws IOException {
-    return place.list(BackupFile.PREFIX).stream()
-        .anyMatch(stored -> BackupFile.of(stored.name()).isPresent());
+    for (var part : BackupFolder.andFolders(place)) {
+      if (part.list(BackupFile.PREFIX).stream()
+          .anyMatch(file -> BackupFile.of(file.name()).isPresent())) {
+        return true;
+      }
+    }
+    return false;
   }
 }

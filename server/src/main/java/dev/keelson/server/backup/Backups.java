@@ -9,12 +9,17 @@ import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +45,13 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** A leader has this many intervals of changes to show followers that it uses their location. */
   private static final int LEADER_HEAD_START = 3;
 
+  /** A member that wrote this recently saves at its stop, even if it has a leader by then. */
+  private static final long RECENT_NANOS = 30 * SECOND_NANOS;
+
+  /** How file systems and S3 servers report a location that is full. */
+  private static final Pattern FULL =
+      Pattern.compile("(?i)disk space|no space left|quota.?exceeded|Status Code: 507");
+
   /** Listings in each interval of changes, while a follower's compaction waits for the leader. */
   private static final int LOOKS_WHILE_WAITING = 10;
 
@@ -47,6 +59,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private final BackupPlace place;
   private final BackupSource source;
   private final RestoreTrial trial;
+  private final LocationWatch watch;
   private final Worker worker;
   private final CompactionHold hold;
   private final BackupHealth health;
@@ -64,7 +77,16 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** Opened in the present role: another member may have continued the stream before that. */
   private Optional<ChangeStream> changes = Optional.empty();
 
-  private String lastStream = "";
+  private Optional<StreamChoice> choice = Optional.empty();
+  private Optional<ChangeStream> lastUsed = Optional.empty();
+  private volatile String timeline = "";
+
+  /** The streams of that timeline. */
+  private final Set<String> ours = new HashSet<>();
+
+  /** Taken from the newest backup's time once, so that a step of the clock does not change it. */
+  private OptionalLong backupDueNanos = OptionalLong.empty();
+
   private long changesDueNanos;
 
   /** A location that has never worked is probably misconfigured, and is retried slowly. */
@@ -122,12 +144,18 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     this.hold = new CompactionHold(source.clock());
     this.health = new BackupHealth(source.clock(), source.epochSeconds());
     this.store = new StoreAccess(source.views());
-    this.context = new ChangeStream.Context(place, source, store, health, rule.recipients());
+    this.context = new ChangeStream.Context(place, source, store, health, rule);
+    this.watch = new LocationWatch(context);
     this.lookDueNanos = source.clock().nanoTime();
   }
 
   public void start() {
     worker.start(this);
+  }
+
+  /** The ID of the timeline that this member has written last; empty if it has not written. */
+  public String timeline() {
+    return timeline;
   }
 
   public Latest latest() {
@@ -145,12 +173,12 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   }
 
   /**
-   * The time since this member last saved changes. 0 if it has no unsaved revision, or if another
-   * member does the saving.
+   * The time since this member last saved changes. 0 if it has no unsaved revision. If another
+   * member does the saving, the time for which the location has lacked changes.
    */
   public double lastSavedChangeAgeSeconds() {
     if (source.leadsInTerm().getAsLong() == 0 && sharing != Sharing.EXCLUSIVE) {
-      return 0;
+      return watch.stalledSeconds();
     }
     try (var view = source.views().get()) {
       return health.savedAgeSeconds(view.revision());
@@ -211,9 +239,10 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     } catch (IOException | RuntimeException | LinkageError e) {
       report(e);
       changes = Optional.empty();
+      choice = Optional.empty();
       lookDueNanos = source.clock().nanoTime();
       hold.fallBehind();
-      long seconds = hold.isWaiting() ? 1 : retrySeconds;
+      long seconds = makeRoom(e) || hold.isWaiting() ? 1 : retrySeconds;
       retrySeconds = Math.min(2 * retrySeconds, LONGEST_RETRY_SECONDS);
       return seconds * SECOND_NANOS;
     } finally {
@@ -229,6 +258,18 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     log.error("backup failed place={} reason={}", place, cause.toString());
   }
 
+  /** Returns whether the failure was a full location, and something could be deleted. */
+  private boolean makeRoom(Throwable failure) {
+    try {
+      return FULL.matcher(failure.toString()).find()
+          && new Retention(place, rule, ours, health::progress)
+              .makeRoom(source.epochSeconds().getAsLong());
+    } catch (IOException e) {
+      log.warn("failed to delete expired backups place={} reason={}", place, e.toString());
+      return false;
+    }
+  }
+
   /** Does what is due; returns the nanoseconds until the next step. */
   private long step() throws IOException {
     var present = presentRole();
@@ -237,6 +278,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       roleSinceNanos = source.clock().nanoTime();
       lookDueNanos = roleSinceNanos;
       changes = Optional.empty();
+      choice = Optional.empty();
       sharing = Sharing.UNKNOWN;
     }
     return role.leads || isOnlyWriter() ? write() : follow();
@@ -264,78 +306,84 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** Watches what the leader writes, for the metrics and for compactions. */
   private long follow() throws IOException {
     changes = Optional.empty();
+    choice = Optional.empty();
     backupRetryEpochSeconds = 0;
     health.saved(-1);
     long now = source.clock().nanoTime();
     boolean looks = now - lookDueNanos >= 0;
     if (looks) {
-      var unused = backups(source.epochSeconds().getAsLong());
+      watch.look();
+      var unused = backups(stream -> !watch.isForeign(stream));
       lookDueNanos = now + place.pace().lookSeconds() * SECOND_NANOS;
     }
     if (hold.isWaiting() || (looks && hold.isUnsaved())) {
       long applied = store.read(StoreContent::revision);
-      hold.saved(
-          ChangesFile.list(place).stream()
-              .filter(file -> source.disks().isKnown(file.writer()))
-              .mapToLong(ChangesFile::after)
-              .max()
-              .orElse(applied));
+      hold.saved(watch.savedRevision().orElse(applied));
     }
     long whileWaiting = place.pace().changesSeconds() * SECOND_NANOS / LOOKS_WHILE_WAITING;
     return hold.isWaiting() ? whileWaiting : SECOND_NANOS;
   }
 
   private long write() throws IOException {
-    long now = source.epochSeconds().getAsLong();
-    var backups = backups(now);
-    if (saveChanges(backups) == Outcome.BEHIND) {
-      return SECOND_NANOS;
+    watch.reset();
+    if (!saveChanges()) {
+      return SECOND_NANOS / LOOKS_WHILE_WAITING;
     }
-    long last =
-        backups.stream()
-            .filter(backup -> backup.stream().equals(lastStream))
-            .mapToLong(BackupFile::epochSeconds)
-            .max()
-            .orElse(0);
-    long due = last + rule.intervalSeconds() - now;
+    String stream = changes.orElseThrow().id();
+    long now = source.epochSeconds().getAsLong();
+    var times =
+        backups(ours::contains).stream()
+            .filter(backup -> backup.stream().equals(stream))
+            .map(BackupFile::epochSeconds)
+            .toList();
+    long nanos = source.clock().nanoTime();
+    if (times.isEmpty() || backupDueNanos.isEmpty()) {
+      long last = times.stream().filter(time -> time <= now).reduce(0L, Math::max);
+      backupDueNanos =
+          OptionalLong.of(nanos + Math.max(0, last + rule.intervalSeconds() - now) * SECOND_NANOS);
+    }
+    long due = backupDueNanos.getAsLong() - nanos;
     if (due > 0) {
       backupRetryEpochSeconds = 0;
-      return Math.min(due, place.pace().changesSeconds()) * SECOND_NANOS;
+      return Math.min(due, place.pace().changesSeconds() * SECOND_NANOS);
     }
     long untilRetry = backupRetryEpochSeconds - now;
     if (untilRetry > 0 && untilRetry <= LONGEST_RETRY_SECONDS) {
       return place.pace().changesSeconds() * SECOND_NANOS;
     }
-    tryBackup(last > 0, now);
+    tryBackup(stream, !times.isEmpty(), now);
     return SECOND_NANOS;
   }
 
-  /** The backups that were begun until now: a clock may have been set back since another. */
-  private List<BackupFile> backups(long now) throws IOException {
+  /** The backups of these streams. One from the future is not the latest: the clock was wrong. */
+  private List<BackupFile> backups(Predicate<String> streams) throws IOException {
+    long now = source.epochSeconds().getAsLong();
     var newest = new Latest(0, 0);
     var found = new ArrayList<BackupFile>();
     for (var stored : place.list(BackupFile.PREFIX)) {
-      var backup = BackupFile.of(stored.name()).filter(known -> known.epochSeconds() <= now);
+      var backup = BackupFile.of(stored.name()).filter(file -> streams.test(file.stream()));
       backup.ifPresent(found::add);
-      if (backup.isPresent() && backup.get().epochSeconds() > newest.epochSeconds) {
-        newest = new Latest(backup.get().epochSeconds(), stored.bytes());
+      long time = backup.map(BackupFile::epochSeconds).orElse(0L);
+      if (time > newest.epochSeconds && time <= now) {
+        newest = new Latest(time, stored.bytes());
       }
     }
     latest = newest;
     return found;
   }
 
-  /** Writes the changes since the last call, into a new stream if the old one cannot continue. */
-  private Outcome saveChanges(List<BackupFile> backups) throws IOException {
-    if (changes.isEmpty()) {
-      changes = ChangeStream.resume(context, backups, lastStream);
+  /**
+   * Writes the changes since the last call, into a new stream if the old one cannot continue.
+   *
+   * @return false if it is not known yet where they belong
+   */
+  private boolean saveChanges() throws IOException {
+    if (changes.isEmpty() && !openStream()) {
+      return false;
     }
-    if (changes.isPresent()) {
-      var stream = changes.get();
-      var outcome = append(stream);
-      if (outcome == Outcome.SAVED || outcome == Outcome.BEHIND) {
-        return outcome;
-      }
+    var stream = changes.orElseThrow();
+    var outcome = append(stream);
+    if (outcome == Outcome.COMPACTED || outcome == Outcome.DIVERGED) {
       health.failedOnce();
       log.warn(
           "backup history ends at revision {}; continuing with a new full backup place={}"
@@ -345,17 +393,30 @@ public final class Backups extends ReportingRound implements AutoCloseable {
           outcome == Outcome.COMPACTED
               ? "a compaction removed changes that were not saved in time"
               : "the store was recovered or reset to an older state");
+      outcome = append(ChangeStream.begin(context, stream.lastHead()));
     }
-    return append(ChangeStream.begin(context));
+    return outcome == Outcome.SAVED;
+  }
+
+  private boolean openStream() throws IOException {
+    var deciding = choice.isPresent() ? choice.get() : new StreamChoice(context, lastUsed);
+    changes = deciding.open();
+    choice = changes.isPresent() ? Optional.empty() : Optional.of(deciding);
+    backupDueNanos = OptionalLong.empty();
+    ours.clear();
+    changes.map(deciding::streamsBefore).ifPresent(ours::addAll);
+    return changes.isPresent();
   }
 
   private Outcome append(ChangeStream stream) throws IOException {
+    lastUsed = Optional.of(stream);
+    ours.add(stream.id());
+    timeline = stream.lastHead().getTimeline().getId();
     changes = Optional.empty(); // stays empty if the stream fails
-    var outcome = stream.append();
-    changes = Optional.of(stream);
-    lastStream = stream.id();
+    var outcome = stream.append(false);
     changesDueNanos = source.clock().nanoTime() + place.pace().changesSeconds() * SECOND_NANOS;
-    if (outcome == Outcome.SAVED || outcome == Outcome.BEHIND) {
+    if (outcome == Outcome.SAVED) {
+      changes = Optional.of(stream);
       hold.saved(stream.revision());
       health.saved(stream.revision());
     }
@@ -363,31 +424,37 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   }
 
   /** Changes are still saved while full backups fail, as on a nearly full disk. */
-  private void tryBackup(boolean hasEarlier, long now) throws CancelledException {
+  private void tryBackup(String stream, boolean hasEarlier, long now) throws CancelledException {
     try {
       requireSameWriter();
       // A member cannot read encrypted backups.
       if (hasEarlier && rule.recipients().isEmpty()) {
-        trial.runIfDue(
-            lastStream, latest.bytes(), now, this::pace); // now, as most changes follow it
+        trial.runIfDue(stream, latest.bytes(), now, this::pace); // now, as most changes follow it
       }
+      long begunNanos = source.clock().nanoTime();
       var written = store.read(this::save);
+      backupDueNanos = OptionalLong.of(begunNanos + rule.intervalSeconds() * SECOND_NANOS);
       backupRetryEpochSeconds = 0;
       log.info("backup written place={} file={}", place, written.name());
-      new Retention(place, rule, source.disks(), this::keepUp).apply(written);
-      var unused = backups(source.epochSeconds().getAsLong());
+      new Retention(place, rule, ours, this::keepUp).apply(written);
+      var unused = backups(ours::contains);
     } catch (CancelledException e) {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
       report(e);
-      backupRetryEpochSeconds = source.epochSeconds().getAsLong() + LONGEST_RETRY_SECONDS;
+      backupRetryEpochSeconds =
+          source.epochSeconds().getAsLong() + (makeRoom(e) ? 1 : LONGEST_RETRY_SECONDS);
     }
   }
 
   private BackupFile save(StoreContent content) throws IOException {
-    long begun = source.epochSeconds().getAsLong();
-    var image = store.guarded(EtcdImage.of(content, this::pace).encryptedTo(rule.recipients()));
-    var backup = new BackupFile(begun, content.revision(), lastStream, image.isEncrypted());
+    var stream = changes.orElseThrow();
+    var head = stream.headOf(content).toBuilder().setFormat(Parts.FORMAT).build();
+    var image =
+        store.guarded(EtcdImage.of(content, head, this::pace).encryptedTo(rule.recipients()));
+    var backup =
+        new BackupFile(
+            head.getBeforeEpochSeconds() - 1, content.revision(), stream.id(), image.isEncrypted());
     store.inLocation(() -> place.save(backup.name(), image, unused -> keepUp()));
     changes.ifPresent(ChangeStream::beginFile);
     return backup;
@@ -416,7 +483,11 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     if (asked || source.clock().nanoTime() - changesDueNanos >= 0) {
       asked = false;
       requireSameWriter();
-      if (append(changes.orElseThrow()) != Outcome.SAVED) {
+      var outcome = append(changes.orElseThrow());
+      if (outcome == Outcome.OVERTAKEN) {
+        throw new CancelledException("another member has added to these backups");
+      }
+      if (outcome != Outcome.SAVED) {
         throw new IOException("a compaction removed changes that were not saved in time");
       }
     }
@@ -438,8 +509,16 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   public void end() {
     health.progress();
     try (place) {
-      if (changes.isPresent() && (sharing == Sharing.EXCLUSIVE || presentRole().equals(role))) {
-        var unused = changes.get().append();
+      var present = presentRole();
+      boolean wrote =
+          lastUsed.isPresent() && source.clock().nanoTime() - changesDueNanos < RECENT_NANOS;
+      // When all members stop, the role passes from one to the next, and then none has it.
+      boolean isSaved = changes.isPresent() && changes.get().append(true) != Outcome.OVERTAKEN;
+      if (!isSaved && (wrote || present.leads || present.term == 0)) {
+        var resumed = new StreamChoice(context, lastUsed).resume();
+        if (resumed.isPresent()) {
+          var unused = resumed.get().append(true);
+        }
       }
     } catch (IOException | RuntimeException e) {
       log.warn("failed to save the last changes place={} reason={}", place, e.toString());

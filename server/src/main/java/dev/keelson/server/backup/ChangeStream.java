@@ -4,14 +4,13 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
 
 /**
  * Writes the changes since a backup in revision order, so that each state between two backups can
@@ -25,12 +24,9 @@ final class ChangeStream {
   /** An empty part records that nothing was written, which a restore to a time needs to know. */
   private static final long LONGEST_SILENCE_SECONDS = 60;
 
-  /** A follower that stays behind the saved changes for longer was reset to an older state. */
-  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   private final Context context;
   private final StateRecorder states;
-  private final long openedNanos;
+
   private ChangesFile file;
 
   /** Whether the file exists and can grow. */
@@ -39,10 +35,11 @@ final class ChangeStream {
   /** All changes up to here are written. */
   private long revision;
 
-  /** Of a resumed stream, until the store has been compared with it. */
-  private Optional<StreamEnd> unchecked = Optional.empty();
+  /** The fields that each head takes over from the one before, in any stream of the timeline. */
+  private final PartHead.Builder carried;
 
   private long writtenBefore;
+  private long writtenCompaction;
 
   /** What a stream reads from and writes to. */
   record Context(
@@ -50,63 +47,66 @@ final class ChangeStream {
       BackupSource source,
       StoreAccess store,
       BackupHealth health,
-      Recipients recipients) {}
+      ServerConfig.Backup rule) {
+    Recipients recipients() {
+      return rule.recipients();
+    }
+  }
 
   /** The result of {@link #append}. */
   enum Outcome {
     SAVED,
-    /** The location is ahead of this follower, which has not applied everything yet. */
-    BEHIND,
+    /** Another writer has continued the stream. It must be read again. */
+    OVERTAKEN,
     /** A compaction has removed unsaved changes. The stream has ended. */
     COMPACTED,
     /** The store has another history than the stream. The stream has ended. */
     DIVERGED
   }
 
-  private ChangeStream(Context context, String id, long revision, int fileNumber) {
+  /**
+   * Continues a stream.
+   *
+   * @param previous the last head of the timeline
+   */
+  ChangeStream(Context context, String id, long revision, int fileNumber, PartHead previous) {
+    this.carried =
+        PartHead.newBuilder()
+            .setTimeline(previous.getTimeline())
+            .setStreamNumber(previous.getStreamNumber())
+            .setBeforeEpochSeconds(previous.getBeforeEpochSeconds())
+            .setClockSetBackFrom(previous.getClockSetBackFrom());
     this.context = context;
     this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
     this.revision = revision;
-    this.openedNanos = context.source.clock().nanoTime();
+
     this.states = new StateRecorder(context.source.clock());
   }
 
   /** A new stream from the newest revision on. It needs a backup. */
-  static ChangeStream begin(Context context) throws IOException {
+  static ChangeStream begin(Context context, PartHead previous) throws IOException {
     String id = "%08x".formatted(context.source.random().nextInt(Integer.MAX_VALUE));
-    return new ChangeStream(context, id, context.store.read(StoreContent::revision), 0);
+    var next = previous.toBuilder().setStreamNumber(previous.getStreamNumber() + 1).build();
+    return new ChangeStream(context, id, context.store.read(StoreContent::revision), 0, next);
   }
 
-  /**
-   * Continues the stream of this cluster's newest backup.
-   *
-   * @param lastUsed the stream that this process wrote last, whose files may have been deleted
-   * @return empty if all streams are of other clusters. A restored cluster is another one: it
-   *     reuses revisions of the lost cluster for different changes. Also empty if the stream is
-   *     encrypted to other recipients
-   */
-  static Optional<ChangeStream> resume(Context context, List<BackupFile> backups, String lastUsed)
-      throws IOException {
-    var all = ChangesFile.list(context.place);
-    var newestFirst = Comparator.comparingLong(BackupFile::epochSeconds).reversed();
-    for (var backup : backups.stream().sorted(newestFirst).distinct().toList()) {
-      String id = backup.stream();
-      var files = all.stream().filter(file -> file.stream().equals(id)).toList();
-      if (files.isEmpty() && !id.isEmpty() && id.equals(lastUsed)) {
-        return Optional.of(new ChangeStream(context, id, backup.revision(), 0));
-      }
-      if (!files.isEmpty() && context.source.disks().isKnown(files.getLast().writer())) {
-        var end = StreamEnd.read(context.place, files, context.health::progress);
-        if (end.recipientsId() != Parts.idOf(context.recipients)
-            || backup.encrypted() == context.recipients.isEmpty()) {
-          return Optional.empty(); // the new keys alone must be able to restore what follows
-        }
-        var stream = new ChangeStream(context, id, end.revision(), files.getLast().number());
-        stream.unchecked = Optional.of(end);
-        return Optional.of(stream);
-      }
+  /** What the next stream of the timeline takes over. */
+  PartHead lastHead() {
+    return carried.build();
+  }
+
+  /** The head for the whole of a view. It notes if the clock was set back. */
+  PartHead headOf(StoreContent content) {
+    long before = context.source.epochSeconds().getAsLong() + 1;
+    if (before < carried.getBeforeEpochSeconds()) {
+      carried.setClockSetBackFrom(
+          Math.max(carried.getClockSetBackFrom(), carried.getBeforeEpochSeconds()));
     }
-    return Optional.empty();
+    var head = carried.setBeforeEpochSeconds(before).clone();
+    StoreTimeline.of(content).point().ifPresent(head::setPoint);
+    return head.setRevision(content.revision())
+        .setCompactRevision(Math.max(content.compactRevision(), 0))
+        .build();
   }
 
   String id() {
@@ -127,29 +127,41 @@ final class ChangeStream {
     states.reset();
   }
 
-  /** Writes all changes since the last call. */
-  Outcome append() throws IOException {
+  /**
+   * Writes all changes since the last call.
+   *
+   * @param isLast whether the member stops
+   */
+  Outcome append(boolean isLast) throws IOException {
     if (begun) {
       context.place.checkGrowingFile();
     }
-    return context.store.read(this::append);
+    return context.store.read(content -> append(content, isLast));
   }
 
-  private Outcome append(StoreContent content) throws IOException {
+  private Outcome append(StoreContent content, boolean isLast) throws IOException {
     long newest = content.revision();
     if (newest < revision) {
-      long waited = context.source.clock().nanoTime() - openedNanos;
-      boolean leads = context.source.leadsInTerm().getAsLong() != 0;
-      return leads || waited > CATCH_UP_NANOS ? Outcome.DIVERGED : Outcome.BEHIND;
+      return Outcome.DIVERGED;
     }
     if (content.completeFromRevision() > revision + 1) {
       return Outcome.COMPACTED;
     }
-    if (unchecked.isPresent() && unchecked.get().isContradictedBy(content, context.recipients)) {
-      return Outcome.DIVERGED;
+    if (isOvertaken()) {
+      return Outcome.OVERTAKEN;
     }
-    unchecked = Optional.empty();
-    var gathered = new Gathered(content, context.source.epochSeconds().getAsLong() + 1);
+    var head = headOf(content);
+    long silence = head.getBeforeEpochSeconds() - writtenBefore;
+    var state = states.changedState(content, revision, isLast);
+    if (newest == revision
+        && state.isEmpty()
+        && head.getCompactRevision() == writtenCompaction
+        && silence >= 0
+        && silence < LONGEST_SILENCE_SECONDS) {
+      return Outcome.SAVED;
+    }
+
+    var gathered = new Gathered(content, head);
     if (newest > revision) {
       content.forEachChange(revision + 1, gathered::add);
     }
@@ -157,13 +169,9 @@ final class ChangeStream {
       gathered.write(gathered.lastMain); // a recovery has raised the revision
       return Outcome.DIVERGED;
     }
-    var state = states.changedState(content, revision);
-    if (newest > revision
-        || state.isPresent()
-        || gathered.before - writtenBefore >= LONGEST_SILENCE_SECONDS) {
-      state.ifPresent(gathered.part::setState);
-      gathered.write(newest);
-    }
+    state.ifPresent(gathered.part::setState);
+    gathered.write(newest);
+    writtenCompaction = head.getCompactRevision();
     if (content.compactRevision() > file.after()) {
       // Followers learn from the name of a new file that they may remove the compacted versions.
       begun = false;
@@ -172,19 +180,27 @@ final class ChangeStream {
     return Outcome.SAVED;
   }
 
+  /** The other writer is a new leader, or a cluster that was started from a copy of the disks. */
+  private boolean isOvertaken() throws IOException {
+    var later = new ArrayList<ChangesFile>();
+    context.store.inLocation(
+        () -> later.addAll(ChangesFile.list(context.place, file.stream(), revision)));
+    return later.stream().anyMatch(other -> other.number() > file.number());
+  }
+
   /** The part that is being made. */
   private final class Gathered {
     final PartContent.Builder part = PartContent.newBuilder();
-    final long before;
+    private final PartHead whole;
     private final StoreContent content;
     private int bytes;
 
     /** The newest revision that follows the saved ones without a gap. */
     long lastMain = revision;
 
-    Gathered(StoreContent content, long before) {
+    Gathered(StoreContent content, PartHead whole) {
       this.content = content;
-      this.before = before;
+      this.whole = whole;
     }
 
     void add(Revision at, boolean delete, byte[] keyValue) throws IOException {
@@ -209,18 +225,17 @@ final class ChangeStream {
       if (!begun || !context.place.filesGrow()) {
         file = new ChangesFile(file.stream(), revision, file.number() + 1, file.writer());
       }
-      var head =
-          PartHead.newBuilder()
-              .setAfterRevision(revision)
-              .setRevision(complete)
-              .setBeforeEpochSeconds(before);
+      var head = whole.toBuilder().setAfterRevision(revision).setRevision(complete);
+      if (complete < whole.getRevision()) {
+        head.clearCompactRevision();
+      }
       states.addChanges(part, content, revision, complete);
-      byte[] encoded = Parts.encode(head.build(), part.build(), context.recipients);
+      byte[] encoded = Parts.encode(head.build(), part.build(), context.recipients());
       context.store.inLocation(() -> context.place.append(file.name(), encoded));
       context.health.progress();
       begun = true;
       revision = complete;
-      writtenBefore = before;
+      writtenBefore = whole.getBeforeEpochSeconds();
       part.clear();
       bytes = 0;
     }

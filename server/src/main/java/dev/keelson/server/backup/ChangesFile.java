@@ -33,7 +33,16 @@ record ChangesFile(String stream, long after, int number, long writer) {
 
   /** The files of all streams in a location, in {@link #ORDER}. */
   static List<ChangesFile> list(BackupPlace place) throws IOException {
-    return place.list(PREFIX).stream()
+    return list(place, PREFIX);
+  }
+
+  /** The files of one stream that follow one revision. */
+  static List<ChangesFile> list(BackupPlace place, String stream, long after) throws IOException {
+    return list(place, PREFIX + stream + "-" + after + "-");
+  }
+
+  private static List<ChangesFile> list(BackupPlace place, String prefix) throws IOException {
+    return place.list(prefix).stream()
         .flatMap(stored -> of(stored.name()).stream())
         .sorted(ORDER)
         .toList();

@@ -18,6 +18,7 @@ final class ChangesScan {
   private boolean finished;
   private Optional<Problem> problem = Optional.empty();
   private boolean truncated;
+  private long clockSetBackFrom;
 
   ChangesScan(BackupPlace place, ChangesFile file, ReadListener reading) {
     this.reading = reading;
@@ -37,8 +38,8 @@ final class ChangesScan {
   }
 
   /** Finds the end of the file and its damage, which needs no key. */
-  void check() throws IOException {
-    var unused = read(ignored -> true, false);
+  void check(PartConsumer heads) throws IOException {
+    var unused = read(heads, false);
   }
 
   private boolean read(PartConsumer consumer, boolean decrypt) throws IOException {
@@ -121,6 +122,7 @@ final class ChangesScan {
   }
 
   private void see(PartHead head) {
+    clockSetBackFrom = Math.max(clockSetBackFrom, head.getClockSetBackFrom());
     if (head.getRevision() >= end.revision()) {
       end = Moment.of(head);
     }
@@ -129,6 +131,10 @@ final class ChangesScan {
   /** The last part of which the head is whole. */
   Moment end() {
     return end;
+  }
+
+  long clockSetBackFrom() {
+    return clockSetBackFrom;
   }
 
   boolean isFinished() {

@@ -15,6 +15,7 @@ public final class Coverage {
   private final boolean thorough;
   private final List<History> histories = new ArrayList<>();
   private final List<Problem> problems = new ArrayList<>();
+  private List<String> tree = List.of();
 
   /**
    * States without a gap: each revision between the first and the last.
@@ -38,12 +39,16 @@ public final class Coverage {
   }
 
   /**
-   * The restorable states of one cluster's history.
+   * The restorable states of one timeline.
    *
-   * @param id selects it for a restore
    * @param spans the newest first
    */
-  public record History(String id, List<Span> spans) {}
+  public record History(SavedTimeline timeline, List<Span> spans) {
+    /** Selects it for a restore. */
+    public String id() {
+      return timeline.id();
+    }
+  }
 
   private Coverage(OpenBackup.Opener opener, boolean thorough) {
     this.opener = opener;
@@ -79,13 +84,19 @@ public final class Coverage {
     return histories.stream().flatMap(history -> history.spans.stream()).toList();
   }
 
+  /** A line for each timeline, indented below its parent. */
+  public List<String> tree() {
+    return tree;
+  }
+
   public List<Problem> problems() {
     return List.copyOf(problems);
   }
 
   private void survey() throws IOException {
-    var all = SavedHistory.find(opener);
-    for (SavedHistory history : all.histories()) {
+    var all = Timelines.read(opener.place(), opener.reading());
+    tree = all.tree();
+    for (Timeline history : all.all()) {
       var spans = new ArrayList<Span>();
       long end = 0;
       for (SavedStream stream : history.newestFirst().reversed()) {
@@ -102,16 +113,21 @@ public final class Coverage {
         }
         end = stream.end().revision();
       }
-      histories.add(new History(history.id(), List.copyOf(spans.reversed())));
+      histories.add(new History(all.summaryOf(history), List.copyOf(spans.reversed())));
     }
+    histories.sort(Comparator.comparing(Coverage::lastTime).reversed());
     for (SavedStream orphan : all.orphans()) {
       problems.add(withoutBackup(orphan, !histories.isEmpty()));
     }
     if (histories.size() > 1) {
       String ids = String.join(", ", histories.stream().map(History::id).toList());
-      String several = "there are different histories: a restore needs --history with one of ";
+      String several = "there are different histories: a restore needs --timeline with one of ";
       problems.add(new Problem("", several + ids, true));
     }
+  }
+
+  private static Instant lastTime(History history) {
+    return history.spans.isEmpty() ? Instant.MAX : history.spans.getFirst().lastTime;
   }
 
   /** A leader leaves such files if it loses its leadership during a stream's first backup. */
@@ -130,7 +146,7 @@ public final class Coverage {
     // A restore begins at the newest usable backup, so each one serves up to the next.
     long next = Long.MAX_VALUE;
     for (BackupFile file : stream.backups().reversed()) {
-      var found = opener.first(List.of(file), problems::add);
+      var found = opener.of(stream).first(List.of(file), problems::add);
       if (found.isPresent()) {
         try (var backup = found.get()) {
           var fault =
@@ -169,7 +185,8 @@ public final class Coverage {
     if (first.revision() == lastRevision) {
       return pieces;
     }
-    var replay = Replay.run(stream, backup, new Moment(lastRevision, Long.MAX_VALUE));
+    var replay =
+        Replay.run(stream, backup, new Moment(lastRevision, Long.MAX_VALUE), Long.MAX_VALUE);
     for (Doubt doubt : replay.doubts()) {
       if (!doubt.tolerated() && doubt.after().revision() < lastRevision) {
         pieces.add(Span.of(first, doubt.after(), 0));

@@ -1,5 +1,6 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.etcd.bolt.BoltWriter;
 import dev.keelson.etcd.bolt.BucketContent;
 import dev.keelson.etcd.bolt.ItemConsumer;
@@ -7,6 +8,7 @@ import dev.keelson.etcd.bolt.SizeConsumer;
 import dev.keelson.etcd.store.ChangeKey;
 import dev.keelson.etcd.store.EtcdBuckets;
 import dev.keelson.etcd.store.EtcdLease;
+import dev.keelson.etcd.store.EtcdStore;
 import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.etcd.store.StoreState;
 import dev.keelson.server.state.apply.AlarmRegister;
@@ -62,9 +64,20 @@ public final class EtcdImage {
    * @param reads is told of both times that the history is read
    */
   public static EtcdImage of(StoreContent content, ReadListener reads) throws IOException {
+    return of(content, PartHead.getDefaultInstance(), reads);
+  }
+
+  /** The same for a backup, which records its place in a timeline. */
+  static EtcdImage of(StoreContent content, PartHead head, ReadListener reads) throws IOException {
     var changes = new Changes(content, reads);
-    var writer = BoltWriter.measured(EtcdBuckets.of(changes, stateOf(content)));
+    var writer = BoltWriter.measured(EtcdBuckets.of(changes, stateOf(content), head.toByteArray()));
     return new EtcdImage(writer.bytes(), writer::write, Recipients.NONE);
+  }
+
+  /** The head of a backup. It is empty in other files, and once etcd has written to a backup. */
+  public static PartHead headOf(EtcdStore backup) throws IOException {
+    var head = PartHead.parseFrom(backup.backupHead());
+    return head.getRevision() == backup.revision() ? head : PartHead.getDefaultInstance();
   }
 
   /** All but the keys. */

@@ -1,5 +1,6 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.etcd.bolt.OpenFile;
@@ -30,6 +31,12 @@ final class OpenBackup implements Closeable {
    * @param reading must end a read with an unchecked exception, or the file counts as unreadable
    */
   record Opener(BackupPlace place, BackupDirectory temporary, ReadListener reading) {
+
+    /** For the backups of a stream, which may be in a folder of the location. */
+    Opener of(SavedStream stream) {
+      return new Opener(stream.place(), temporary, reading);
+    }
+
     /**
      * Opens the first usable one of these backups, and reports those before it.
      *
@@ -83,6 +90,11 @@ final class OpenBackup implements Closeable {
 
   BackupFile file() {
     return file;
+  }
+
+  /** Empty in a backup of an earlier release. */
+  PartHead head() throws IOException {
+    return EtcdImage.headOf(store);
   }
 
   OpenFile content() {

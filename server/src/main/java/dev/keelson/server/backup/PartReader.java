@@ -6,6 +6,7 @@ import dev.keelson.server.support.age.Identities;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -26,6 +27,7 @@ final class PartReader implements Closeable {
 
   private long position;
   private long partStart;
+  private int contentBytes;
   private Stop stop = Stop.END;
 
   /** Why {@link #next} returned no part. */
@@ -60,6 +62,39 @@ final class PartReader implements Closeable {
 
   /** The next part; if there is none, {@link #stop} says why. */
   Optional<Part> next() throws IOException {
+    return next(true);
+  }
+
+  /** A head, and the offset at which its part ends. */
+  record Head(PartHead head, long end) {}
+
+  /** The heads from an offset on, up to any damage. Skips the content, and so does not check it. */
+  static List<Head> heads(BackupPlace place, ChangesFile file, long offset) throws IOException {
+    var heads = new ArrayList<Head>();
+    try (var parts = openWithoutKeys(place, file)) {
+      parts.skip(offset);
+      for (var part = parts.next(false); part.isPresent(); part = parts.next(false)) {
+        parts.skip(parts.contentBytes);
+        heads.add(new Head(part.get().head(), parts.position));
+      }
+    } catch (EOFException ignored) {
+      // The last part is truncated, or still being written.
+    }
+    return heads;
+  }
+
+  static Optional<PartHead> firstHead(BackupPlace place, ChangesFile file) throws IOException {
+    try (var parts = openWithoutKeys(place, file)) {
+      return parts.next(false).map(Part::head);
+    }
+  }
+
+  private void skip(long bytes) throws IOException {
+    in.skipNBytes(bytes);
+    position += bytes;
+  }
+
+  private Optional<Part> next(boolean withContent) throws IOException {
     partStart = position;
     byte[] header = read(Parts.HEADER_BYTES);
     if (header.length < Parts.HEADER_BYTES) {
@@ -70,27 +105,37 @@ final class PartReader implements Closeable {
       return stopped(Stop.CORRUPT_HEADER);
     }
     int format = numbers.getInt();
-    if (format > Parts.FORMAT) {
-      throw new IOException(
-          ("%s has format %d, but this version reads format %d: use the version that" + " wrote it")
-              .formatted(name, format, Parts.FORMAT));
-    }
     int headBytes = numbers.getInt();
-    int contentBytes = numbers.getInt();
-    if (format < 1 || headBytes <= 0 || headBytes > MAX_HEAD_BYTES || contentBytes < 0) {
+    contentBytes = numbers.getInt();
+    int headCrc = numbers.getInt();
+    int contentCrc = numbers.getInt();
+    if (headBytes <= 0 || headBytes > MAX_HEAD_BYTES || contentBytes < 0) {
       return stopped(Stop.CORRUPT_HEADER);
     }
     // Takes no more memory than the file has bytes, whatever the numbers say.
-    byte[] head = read(headBytes);
-    byte[] content = read(contentBytes);
-    if (head.length < headBytes || content.length < contentBytes) {
+    byte[] encoded = read(headBytes);
+    byte[] content = withContent ? read(contentBytes) : new byte[0];
+    if (encoded.length < headBytes || (withContent && content.length < contentBytes)) {
       return stopped(Stop.TRUNCATED);
     }
-    if (Parts.crc(head, 0, headBytes) != numbers.getInt()
-        || Parts.crc(content, 0, contentBytes) != numbers.getInt()) {
+    if (Parts.crc(encoded, 0, headBytes) != headCrc) {
       return stopped(Stop.CORRUPT_PART);
     }
-    return Optional.of(new Part(PartHead.parseFrom(head), parse(format, content)));
+    var head = PartHead.parseFrom(encoded);
+    if (head.getFormat() > 0
+        && head.getHeaderCrc() != Parts.headerCrc(format, contentBytes, contentCrc)) {
+      return stopped(Stop.CORRUPT_PART);
+    }
+    if (head.getFormat() > Parts.FORMAT && format > Parts.ENCRYPTED_FORMAT) {
+      throw new IOException(
+          "%s has format %d, but this version reads format %d: use the version that wrote it"
+              .formatted(name, head.getFormat(), Parts.FORMAT));
+    }
+    if (format != (head.getRecipientsId() == 0 ? Parts.PLAIN_FORMAT : Parts.ENCRYPTED_FORMAT)
+        || (withContent && Parts.crc(content, 0, contentBytes) != contentCrc)) {
+      return stopped(Stop.CORRUPT_PART);
+    }
+    return Optional.of(new Part(head, parse(format, content)));
   }
 
   private PartContent parse(int format, byte[] content) throws IOException {

@@ -12,7 +12,7 @@ import java.util.zip.CRC32C;
 /**
  * The format of a file with changes: parts, one after the other, each with sums of its own. A part
  * is a header of six numbers (magic, format, the length of head and content, the CRC-32C of both),
- * then head and content.
+ * then head and content. The head has a checksum of the header.
  */
 final class Parts {
   /** "KLCH". */
@@ -23,8 +23,11 @@ final class Parts {
   /** As format 1, but the content is an age file. Its length and CRC are those of that file. */
   static final int ENCRYPTED_FORMAT = 2;
 
-  /** Rises when an older version could not restore what a file holds. */
-  static final int FORMAT = ENCRYPTED_FORMAT;
+  /**
+   * Format 3 adds timelines to the head, and names itself only there: earlier releases read its
+   * parts as format 1 or 2. A format that they cannot read must be named in the header too.
+   */
+  static final int FORMAT = 3;
 
   /** Enough to notice another change, and too little to confirm a guessed value. */
   private static final int CHECKSUM_BYTES = 2;
@@ -60,20 +63,34 @@ final class Parts {
 
   private static byte[] encode(int format, PartHead head, int contentBytes, Content content)
       throws IOException {
-    int headBytes = head.getSerializedSize();
-
+    var summed = head.toBuilder().setFormat(FORMAT).setHeaderCrc(1); // 0 would take no space
+    int headBytes = summed.build().getSerializedSize();
     byte[] part = new byte[Math.addExact(HEADER_BYTES + headBytes, contentBytes)];
-    var out = CodedOutputStream.newInstance(part, HEADER_BYTES, headBytes + contentBytes);
-    head.writeTo(out);
-    content.write(out);
+    content.write(CodedOutputStream.newInstance(part, HEADER_BYTES + headBytes, contentBytes));
+    int contentCrc = crc(part, HEADER_BYTES + headBytes, contentBytes);
+    summed
+        .setHeaderCrc(headerCrc(format, contentBytes, contentCrc))
+        .build()
+        .writeTo(CodedOutputStream.newInstance(part, HEADER_BYTES, headBytes));
     ByteBuffer.wrap(part)
         .putInt(MAGIC)
         .putInt(format)
         .putInt(headBytes)
         .putInt(contentBytes)
         .putInt(crc(part, HEADER_BYTES, headBytes))
-        .putInt(crc(part, HEADER_BYTES + headBytes, contentBytes));
+        .putInt(contentCrc);
     return part;
+  }
+
+  /** Never 0. */
+  static int headerCrc(int format, int contentBytes, int contentCrc) {
+    var fields =
+        ByteBuffer.allocate(3 * Integer.BYTES)
+            .putInt(format)
+            .putInt(contentBytes)
+            .putInt(contentCrc);
+    int crc = crc(fields.array(), 0, fields.capacity());
+    return crc == 0 ? 1 : crc;
   }
 
   /** 0 without recipients. */

@@ -6,8 +6,10 @@ import dev.keelson.api.backup.SavedChange;
 import dev.keelson.api.backup.SavedLease;
 import dev.keelson.api.backup.SavedState;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.timeline.LogPoint;
 import dev.keelson.server.backup.PartReader.Part;
 import dev.keelson.server.backup.SavedStream.Moment;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +32,8 @@ final class Replay implements SavedStream.PartConsumer {
   private final SavedStream stream;
   private final Moment base;
   private final Moment limit;
+  private final long lastIndex;
+  private final long baseIndex;
   private final ChangeCursor cursor;
   private final List<Doubt> doubts = new ArrayList<>();
 
@@ -50,6 +54,13 @@ final class Replay implements SavedStream.PartConsumer {
 
   private boolean partsAfterLoss;
   private int lookAhead;
+
+  /** The log index of the last whole state; 0 if it is not known. */
+  private long stateIndex;
+
+  private Optional<LogPoint> point;
+  private boolean conflict;
+  private long compactedRevision;
 
   /**
    * Revisions whose keys are known, but not their leases, users, roles or alarms.
@@ -80,20 +91,30 @@ final class Replay implements SavedStream.PartConsumer {
     }
   }
 
-  private Replay(SavedStream stream, Moment base, SavedState state, Moment limit) {
+  private Replay(SavedStream stream, OpenBackup backup, Moment limit, long lastIndex)
+      throws IOException {
     this.stream = stream;
-    this.base = base;
+    this.base = Moment.of(backup.file());
     this.limit = limit;
+    this.lastIndex = lastIndex;
     this.cursor = new ChangeCursor(base.revision());
-    this.state = new ReplayedState(state);
+    this.state = new ReplayedState(SavedStates.encode(backup.store().state()));
     this.reached = base;
+    this.point = Optional.of(backup.head()).filter(PartHead::hasPoint).map(PartHead::getPoint);
+    this.baseIndex = backup.head().getPoint().getIndex();
+    this.stateIndex = baseIndex;
+    this.compactedRevision = backup.store().compactedRevision();
   }
 
-  /** Follows the changes until the limit's revision or time is passed, or no change fits. */
-  static Replay run(SavedStream stream, OpenBackup backup, Moment limit) throws IOException {
-    var base = Moment.of(backup.file());
-    var replay = new Replay(stream, base, SavedStates.encode(backup.store().state()), limit);
-    stream.forEachPart(base.revision(), replay);
+  /**
+   * Follows the changes until the limit's revision or time is passed, or no change fits.
+   *
+   * @param lastIndex of the log, which is a limit too
+   */
+  static Replay run(SavedStream stream, OpenBackup backup, Moment limit, long lastIndex)
+      throws IOException {
+    var replay = new Replay(stream, backup, limit, lastIndex);
+    stream.forEachPart(backup.file().revision(), replay);
     replay.finish();
     return replay;
   }
@@ -129,15 +150,37 @@ final class Replay implements SavedStream.PartConsumer {
     }
   }
 
+  /** The log orders the states of one revision. Parts of earlier releases have only a time. */
   private boolean isOlder(PartHead head) {
-    return head.getRevision() < cursor.complete()
-        || Moment.BY_REVISION.compare(Moment.of(head), base) < 0;
+    if (head.getRevision() != cursor.complete()) {
+      return head.getRevision() < cursor.complete();
+    }
+    long index = head.getPoint().getIndex();
+    if (index > 0 && (index < stateIndex || (baseIndex > 0 && index > baseIndex))) {
+      return index < stateIndex;
+    }
+    return Moment.BY_REVISION.compare(Moment.of(head), base) < 0;
+  }
+
+  /** Copies of one disk that start at the same moment can both continue a stream. */
+  private boolean isOfOtherLog(PartHead head) {
+    if (head.hasPoint() && head.getRevision() >= base.revision()) {
+      conflict = point.filter(known -> StoreTimeline.conflict(known, head.getPoint())).isPresent();
+      point =
+          point
+              .filter(known -> known.getIndex() > head.getPoint().getIndex())
+              .or(() -> Optional.of(head.getPoint()));
+    }
+    return conflict;
   }
 
   @Override
   public boolean part(Part part) throws IOException {
     var head = part.head();
     var content = part.content();
+    if (isOfOtherLog(head)) {
+      return false;
+    }
     if (isOlder(head)) {
       lost &= !atBase;
       var unused = cursor.accept(part); // it may begin the next revision
@@ -151,17 +194,22 @@ final class Replay implements SavedStream.PartConsumer {
       unreachable(head);
       return true;
     }
-    if (head.getBeforeEpochSeconds() > limit.beforeEpochSeconds()) {
+    if (head.getBeforeEpochSeconds() > limit.beforeEpochSeconds()
+        || head.getPoint().getIndex() > lastIndex) {
       boolean changesAnything = !changes.get().isEmpty() || changesState(content);
       following = Optional.of(new Following(Moment.of(head), changesAnything));
       return false;
     }
     atBase = false;
+    if (head.getRevision() <= limit.revision()) {
+      compactedRevision = Math.max(compactedRevision, head.getCompactRevision());
+    }
     if (head.getRevision() > before) {
       advance(part, changes.get());
     }
     if (content.hasState()) {
       settle(content.getState(), Moment.of(head));
+      stateIndex = head.getPoint().getIndex();
     } else if (!lost && isUnchangedByOmission() && content.getSerializedSize() < SPLIT_BYTES) {
       settleUnchanged(head.getRevision() + 1, head.getBeforeEpochSeconds());
     }
@@ -261,6 +309,16 @@ final class Replay implements SavedStream.PartConsumer {
     return state.saved();
   }
 
+  /** As of the last part within the limit. */
+  long compactedRevision() {
+    return compactedRevision;
+  }
+
+  /** Whether the stream has parts of two different logs. */
+  boolean hasConflict() {
+    return conflict;
+  }
+
   /** The leases of the first whole state after the limit. */
   List<SavedLease> laterLeases() {
     return laterLeases;
@@ -281,7 +339,7 @@ final class Replay implements SavedStream.PartConsumer {
 
   /** Whether parts exist that could not be used because earlier ones are missing. */
   boolean stopsShort() {
-    return (lost && partsAfterLoss) || highestRevision > reached.revision();
+    return conflict || (lost && partsAfterLoss) || highestRevision > reached.revision();
   }
 
   /** The last revision of the gap after {@link #reached}, if anything is known to follow it. */

@@ -3,6 +3,7 @@ package dev.keelson.server.backup;
 import dev.keelson.server.backup.Replay.Doubt;
 import dev.keelson.server.backup.SavedStream.Moment;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,11 +13,12 @@ import java.util.stream.Collectors;
 /** Finds the backup and the changes that give a requested state, or explains what is missing. */
 final class RestoreSearch {
   /** A running writer saves a part at least once a minute, even if nothing has changed. */
-  private static final long LONGEST_SILENCE_SECONDS = 120;
+  static final long LONGEST_SILENCE_SECONDS = 120;
 
   private final OpenBackup.Opener opener;
   private final SavedStore.Request request;
   private final Moment limit;
+  private long lastIndex = Long.MAX_VALUE;
   private final List<Problem> warnings = new ArrayList<>();
 
   /** One stream does not have the requested state. */
@@ -41,12 +43,35 @@ final class RestoreSearch {
 
   static SavedStore open(OpenBackup.Opener opener, SavedStore.Request request) throws IOException {
     var search = new RestoreSearch(opener, request);
-    var all = SavedHistory.find(opener);
-    var history = search.select(all.histories());
-    for (SavedStream orphan : all.orphans()) {
+    var timelines = Timelines.read(opener.place(), opener.reading());
+    var timeline = timelines.select(request.history(), request.wanted());
+    for (SavedStream orphan : timelines.orphans()) {
       search.warnings.add(Coverage.withoutBackup(orphan, true));
     }
-    return search.openIn(history.newestFirst());
+    return search.openWithAncestors(timelines, timeline);
+  }
+
+  /** What happened before a timeline began is in its ancestors. */
+  private SavedStore openWithAncestors(Timelines timelines, Timeline selected) throws IOException {
+    var timeline = selected;
+    long fork = Long.MAX_VALUE;
+    for (int depth = 0; depth < timelines.all().size(); depth++) {
+      var parent = timelines.parentOf(timeline);
+      if (parent.isEmpty() || timeline.mayMean(request.wanted())) {
+        break;
+      }
+      fork = Math.min(fork, timeline.info().getForkRevision());
+      timeline = parent.get();
+    }
+    var saved = openIn(timeline);
+    if (saved.revision() < fork) {
+      return saved;
+    }
+    saved.close();
+    // Users and leases can change within a revision, so even that of the fork may differ.
+    throw timelines.choose(
+        "has revision %d in timeline %s, which timeline %s had left by then"
+            .formatted(saved.revision(), timeline.id(), selected.id()));
   }
 
   /** The newest state of one stream, whatever else the location holds. */
@@ -59,28 +84,40 @@ final class RestoreSearch {
     return new RestoreSearch(opener, SavedStore.Request.of(new Wanted.Newest())).open(stream);
   }
 
-  private SavedHistory select(List<SavedHistory> histories) throws IOException {
-    if (histories.isEmpty()) {
-      throw new IOException("there are no backups in " + opener.place());
+  private SavedStore openAtUnorderedTime(Timeline timeline, Instant time) throws IOException {
+    var found = TimeSearch.run(timeline, time.getEpochSecond());
+    if (found.size() != 1) {
+      String revisions =
+          found.stream()
+              .map(each -> Long.toString(each.head().getRevision()))
+              .collect(Collectors.joining(" and "));
+      throw new IOException(
+          found.isEmpty()
+              ? "%s is not in %s, whose clock was set back; restore by --revision"
+                  .formatted(time, opener.place())
+              : ("the clock was set back, so %s has %s more than once, at revisions %s;"
+                      + " restore by --revision")
+                  .formatted(opener.place(), time, revisions));
     }
-    var id = request.history();
-    var selected =
-        histories.stream().filter(history -> id.map(history::hasId).orElse(true)).toList();
-    if (selected.size() == 1) {
-      return selected.getFirst();
-    }
-    var message = new StringBuilder(opener.place().toString());
-    message.append(
-        id.map(unknown -> " has no history " + unknown)
-            .orElse(" holds " + histories.size() + " different histories"));
-    message.append("; select one with --history=ID:");
-    for (SavedHistory history : histories) {
-      message.append("\n  ").append(history.describe());
-    }
-    throw new IOException(message.toString());
+    var head = found.getFirst().head();
+    var exact =
+        new RestoreSearch(
+            opener,
+            new SavedStore.Request(
+                new Wanted.AtRevision(head.getRevision()),
+                request.history(),
+                request.allowStaleState()));
+    exact.lastIndex = head.hasPoint() ? head.getPoint().getIndex() : Long.MAX_VALUE;
+    exact.warnings.addAll(warnings);
+    return exact.open(found.getFirst().stream());
   }
 
-  private SavedStore openIn(List<SavedStream> streams) throws IOException {
+  private SavedStore openIn(Timeline timeline) throws IOException {
+    if (request.wanted() instanceof Wanted.AtTime(var time)
+        && time.getEpochSecond() <= timeline.clockSetBackFrom()) {
+      return openAtUnorderedTime(timeline, time);
+    }
+    var streams = timeline.newestFirst();
     if (request.wanted() instanceof Wanted.Newest) {
       return openNewest(streams);
     }
@@ -146,7 +183,13 @@ final class RestoreSearch {
             .filter(backup -> backup.revision() <= limit.revision())
             .filter(backup -> backup.beforeEpochSeconds() <= limit.beforeEpochSeconds())
             .toList();
-    var found = opener.first(candidates, problems::add);
+    var found = opener.of(stream).first(candidates, problems::add);
+    while (found.isPresent() && found.get().head().getPoint().getIndex() > lastIndex) {
+      found.get().close();
+      candidates =
+          candidates.subList(candidates.indexOf(found.get().file()) + 1, candidates.size());
+      found = opener.of(stream).first(candidates, problems::add);
+    }
     if (found.isEmpty()) {
       throw missing(
           "%s lacks a usable backup for the changes after revision %d"
@@ -165,7 +208,7 @@ final class RestoreSearch {
   private SavedStore open(SavedStream stream, OpenBackup backup, List<Problem> problems)
       throws IOException {
     boolean fellBack = !problems.isEmpty();
-    var replay = Replay.run(stream, backup, limit);
+    var replay = Replay.run(stream, backup, limit, lastIndex);
     problems.addAll(stream.problems());
     var gap = gap(stream, replay);
     if (gap.isPresent()) {
@@ -187,6 +230,12 @@ final class RestoreSearch {
 
   /** What is missing between the end of the replay and the requested state. */
   private Optional<String> gap(SavedStream stream, Replay replay) throws IOException {
+    if (replay.hasConflict()) {
+      return Optional.of(
+          ("lacks reliable changes in the files of stream %s: two clusters that were started from"
+                  + " copies of the same disks have both added to them")
+              .formatted(stream.id()));
+    }
     var reached = replay.reached();
     long end = stream.end().revision();
     boolean isComplete =

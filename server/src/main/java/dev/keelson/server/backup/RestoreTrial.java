@@ -68,7 +68,7 @@ public final class RestoreTrial {
    */
   void runIfDue(String stream, long backupBytes, long epochSeconds, ReadListener reading)
       throws IOException {
-    if (epochSeconds - lastEpochSeconds < INTERVAL_SECONDS) {
+    if (Math.abs(epochSeconds - lastEpochSeconds) < INTERVAL_SECONDS) {
       return;
     }
     disk.deleteTree(scratch); // of a process that was killed

@@ -1,74 +1,144 @@
 package dev.keelson.server.backup;
 
+import com.google.common.io.ByteStreams;
+import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.security.DigestInputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Deletes this cluster's expired backups, and the changes that no remaining backup needs. Backups
- * of other clusters are never deleted: a cluster that started empty by mistake must not replace the
- * backups of the real one.
+ * Deletes the expired backups of this cluster's timeline, and the changes that no remaining backup
+ * needs. Backups of other timelines are never deleted: a cluster that started empty by mistake must
+ * not replace the backups of the real one.
  *
+ * @param ours the streams of the timeline
  * @param progress runs after each deletion
  */
 record Retention(
-    BackupPlace place, ServerConfig.Backup rule, BackupWriters disks, StoreAccess.Action progress) {
+    BackupPlace place, ServerConfig.Backup rule, Set<String> ours, StoreAccess.Action progress) {
+  private static final Logger log = LoggerFactory.getLogger(Retention.class);
+
   /**
    * A stream has no backup while another member writes its first one. That member adds changes at
    * least once a minute.
    */
   private static final Duration SILENCE_OF_ENDED = Duration.ofHours(1);
 
-  /** Applies the rule after a backup was written. */
+  /**
+   * Applies the rule after a backup was written. A wrong clock alone must not delete a backup, so
+   * it also needs as many successors as the retention has intervals.
+   */
   void apply(BackupFile written) throws IOException {
-    Map<String, Changes> streams = new HashMap<>();
-    Set<String> ours = new HashSet<>(Set.of(written.stream()));
-    for (var stored : place.list(ChangesFile.PREFIX)) {
-      var file = ChangesFile.of(stored.name());
-      if (file.isPresent()) {
-        streams
-            .computeIfAbsent(file.get().stream(), unused -> new Changes())
-            .add(file.get(), stored);
-        if (disks.isKnown(file.get().writer())) {
-          ours.add(file.get().stream());
-        }
-      }
+    var backups = newestFirst();
+    backups.remove(written);
+    backups.addFirst(written);
+    long successors = Math.max(rule.keep(), rule.retentionSeconds() / rule.intervalSeconds());
+    for (var backup : expired(backups, successors, written.epochSeconds())) {
+      delete(backup.name(), "expired");
     }
-    Map<String, Long> oldestKept = new HashMap<>();
-    int newer = 0;
-    for (var backup : newestFirst()) {
-      // A backup from the future, after the clock was set back, must not displace the newest one.
-      boolean counts =
-          ours.contains(backup.stream()) && backup.epochSeconds() <= written.epochSeconds();
-      long age = written.epochSeconds() - backup.epochSeconds();
-      if (counts && newer++ >= rule.keep() && age > 0 && age >= rule.retentionSeconds()) {
-        delete(backup.name());
-      } else {
-        oldestKept.merge(backup.stream(), backup.revision(), Math::min);
-      }
-    }
-    deleteChanges(streams, ours, oldestKept);
+    deleteChanges();
   }
 
-  private List<BackupFile> newestFirst() throws IOException {
+  /**
+   * Deletes the oldest expired backup from a full location, unless no newer one is intact.
+   *
+   * @return whether there was one
+   */
+  boolean makeRoom(long nowEpochSeconds) throws IOException {
+    var backups = newestFirst();
+    var expired = expired(backups, rule.keep(), nowEpochSeconds);
+    if (expired.isEmpty()) {
+      return false;
+    }
+    var oldest = expired.getLast();
+    for (var newer : backups.subList(0, backups.indexOf(oldest))) {
+      if (isIntact(newer)) {
+        delete(oldest.name(), "expired, and the location is full");
+        deleteChanges();
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A member has no key for an encrypted backup, which it checked when it wrote it. */
+  private boolean isIntact(BackupFile backup) throws IOException {
+    if (backup.encrypted()) {
+      return true;
+    }
+    long bytes =
+        place.list(backup.name()).stream()
+            .filter(file -> file.name().equals(backup.name()))
+            .mapToLong(Stored::bytes)
+            .sum();
+    var digest = SnapshotDigest.sha256();
+    try (var in = new ListenedInput(place.read(backup.name()), unused -> progress.run())) {
+      var data =
+          ByteStreams.limit(
+              new DigestInputStream(in, digest), Math.max(0, bytes - SnapshotDigest.BYTES));
+      var unused = data.transferTo(OutputStream.nullOutputStream());
+      return Arrays.equals(digest.digest(), in.readAllBytes());
+    }
+  }
+
+  /** The newest first. A backup is at least as old as those after it, whatever its name says. */
+  private List<BackupFile> expired(List<BackupFile> newestFirst, long kept, long nowEpochSeconds) {
+    var expired = new ArrayList<BackupFile>();
+    long age = 0;
+    long newer = 0;
+    for (var backup : newestFirst) {
+      age = Math.max(age, nowEpochSeconds - backup.epochSeconds());
+      if (newer++ >= kept && age > 0 && age >= rule.retentionSeconds()) {
+        expired.add(backup);
+      }
+    }
+    return expired;
+  }
+
+  private List<BackupFile> all() throws IOException {
     return place.list(BackupFile.PREFIX).stream()
         .flatMap(stored -> BackupFile.of(stored.name()).stream())
-        .sorted(Comparator.comparingLong(BackupFile::epochSeconds).reversed())
         .toList();
   }
 
-  private void deleteChanges(
-      Map<String, Changes> streams, Set<String> ours, Map<String, Long> oldestKept)
-      throws IOException {
+  /** Of this timeline, in which the revision never falls. */
+  private List<BackupFile> newestFirst() throws IOException {
+    return all().stream()
+        .filter(backup -> ours.contains(backup.stream()))
+        .sorted(
+            Comparator.comparingLong(BackupFile::revision)
+                .thenComparingLong(BackupFile::epochSeconds)
+                .reversed())
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private void deleteChanges() throws IOException {
+    Map<String, Changes> streams = new TreeMap<>();
+    for (var stored : place.list(ChangesFile.PREFIX)) {
+      ChangesFile.of(stored.name())
+          .ifPresent(
+              file ->
+                  streams
+                      .computeIfAbsent(file.stream(), unused -> new Changes())
+                      .add(file, stored));
+    }
+    Map<String, Long> oldestKept = new HashMap<>();
+    all().forEach(backup -> oldestKept.merge(backup.stream(), backup.revision(), Math::min));
     // By the location's clock: this member has just written there.
     var now = streams.values().stream().map(Changes::last).max(Comparator.naturalOrder());
     for (var stream : streams.entrySet()) {
@@ -82,13 +152,14 @@ record Retention(
         unneeded = changes.files;
       }
       for (var file : unneeded) {
-        delete(file.name());
+        delete(file.name(), "no backup needs these changes");
       }
     }
   }
 
-  private void delete(String name) throws IOException {
+  private void delete(String name, String reason) throws IOException {
     place.delete(name);
+    log.info("deleted a backup file place={} file={} reason={}", place, name, reason);
     progress.run();
   }
 

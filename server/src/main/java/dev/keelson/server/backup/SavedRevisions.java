@@ -28,15 +28,42 @@ public final class SavedRevisions implements Closeable {
   public static final class Candidate {
     private final SavedStream stream;
     private final SavedStream.Moment end;
+    private final Timelines timelines;
+    private final Timeline timeline;
 
-    private Candidate(SavedStream stream) throws IOException {
+    private Candidate(Timelines timelines, Timeline timeline, SavedStream stream)
+        throws IOException {
+      this.timelines = timelines;
+      this.timeline = timeline;
       this.stream = stream;
       this.end = stream.end();
     }
 
-    /** The id in the names of its files. */
+    /** The ID of its timeline. */
     public String id() {
-      return stream.id();
+      return timeline.id();
+    }
+
+    /** Whether its files name their timeline. Those of earlier releases do not. */
+    public boolean namesTimeline() {
+      return stream.identity().hasTimeline();
+    }
+
+    /**
+     * The last revision that it shares with a timeline: any if it is part of it, and that of the
+     * fork if it is part of an ancestor. 0 if none is known.
+     */
+    public long lastSharedWith(String timelineId) {
+      long shared = Long.MAX_VALUE;
+      var next = timelines.find(timelineId);
+      for (int depth = 0; next.isPresent() && depth < timelines.all().size(); depth++) {
+        if (next.get().equals(timeline)) {
+          return shared;
+        }
+        shared = Math.min(shared, next.get().info().getForkRevision());
+        next = timelines.parentOf(next.get());
+      }
+      return 0;
     }
 
     /** The revision of its oldest backup, which may also hold earlier revisions. */
@@ -94,7 +121,7 @@ public final class SavedRevisions implements Closeable {
       }
       var backup = found.get();
       try {
-        temporary.delete(backup.file().name());
+
         if (backup.store().compactedRevision() <= revision) {
           return Optional.of(new SavedRevisions(stream, backup));
         }
@@ -115,9 +142,12 @@ public final class SavedRevisions implements Closeable {
   /** The streams that have a backup, the most recently written first. */
   public static List<Candidate> candidates(BackupPlace place) throws IOException {
     var found = new ArrayList<Candidate>();
-    for (SavedStream stream : SavedStream.all(place, unused -> {})) {
-      if (!stream.backups().isEmpty()) {
-        found.add(new Candidate(stream));
+    var timelines = Timelines.read(place, unused -> {});
+    for (Timeline timeline : timelines.all()) {
+      for (SavedStream stream : timeline.streams()) {
+        if (!stream.backups().isEmpty()) {
+          found.add(new Candidate(timelines, timeline, stream));
+        }
       }
     }
     found.sort(Comparator.comparing(Candidate::lastWritten).reversed());

@@ -29,7 +29,7 @@ public final class SavedStore implements Closeable {
   /**
    * What to restore.
    *
-   * @param history the id of a history; needed if the location has several
+   * @param history the ID of a timeline; needed if the request can mean several
    * @param allowStaleState accept a revision whose leases, users, roles or alarms are not known
    *     exactly, with those that were saved before it
    */
@@ -71,8 +71,13 @@ public final class SavedStore implements Closeable {
     return revision;
   }
 
-  public long compactedRevision() throws IOException {
-    return backup.store().compactedRevision();
+  public long compactedRevision() {
+    return replay.compactedRevision();
+  }
+
+  /** The ID of the timeline that has this state. */
+  public String timeline() {
+    return Timeline.idOf(stream);
   }
 
   /** Damage that the restore works around, and anything that it cannot restore exactly. */

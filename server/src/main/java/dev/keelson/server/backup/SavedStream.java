@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -25,7 +26,11 @@ final class SavedStream {
   private final List<BackupFile> backups;
   private final List<ChangesFile> changes;
   private final Set<Integer> numbers;
+  private PartHead identity = PartHead.getDefaultInstance();
   private final Map<ChangesFile, ChangesScan> scans = new TreeMap<>(ChangesFile.ORDER);
+
+  /** How many files at each end of a stream are searched for its timeline. */
+  private static final int SEARCHED_FILES = 4;
 
   /**
    * A state of the store.
@@ -82,7 +87,7 @@ final class SavedStream {
     this.numbers = changes.stream().map(ChangesFile::number).collect(Collectors.toSet());
   }
 
-  /** All streams of a location, including those that have change files only. */
+  /** The streams of a location without its folders, also those that have change files only. */
   static List<SavedStream> all(BackupPlace place, ReadListener reading) throws IOException {
     var backups =
         place.list(BackupFile.PREFIX).stream()
@@ -114,6 +119,45 @@ final class SavedStream {
 
   String id() {
     return id;
+  }
+
+  /**
+   * Finds the timeline, which each part of format 3 names.
+   *
+   * @param mustRead the writers whose unreadable files are an error; those of others are skipped
+   */
+  void identify(LongPredicate mustRead) throws IOException {
+    var ends =
+        Stream.concat(
+            changes.reversed().stream().limit(SEARCHED_FILES),
+            changes.stream().limit(SEARCHED_FILES));
+    for (ChangesFile file : ends.distinct().toList()) {
+      try {
+        var first = PartReader.firstHead(place, file).filter(PartHead::hasTimeline);
+        if (first.isPresent()) {
+          identity = first.get();
+          return;
+        }
+      } catch (IOException e) {
+        if (mustRead.test(file.writer())) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** A head that names the timeline; empty in a stream of an earlier release. */
+  PartHead identity() {
+    return identity;
+  }
+
+  /** Times up to this one may be out of order; 0 if all are in order. */
+  long clockSetBackFrom() throws IOException {
+    long highest = identity.getClockSetBackFrom();
+    for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
+      highest = Math.max(highest, scan(file).clockSetBackFrom());
+    }
+    return highest;
   }
 
   /** Oldest first. */
@@ -190,7 +234,7 @@ final class SavedStream {
       return known;
     }
     var scan = new ChangesScan(place, file, reading);
-    scan.check();
+    scan.check(unused -> true);
     scans.put(file, scan);
     return scan;
   }

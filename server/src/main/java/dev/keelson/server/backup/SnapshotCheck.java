@@ -22,7 +22,7 @@ public final class SnapshotCheck {
         var directory =
             new BackupDirectory(new PosixDisk(), file.name().toAbsolutePath().resolveSibling(""));
         var scan = new ChangesScan(directory, changes.get(), unused -> {});
-        scan.check();
+        scan.check(unused -> true);
         return scan.problem(false);
       }
       if (!SnapshotDigest.isPresent(file.size())) {

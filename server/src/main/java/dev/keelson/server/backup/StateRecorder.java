@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -36,6 +37,9 @@ final class StateRecorder {
   /** Of the state that a reader of the written parts has; empty if that is not known. */
   private byte[] digest = new byte[0];
 
+  /** Of all but the leases, at the last read. */
+  private List<Object> settings = List.of();
+
   private boolean wholeStateDue = true;
   private long nextReadNanos;
 
@@ -49,18 +53,24 @@ final class StateRecorder {
   }
 
   /**
-   * The state for the last part of a view, unless it is unchanged or was read a moment ago.
+   * The state for the last part of a view, unless it is unchanged. Changes to leases alone can
+   * wait.
    *
    * @param after the revision that the part follows
+   * @param isLast whether nothing can wait, because the member stops
    */
-  Optional<SavedState> changedState(StoreContent content, long after) throws IOException {
+  Optional<SavedState> changedState(StoreContent content, long after, boolean isLast)
+      throws IOException {
     long start = clock.nanoTime();
     if (content.revision() > after && content.journal().from(after).startRevision() >= after) {
       wholeStateDue = true;
     }
-    if (!wholeStateDue && start - nextReadNanos < 0) {
+    List<Object> current =
+        List.of(AuthRegister.of(content), AlarmRegister.of(content), QuotaRecords.rules(content));
+    if (!wholeStateDue && !isLast && start - nextReadNanos < 0 && current.equals(settings)) {
       return Optional.empty();
     }
+    settings = current;
     var state = stateOf(content);
     var sum = SnapshotDigest.sha256();
     state.writeTo(new DigestOutputStream(OutputStream.nullOutputStream(), sum));

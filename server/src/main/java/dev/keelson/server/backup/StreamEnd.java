@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
 import dev.keelson.server.support.age.Recipients;
 import dev.keelson.storage.mvcc.StoreContent;
@@ -13,9 +14,9 @@ import java.util.Optional;
  *
  * @param revision all changes up to here are saved
  * @param lastChange the newest saved change, if one of the last files has any
- * @param recipientsId 0 if those files have no encrypted part
+ * @param head of the last whole part; empty if those files have none
  */
-record StreamEnd(long revision, Optional<SavedChange> lastChange, long recipientsId) {
+record StreamEnd(long revision, Optional<SavedChange> lastChange, PartHead head) {
   /** The files of an idle cluster have no changes, and there can be thousands of them. */
   private static final int MAX_FILES = 8;
 
@@ -31,8 +32,11 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange, long recipient
     for (var file : files.reversed().stream().limit(MAX_FILES).skip(1).toList()) {
       if (end.lastChange.isEmpty()) {
         var earlier = read(place, file, progress);
-        long id = end.recipientsId != 0 ? end.recipientsId : earlier.recipientsId;
-        end = new StreamEnd(end.revision, earlier.lastChange, id);
+        end =
+            new StreamEnd(
+                end.revision,
+                earlier.lastChange,
+                end.head.getRevision() > 0 ? end.head : earlier.head);
       }
     }
     return end;
@@ -42,12 +46,12 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange, long recipient
       throws IOException {
     long revision = file.after();
     var lastChange = Optional.<SavedChange>empty();
-    long recipientsId = 0;
+    var head = PartHead.getDefaultInstance();
     try (var parts = PartReader.openWithoutKeys(place, file)) {
       for (var part = parts.next(); part.isPresent(); part = parts.next()) {
-        var head = part.get().head();
+        head = part.get().head();
         revision = Math.max(revision, head.getRevision());
-        recipientsId = head.getRecipientsId();
+
         var changes = part.get().content().getChangesList();
         if (!changes.isEmpty()) {
           lastChange = Optional.of(changes.getLast());
@@ -57,12 +61,13 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange, long recipient
         progress.run();
       }
     }
-    return new StreamEnd(revision, lastChange, recipientsId);
+    return new StreamEnd(revision, lastChange, head);
   }
 
   /**
    * Whether the store has another change in place of the last saved one. That happens when all
-   * members were reset to older copies of their data directories and have written again.
+   * members were reset to older copies of their data directories and have written again. Only for
+   * parts that record no point of the log.
    */
   boolean isContradictedBy(StoreContent content, Recipients recipients) {
     if (lastChange.isEmpty()) {

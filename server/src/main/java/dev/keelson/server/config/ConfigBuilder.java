@@ -314,9 +314,10 @@ final class ConfigBuilder {
     int keep = (int) typed.number(Flag.BACKUP_KEEP, 1, 1_000_000);
     long seconds = TimeUnit.NANOSECONDS.toSeconds(nanos);
     var recipients = backupRecipients();
+    boolean plain = typed.isOn(Flag.BACKUP_ALLOW_UNENCRYPTED);
     if (settings.text(Flag.BACKUP_RETENTION).isBlank()) {
       return backupLocation()
-          .map(at -> new ServerConfig.Backup(at, seconds, keep, seconds * keep, recipients));
+          .map(at -> new ServerConfig.Backup(at, seconds, keep, seconds * keep, recipients, plain));
     }
     long retention = TimeUnit.NANOSECONDS.toSeconds(typed.nanos(Flag.BACKUP_RETENTION).orElse(-1));
     if (retention < 1) {
@@ -325,7 +326,7 @@ final class ConfigBuilder {
     }
     int least = settings.has(Flag.BACKUP_KEEP) ? keep : 1;
     return backupLocation()
-        .map(at -> new ServerConfig.Backup(at, seconds, least, retention, recipients));
+        .map(at -> new ServerConfig.Backup(at, seconds, least, retention, recipients, plain));
   }
 
   private Recipients backupRecipients() throws ConfigException {

@@ -421,6 +421,11 @@ public enum Flag {
       "backup-encrypt-to",
       "",
       "comma-separated age public keys (age1...) to which backups are encrypted"),
+  BACKUP_ALLOW_UNENCRYPTED(
+      Section.BACKUP,
+      "backup-allow-unencrypted",
+      "false",
+      "without --backup-encrypt-to, write plain backups even if the location holds encrypted ones"),
 
   LOG_LEVEL(Section.LOG, "log-level", "info", "log level: 'debug', 'info', 'warn' or 'error'"),
   LOG_FORMAT(

@@ -242,7 +242,18 @@ public record ServerConfig(
       long intervalSeconds,
       int keep,
       long retentionSeconds,
-      Recipients recipients) {
+      Recipients recipients,
+      boolean allowUnencrypted) {
+
+    /** Never adds plain files to encrypted ones. */
+    public Backup(
+        BackupLocation location,
+        long intervalSeconds,
+        int keep,
+        long retentionSeconds,
+        Recipients recipients) {
+      this(location, intervalSeconds, keep, retentionSeconds, recipients, false);
+    }
 
     /** Backups stay for as long as {@code keep} regular ones take, however many are written. */
     public Backup(BackupLocation location, long intervalSeconds, int keep) {

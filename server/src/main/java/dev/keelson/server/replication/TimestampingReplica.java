@@ -9,6 +9,7 @@ import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.journal.ClusterClock;
 import dev.keelson.server.state.journal.CommandWriter;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -33,6 +34,11 @@ public final class TimestampingReplica implements Replica {
                     .filter(member -> member.id() != replica.status().id())
                     .map(member -> transport.epochMillisOf(member.id()))
                     .toList());
+  }
+
+  /** The time that most members agree on. */
+  public long epochSeconds() {
+    return TimeUnit.MILLISECONDS.toSeconds(clock.now().millis());
   }
 
   @Override

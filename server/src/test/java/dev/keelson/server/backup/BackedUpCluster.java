@@ -135,6 +135,8 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
                   store::openView,
                   () -> leader == number ? term : 0,
                   () -> 0,
+                  () -> () -> true,
+                  1,
                   new BackupWriters(first + number, id -> id >= first && id < first + MEMBERS),
                   new ReadRate(0, clock),
                   seen,
@@ -173,8 +175,12 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
 
   /** Commits a command, and applies it on the leader. */
   void commit(Command command) {
-    var trusted = command.toBuilder().setCaller(Caller.newBuilder().setMember(true)).build();
-    log.add(new Entry(1, log.size() + 1L, EntryType.COMMAND, Bytes.wrap(trusted.toByteArray())));
+    var trusted =
+        command.toBuilder()
+            .setCaller(Caller.newBuilder().setMember(true))
+            .setRequestId(random.nextLong())
+            .build();
+    log.add(new Entry(term, log.size() + 1L, EntryType.COMMAND, Bytes.wrap(trusted.toByteArray())));
     members.get(leader).catchUp();
   }
 
@@ -245,7 +251,7 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
 
   @Override
   public long termAt(long index) {
-    return 1;
+    return log.get((int) index - 1).term();
   }
 
   @Override

@@ -74,6 +74,8 @@ final class BackupMember {
             this::openView,
             () -> leadsInTerm,
             () -> followsInTerm,
+            () -> () -> true,
+            1,
             new BackupWriters(disk, other -> other / 10 == disk / 10),
             new ReadRate(0, clock),
             clock,

@@ -42,7 +42,7 @@ class BackupsTest {
   private final MvccStore store =
       MvccStore.open(
           MemoryEngine.open(new SimulatedDisk(1), Path.of("/state")), MvccConfig.defaults());
-  private final ManualWorker worker = new ManualWorker();
+  private ManualWorker worker = new ManualWorker();
   private Path directory = Path.of("");
   private long leadsInTerm = 1;
   private Runnable beforeReading = () -> {};
@@ -66,6 +66,8 @@ class BackupsTest {
                 this::openView,
                 () -> leadsInTerm,
                 () -> 0,
+                () -> () -> true,
+                1,
                 new BackupWriters(7, _ -> false),
                 new ReadRate(0, clock),
                 clock,
@@ -83,6 +85,11 @@ class BackupsTest {
   private ReadView openView() {
     beforeReading.run();
     return store.openView();
+  }
+
+  private void pass(long seconds) {
+    now += seconds;
+    clock.advance(seconds * SECOND);
   }
 
   private void put(String value) {
@@ -132,11 +139,11 @@ class BackupsTest {
 
     assertThat(names()).containsExactly("keelson-20260102T030405Z-2");
     assertThat(worker.run()).isPositive();
-    now += HOUR - 1;
+    pass(HOUR - 1);
     assertThat(worker.run()).as("looks again when it is due").isEqualTo(SECOND);
     assertThat(names()).hasSize(1);
     put("2");
-    now += 1;
+    pass(1);
     worker.run();
 
     assertThat(names()).containsExactly("keelson-20260102T030405Z-2", "keelson-20260102T040405Z-3");
@@ -213,10 +220,9 @@ class BackupsTest {
     var ours = files("changes-").getLast();
     Files.move(
         directory.resolve(ours), directory.resolve(ours.replaceAll("-7$", "-8"))); // of another
-    leadsInTerm = 0;
-    worker.run();
-    leadsInTerm = 2;
     now++;
+    worker = new ManualWorker();
+    start(9);
 
     worker.run();
 
@@ -256,7 +262,7 @@ class BackupsTest {
       put("3");
       compact(store.revision());
       assertThat(backups.letsGo(store.revision())).isFalse();
-      now += 2;
+      pass(2);
       worker.run();
       assertThat(backups.letsGo(store.revision())).isTrue();
       removeCompacted();
@@ -294,7 +300,7 @@ class BackupsTest {
     start(2);
     for (int i = 0; i < 4; i++) {
       worker.run();
-      now += HOUR;
+      pass(HOUR);
     }
 
     assertThat(names()).containsExactly("keelson-20260102T050405Z-1", "keelson-20260102T060405Z-1");
@@ -310,13 +316,13 @@ class BackupsTest {
     Files.createFile(others);
     start(1);
     worker.run();
-    now += HOUR;
+    pass(HOUR);
     worker.run();
     assertThat(others).as("its first backup is still to come").exists();
 
     var longAgo = Instant.now().minus(Duration.ofMinutes(61));
     Files.setLastModifiedTime(others, FileTime.from(longAgo));
-    now += HOUR;
+    pass(HOUR);
     worker.run();
 
     assertThat(others).doesNotExist();
@@ -329,7 +335,7 @@ class BackupsTest {
     for (int i = 0; i < 5; i++) {
       worker.run();
       put("value " + i);
-      now += HOUR;
+      pass(HOUR);
     }
 
     worker.run();
@@ -364,7 +370,7 @@ class BackupsTest {
     for (int hour = 1; hour <= 26; hour++) {
       put("value " + hour);
       worker.run();
-      now += HOUR;
+      pass(HOUR);
       worker.run();
     }
 
@@ -384,12 +390,12 @@ class BackupsTest {
     content[content.length / 2] ^= 1;
     Files.write(damaged, content);
 
-    now += HOUR;
+    pass(HOUR);
     worker.run();
     assertThat(backups.failedTrials()).isEqualTo(1);
     assertThat(names()).hasSize(2);
 
-    now += HOUR;
+    pass(HOUR);
     worker.run();
     assertThat(backups.trials()).isEqualTo(2);
     assertThat(backups.failedTrials()).isEqualTo(1);
@@ -401,7 +407,10 @@ class BackupsTest {
     start(9);
     worker.run();
     now -= 24 * HOUR;
+    worker.run();
+    assertThat(names()).hasSize(1);
 
+    pass(HOUR);
     worker.run();
 
     assertThat(names()).hasSize(2);

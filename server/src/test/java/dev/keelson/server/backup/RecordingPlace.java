@@ -2,9 +2,11 @@ package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.Disk.Mode;
 import dev.keelson.machine.disk.DiskFile;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ForwardingDisk;
+import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.io.InputStream;
@@ -66,6 +68,11 @@ final class RecordingPlace implements BackupPlace {
   @Override
   public List<Stored> list(String prefix) throws IOException {
     return directory.list(prefix);
+  }
+
+  @Override
+  public List<String> folders(String prefix) throws IOException {
+    return directory.folders(prefix);
   }
 
   @Override

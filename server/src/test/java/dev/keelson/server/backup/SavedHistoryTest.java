@@ -48,19 +48,18 @@ class SavedHistoryTest {
     return SavedStore.open(place(), wanted, place());
   }
 
-  /** The second cluster has other members, as after a restore or a replacement of all of them. */
+  /** Equal keys and revisions do not make one history. */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "restored to the newest revision, abcd, ef, 1",
-    "continued after a gap, abcdef, g, 1",
-    "restored to an earlier revision and idle, ab, '', 2",
-    "restored to an earlier revision and written to, ab, xyz, 2",
-    "past the old revisions before its first backup, abxyz, '', 2",
-    "started empty, '', '', 2",
-    "started empty and given the same keys, '', abcd, 2"
+    "restored to the newest revision, abcd, ef",
+    "restored from a later snapshot, abcdef, g",
+    "restored to an earlier revision and idle, ab, ''",
+    "restored to an earlier revision and written to, ab, xyz",
+    "past the old revisions before its first backup, abxyz, ''",
+    "started empty, '', ''",
+    "started empty and given the same keys, '', abcd"
   })
-  void aSecondClusterInTheSameLocation(String how, String before, String after, int histories)
-      throws IOException {
+  void aSecondClusterInTheSameLocation(String how, String before, String after) throws IOException {
     try (var first = cluster(0, BEGIN, false)) {
       save(first, 0);
       put(first, "abcd");
@@ -73,7 +72,9 @@ class SavedHistoryTest {
       save(second, 1);
     }
 
-    assertThat(Coverage.of(place()).histories()).as(how).hasSize(histories);
+    assertThat(Coverage.of(place()).histories()).as(how).hasSize(2);
+    assertThatThrownBy(() -> open(new Wanted.Newest()))
+        .hasMessageContaining("holds 2 different histories; select one with --timeline=ID");
   }
 
   @Test

@@ -65,6 +65,8 @@ class SavedStoreTest {
                 store::openView,
                 () -> leads ? 1 : 0,
                 () -> 0,
+                () -> () -> true,
+                1,
                 new BackupWriters(7, _ -> false),
                 new ReadRate(0, clock),
                 clock,

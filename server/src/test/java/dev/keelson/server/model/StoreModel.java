@@ -89,6 +89,18 @@ public final class StoreModel {
     endStep();
   }
 
+  /** Adds the step of a restore, or of a recovery that raises the revision. */
+  public void jump(long compactedRevision, long raise) {
+    revision += raise;
+    compacted = raise > 0 ? revision : compactedRevision;
+    endStep();
+  }
+
+  /** Whether the store ever made this change. */
+  public boolean has(StoredChange change) {
+    return changes.contains(change);
+  }
+
   private void endStep() {
     revision += sub > 0 ? 1 : 0;
     sub = 0;

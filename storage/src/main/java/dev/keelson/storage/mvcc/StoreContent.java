@@ -1,6 +1,7 @@
 package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.raft.LogPosition;
 import dev.keelson.storage.mvcc.engine.EngineReader;
 import dev.keelson.storage.mvcc.engine.Family;
 import java.util.ArrayList;
@@ -64,6 +65,16 @@ public final class StoreContent {
   /** The newest revision. */
   public long revision() {
     return state.revision();
+  }
+
+  /** The last applied entry. */
+  public LogPosition applied() {
+    return state.applied();
+  }
+
+  /** As {@link MvccStore#contentHash}. */
+  public long contentHash() {
+    return state.totals().contentHash();
   }
 
   /** The compacted revision; -1 if nothing was ever compacted (M1). */

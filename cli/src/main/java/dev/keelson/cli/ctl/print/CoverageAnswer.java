@@ -9,7 +9,7 @@ public record CoverageAnswer(List<Coverage.History> histories) implements Answer
   private static final List<String> HEADS =
       List.of("FIRST REVISION", "LAST REVISION", "FIRST TIME", "LAST TIME", "BACKUPS");
 
-  private record Row(String history, Coverage.Span span) {
+  private record Row(String history, String parent, Coverage.Span span) {
     List<String> cells() {
       return List.of(
           Long.toString(span.firstRevision()),
@@ -22,7 +22,12 @@ public record CoverageAnswer(List<Coverage.History> histories) implements Answer
 
   private List<Row> rows() {
     return histories.stream()
-        .flatMap(history -> history.spans().stream().map(span -> new Row(history.id(), span)))
+        .flatMap(
+            history ->
+                history.spans().stream()
+                    .map(
+                        span ->
+                            new Row(history.id(), history.timeline().parent().orElse(""), span)))
         .toList();
   }
 
@@ -57,7 +62,8 @@ public record CoverageAnswer(List<Coverage.History> histories) implements Answer
                 .raw("firstTime", JsonObject.quoted(row.span.firstTime().toString()))
                 .raw("lastTime", JsonObject.quoted(row.span.lastTime().toString()))
                 .raw("backups", Integer.toString(row.span.backups()))
-                .text("history", row.history));
+                .text("history", row.history)
+                .text("parent", row.parent));
   }
 
   @Override

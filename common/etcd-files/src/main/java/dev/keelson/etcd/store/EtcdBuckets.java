@@ -41,6 +41,9 @@ public final class EtcdBuckets {
   static final String FINISHED_COMPACTION = "finishedCompactRev";
   static final String STORAGE_VERSION = "storageVersion";
 
+  /** A Keelson extension in {@link #META}. etcd ignores unknown keys. */
+  static final String BACKUP_HEAD = "keelsonBackup";
+
   private static final Comparator<String> BY_BYTES =
       Comparator.comparing(
           ByteString::copyFromUtf8, ByteString.unsignedLexicographicalComparator());
@@ -49,6 +52,11 @@ public final class EtcdBuckets {
 
   /** All buckets of a store, whose changes are given as bucket {@link #KEY} in etcd's encoding. */
   public static List<BucketContent> of(BucketContent changes, StoreState state) {
+    return of(changes, state, new byte[0]);
+  }
+
+  /** The same, with what {@link EtcdStore#backupHead} returns. */
+  public static List<BucketContent> of(BucketContent changes, StoreState state, byte[] backupHead) {
     if (!changes.name().equals(KEY)) {
       throw new IllegalArgumentException("changes must be written to bucket " + KEY);
     }
@@ -61,7 +69,7 @@ public final class EtcdBuckets {
                 users(state),
                 changes,
                 leases(state),
-                meta(state)));
+                meta(state, backupHead)));
     if (!state.quotas().isEmpty()) {
       buckets.add(quotas(state));
     }
@@ -122,8 +130,11 @@ public final class EtcdBuckets {
     return bucket;
   }
 
-  private static BucketContent meta(StoreState state) {
+  private static BucketContent meta(StoreState state, byte[] backupHead) {
     var bucket = new SmallBucket(META);
+    if (backupHead.length > 0) {
+      bucket.put(BACKUP_HEAD, backupHead);
+    }
     if (state.compactedRevision() > 0) {
       byte[] revision = new ChangeKey(state.compactedRevision(), 0, false).encoded();
       bucket.put(SCHEDULED_COMPACTION, revision);

@@ -201,6 +201,11 @@ public final class EtcdStore implements Closeable {
     return number(EtcdBuckets.META, "consistent_index");
   }
 
+  /** What a Keelson member records about its backup; empty in other files. */
+  public byte[] backupHead() {
+    return settings.getOrDefault(EtcdBuckets.BACKUP_HEAD, new byte[0]).clone();
+  }
+
   /** The version of etcd whose format it is; empty before 3.6. */
   public String storageVersion() {
     return text(settings.getOrDefault(EtcdBuckets.STORAGE_VERSION, new byte[0]));

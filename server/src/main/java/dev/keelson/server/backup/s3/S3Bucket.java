@@ -1,6 +1,7 @@
 package dev.keelson.server.backup.s3;
 
 import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.backup.ListenedInput;
 import dev.keelson.server.backup.ReadListener;
@@ -19,6 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CommonPrefix;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -119,6 +121,21 @@ public final class S3Bucket implements BackupPlace {
                             object.key().substring(bucket.prefix().length()),
                             object.size(),
                             object.lastModified()))
+                .toList());
+  }
+
+  @Override
+  public List<String> folders(String prefix) throws IOException {
+    return call(
+        "",
+        client ->
+            client
+                .listObjectsV2Paginator(
+                    request -> request.bucket(bucket.name()).prefix(key(prefix)).delimiter("/"))
+                .commonPrefixes()
+                .stream()
+                .map(CommonPrefix::prefix)
+                .map(key -> key.substring(bucket.prefix().length(), key.length() - 1))
                 .toList());
   }
 

@@ -62,8 +62,11 @@ public final class EtcdImport {
                     new StoredLease(
                         lease.id(), lease.ttl(), lease.remainingTtl(), StateImport.INDEX))
             .toList();
-    return StateImport.begin(
-        into, members, auth, state.alarms(), leases, validQuotas(name, state.quotas()));
+    var copy =
+        StateImport.begin(
+            into, members, auth, state.alarms(), leases, validQuotas(name, state.quotas()));
+    copy.forkFrom(from.timeline());
+    return copy;
   }
 
   private static List<QuotaRule> validQuotas(String name, List<QuotaRule> rules)

@@ -7,6 +7,7 @@ import dev.keelson.etcd.store.StoreState;
 import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.backup.SavedStore;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.util.function.LongPredicate;
@@ -28,8 +29,16 @@ public interface StoreOrigin {
    */
   StoreState state(LongPredicate hasKeys) throws IOException;
 
+  /** The ID of its timeline; empty if it is not known. */
+  String timeline() throws IOException;
+
   /** A database of etcd's. */
   record Database(EtcdStore store) implements StoreOrigin {
+    @Override
+    public String timeline() throws IOException {
+      return EtcdImage.headOf(store).getTimeline().getId();
+    }
+
     @Override
     public long revision() throws IOException {
       return store.revision();
@@ -53,6 +62,11 @@ public interface StoreOrigin {
 
   /** The store of a Keelson member. */
   record Keelson(StoreContent content) implements StoreOrigin {
+    @Override
+    public String timeline() {
+      return StoreTimeline.of(content).origin().getId();
+    }
+
     @Override
     public long revision() {
       return content.revision();
@@ -80,12 +94,17 @@ public interface StoreOrigin {
   /** A backup with the changes after it. */
   record Backup(SavedStore store) implements StoreOrigin {
     @Override
+    public String timeline() {
+      return store.timeline();
+    }
+
+    @Override
     public long revision() {
       return store.revision();
     }
 
     @Override
-    public long compactedRevision() throws IOException {
+    public long compactedRevision() {
       return store.compactedRevision();
     }
 

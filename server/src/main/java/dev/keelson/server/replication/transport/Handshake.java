@@ -4,6 +4,7 @@ import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Refusal;
 import dev.keelson.api.peer.Welcome;
+import dev.keelson.api.timeline.TimelineRecord;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
@@ -29,12 +30,15 @@ final class Handshake {
   private final PeerIncarnations disks;
   private final String serverVersion;
   private final Supplier<ClusterVersion> clusterVersion;
+  private final Supplier<TimelineRecord> timeline;
 
   Handshake(
       ServerIdentity self,
       PeerIncarnations disks,
       String serverVersion,
-      Supplier<ClusterVersion> clusterVersion) {
+      Supplier<ClusterVersion> clusterVersion,
+      Supplier<TimelineRecord> timeline) {
+    this.timeline = timeline;
     this.clusterVersion = clusterVersion;
     this.self = self;
     this.disks = disks;
@@ -53,6 +57,7 @@ final class Handshake {
         .setToMember(peer)
         .setServerVersion(serverVersion)
         .setPurpose(purpose)
+        .setRestored(timeline.get().getRestored())
         .setSpeaks(ClusterVersion.NEWEST)
         .setCapabilities(Features.OWN)
         .build();
@@ -95,7 +100,31 @@ final class Handshake {
     }
     return judgeVersion(hello.getFromMember(), hello.getSpeaks())
         .or(() -> judgeLevel(hello.getFromMember(), hello.getCapabilities()))
-        .or(() -> judgeSender(hello, members));
+        .or(() -> judgeSender(hello, members))
+        .or(() -> judgeRestored(hello, members));
+  }
+
+  /**
+   * Members that were restored from one revision have logs that match, whatever their data. Raft
+   * itself tells different revisions apart.
+   */
+  private Optional<Refusal> judgeRestored(Hello hello, MemberTable members) {
+    var own = timeline.get();
+    var theirs = hello.getRestored();
+    if (theirs.getRevision() != own.getRestored().getRevision()
+        || theirs.equals(own.getRestored())) {
+      return Optional.empty();
+    }
+    // Final only once a majority has agreed on this member's state.
+    return refuse(
+        own.getTermsCount() > 0 ? Refusal.Reason.REPLACED : Refusal.Reason.CLUSTER_ID,
+        ("members %s and %s were restored from different states of revision %d: their keys,"
+                + " history, users, leases, quotas or compacted revisions differ. Restore all"
+                + " members from one snapshot, or from one location with the same --revision")
+            .formatted(
+                label(hello.getFromMember(), members),
+                label(self.memberId(), members),
+                theirs.getRevision()));
   }
 
   private static boolean isFinal(Refusal refusal) {

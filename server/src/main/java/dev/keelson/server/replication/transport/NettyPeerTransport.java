@@ -7,6 +7,7 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
+import dev.keelson.api.timeline.TimelineRecord;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
@@ -73,6 +74,7 @@ public final class NettyPeerTransport implements MemberTransport {
   private final AtomicInteger wake = new AtomicInteger(IDLE);
   private volatile PeerListener listener = NoListener.LISTENS;
   private volatile Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.UNDECIDED;
+  private volatile Supplier<TimelineRecord> timeline = TimelineRecord::getDefaultInstance;
   private volatile List<InetSocketAddress> boundAddresses = List.of();
 
   /** Replaced by the event loop, never changed. */
@@ -113,7 +115,12 @@ public final class NettyPeerTransport implements MemberTransport {
         new TransportContext(
             self,
             config,
-            new Handshake(self, disks, config.serverVersion(), () -> clusterVersion.get()),
+            new Handshake(
+                self,
+                disks,
+                config.serverVersion(),
+                () -> clusterVersion.get(),
+                () -> timeline.get()),
             new Dialler(sockets, lookup, config.timing()),
             sockets.loop(),
             members,
@@ -131,6 +138,11 @@ public final class NettyPeerTransport implements MemberTransport {
   /** From now on peers are refused that do not speak this version; called before the start. */
   public void speak(Supplier<ClusterVersion> version) {
     clusterVersion = version;
+  }
+
+  /** From now on peers are refused that were restored from other data; called before the start. */
+  public void compareRestores(Supplier<TimelineRecord> recorded) {
+    timeline = recorded;
   }
 
   /**

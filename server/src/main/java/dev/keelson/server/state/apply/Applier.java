@@ -6,12 +6,13 @@ import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.status.EtcdError;
-import dev.keelson.raft.Bytes;
+import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.membership.ConfigurationCodec;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.server.state.quota.QuotaRegister;
+import dev.keelson.server.state.timeline.TimelineWriter;
 import dev.keelson.storage.mvcc.CompactOutcome;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
@@ -110,11 +111,14 @@ final class Applier {
   /**
    * Applies a configuration entry. Returns the change of the members that has taken effect by it.
    */
-  Optional<MemberRegister.Done> configure(Bytes payload) {
-    var decoded = ConfigurationCodec.decodeWithNote(payload);
+  Optional<MemberRegister.Done> configure(Entry entry, TimelineWriter timeline) {
+    long before = store.pendingRevision();
+    timeline.applied(entry.position(), 0);
+    var decoded = ConfigurationCodec.decodeWithNote(entry.payload());
     var done = members.configure(store, decoded.configuration(), decoded.note());
     if (done.map(MemberRegister.Done::isRecovery).orElse(false)) {
       version.recovered(store);
+      timeline.recovered(before);
     }
     return done;
   }

@@ -11,6 +11,7 @@ import dev.keelson.raft.Invariant;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.state.journal.JournalWriter;
+import dev.keelson.server.state.timeline.TimelineWriter;
 import dev.keelson.storage.mvcc.StateHash;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class ApplyLoop implements AutoCloseable {
   private volatile boolean open = true;
   private final ApplyMeasures measures = new ApplyMeasures();
   private @Nullable JournalWriter journal;
+  private @Nullable TimelineWriter timeline;
 
   /** Receives the results of applying. Called on the apply thread; must not block. */
   public interface Listener {
@@ -184,6 +186,14 @@ public final class ApplyLoop implements AutoCloseable {
     return journal;
   }
 
+  /** The timeline of the current store. Apply thread only. */
+  private TimelineWriter timeline() {
+    if (timeline == null || !timeline.writesTo(store.current())) {
+      timeline = new TimelineWriter(store.current());
+    }
+    return timeline;
+  }
+
   private void process(List<Work> gathered) {
     var batch = new Batch();
     for (var work : gathered) {
@@ -229,14 +239,18 @@ public final class ApplyLoop implements AutoCloseable {
           long before = store.current().pendingRevision();
           var result = applier.apply(command, entry.position(), awaited);
           journal().applied(command, before);
+          timeline().applied(entry.position(), command.getRequestId());
           if (awaited) {
             answers.add(new Answer.Result(command.getRequestId(), judged(command, entry, result)));
           }
         }
-        case NO_OP -> answers.add(new Answer.TermBegan(entry.term()));
+        case NO_OP -> {
+          timeline().applied(entry.position(), 0);
+          answers.add(new Answer.TermBegan(entry.term()));
+        }
         case CONFIGURATION ->
             applier
-                .configure(entry.payload())
+                .configure(entry, timeline())
                 .ifPresent(
                     done -> {
                       membersChanged = true;

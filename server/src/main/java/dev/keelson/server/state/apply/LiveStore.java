@@ -1,7 +1,9 @@
 package dev.keelson.server.state.apply;
 
+import dev.keelson.api.timeline.TimelineRecord;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.state.quota.QuotaRegister;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.ForwardingView;
 import dev.keelson.storage.mvcc.MvccStore;
@@ -122,6 +124,13 @@ public final class LiveStore implements AutoCloseable {
   public ReadView openView() {
     var held = acquire();
     return new HeldView(held.store.openView(), held);
+  }
+
+  /** What the current store has recorded about its timeline. */
+  public TimelineRecord timeline() {
+    try (var view = openView()) {
+      return StoreTimeline.of(view.content()).recorded();
+    }
   }
 
   /** The current store, kept open until the holder is closed. */

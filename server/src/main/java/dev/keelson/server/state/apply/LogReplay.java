@@ -4,6 +4,7 @@ import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogReader;
 import dev.keelson.server.state.journal.JournalWriter;
 import dev.keelson.server.state.quota.QuotaRegister;
+import dev.keelson.server.state.timeline.TimelineWriter;
 import dev.keelson.storage.mvcc.MvccStore;
 
 /** Applies a member's log to a store that no running member uses. */
@@ -24,6 +25,7 @@ public final class LogReplay {
             QuotaRegister.load(store),
             PendingAnswers.fittingTheHeap());
     var journal = new JournalWriter(store, JournalWriter.MAX_BYTES);
+    var timeline = new TimelineWriter(store);
     for (long next = store.applied().index() + 1; next <= last; ) {
       for (Entry entry : log.read(next, last + 1, BATCH_BYTES)) {
         switch (entry.type()) {
@@ -32,11 +34,12 @@ public final class LogReplay {
             long before = store.pendingRevision();
             var unused = applier.apply(command, entry.position(), false);
             journal.applied(command, before);
+            timeline.applied(entry.position(), command.getRequestId());
           }
           case CONFIGURATION -> {
-            var unused = applier.configure(entry.payload());
+            var unused = applier.configure(entry, timeline);
           }
-          case NO_OP -> {}
+          case NO_OP -> timeline.applied(entry.position(), 0);
         }
         if (entry.index() == last || store.pendingBytes() > BATCH_BYTES) {
           var unused = applier.takeLeaseChanges();

@@ -1,17 +1,22 @@
 package dev.keelson.server.state.apply;
 
+import com.google.common.hash.Hashing;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.timeline.RestoredState;
+import dev.keelson.api.timeline.TimelineInfo;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.server.state.quota.QuotaRegister;
+import dev.keelson.server.state.timeline.TimelineWriter;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Completes a store that was filled with the history of another one, before a member has it: with
@@ -28,6 +33,8 @@ public final class StateImport {
   private final MvccStore store;
   private final Applier applier;
   private final List<QuotaRule> quotas;
+  private final TimelineInfo.Builder origin =
+      TimelineInfo.newBuilder().setCause(TimelineInfo.Cause.TAKEOVER);
 
   private StateImport(MvccStore store, Applier applier, List<QuotaRule> quotas) {
     this.store = store;
@@ -73,6 +80,16 @@ public final class StateImport {
     }
   }
 
+  /** Names the timeline that the data comes from; empty if it is not known. */
+  public void forkFrom(String timeline) {
+    origin.setParent(timeline);
+  }
+
+  /** Marks the store as restored: its member joins only peers that were given the same state. */
+  public void markRestored() {
+    origin.setCause(TimelineInfo.Cause.RESTORE).setForkRevision(store.pendingRevision());
+  }
+
   /**
    * Raises the revision and compacts all below it. Clients may have seen revisions that the data
    * lacks: these never come again for other changes.
@@ -93,10 +110,41 @@ public final class StateImport {
     store.commitBatch(store.applied());
     // Last, so that no write that the other log accepted is rejected here.
     QuotaCommands.restore(store, quotas);
+    store.commitBatch(store.applied());
+    // Otherwise the compacted versions would count against the quota at the first start.
+    while (store.compactor().step()) {}
     var position = new LogPosition(1, store.revision());
+    boolean isRestored = origin.getCause() == TimelineInfo.Cause.RESTORE;
+    TimelineWriter.imported(
+        store,
+        position,
+        origin.build(),
+        isRestored ? Optional.of(restoredState()) : Optional.empty());
     var unused = store.takeStateHash(position); // members compare what they change from here on
     store.commitBatch(position);
     store.flush();
     return position;
+  }
+
+  private RestoredState restoredState() {
+    try (var view = store.openView()) {
+      var content = view.content();
+      var hash =
+          Hashing.murmur3_128()
+              .newHasher()
+              .putLong(content.contentHash())
+              .putLong(content.compactRevision());
+      content.forEachChange(
+          (at, delete, keyValue) -> {
+            // A deletion that was compacted is invisible, whether or not the source still had it.
+            if (!delete || at.main() > content.compactRevision()) {
+              hash.putLong(at.main()).putBoolean(delete).putBytes(keyValue);
+            }
+          });
+      return RestoredState.newBuilder()
+          .setRevision(content.revision())
+          .setHash(hash.hash().asLong())
+          .build();
+    }
   }
 }

@@ -41,7 +41,7 @@ function TimeLine({ periods, chosen }) {
   const histories = new Set(periods.filter((each) => each.state.location === period?.state.location).map((each) => each.span.history));
   const flags = [
     moment < end && `--time=${new Date(moment * 1000).toISOString().replace('.000', '')}`,
-    histories.size > 1 && `--history=${period?.span.history}`,
+    histories.size > 1 && `--timeline=${period?.span.history}`,
     period?.state.listing?.encrypted && '--identity=FILE',
     '--data-dir=restored',
   ].filter((flag) => typeof flag === 'string');
@@ -110,7 +110,7 @@ function backups(states, chosen) {
           ['From', ({ span }) => clock(span.first_millis), 'time'],
           ['To', ({ span }) => clock(span.last_millis), 'time'],
           ['Revisions', ({ span }) => `${count(span.first_revision)} to ${count(span.last_revision)}`, 'wide'],
-          ['History', ({ span }) => safe(span.history), 'key dim optional'],
+          ['Timeline', ({ span }) => safe(span.history), 'key dim optional'],
           ['Full backups', ({ span }) => count(span.full_backups), 'n optional'],
         ])}
         <footer>This list comes from the names of the files. To check their content, run <code class="key">keelson snapshot verify</code>.</footer>

@@ -1,0 +1,322 @@
+package dev.keelson.server.backup;
+
+import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.timeline.TimelineInfo;
+import dev.keelson.api.timeline.TimelineInfo.Cause;
+import dev.keelson.server.state.timeline.StoreTimeline;
+import dev.keelson.server.state.timeline.StoreTimeline.Relation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides where a writer continues. A timeline is this cluster's only if the store has everything
+ * that was saved in it. Otherwise the cluster starts a new one. Used by one thread.
+ */
+final class StreamChoice {
+  private static final Logger log = LoggerFactory.getLogger(StreamChoice.class);
+
+  private static final Comparator<End> LOG_ORDER =
+      Comparator.<End>comparingLong(end -> end.saved.revision())
+          .thenComparingLong(end -> end.saved.head().getPoint().getIndex())
+          .thenComparingInt(end -> end.stream.identity().getStreamNumber())
+          .thenComparingLong(end -> end.saved.head().getBeforeEpochSeconds());
+
+  private final ChangeStream.Context context;
+  private final Optional<ChangeStream> lastUsed;
+  private final Timelines timelines;
+  private final Map<Timeline, List<End>> ends = new HashMap<>();
+  private Optional<BooleanSupplier> barrier = Optional.empty();
+
+  private record End(SavedStream stream, StreamEnd saved) {
+    ChangesFile lastFile() {
+      return stream.changes().getLast();
+    }
+  }
+
+  /** The last part of another timeline that the store has too. */
+  private record Fork(Timeline parent, PartHead head) {}
+
+  /**
+   * Lists the location.
+   *
+   * @param lastUsed the stream that this process wrote last, whose files may have been deleted
+   */
+  StreamChoice(ChangeStream.Context context, Optional<ChangeStream> lastUsed) throws IOException {
+    this.context = context;
+    this.lastUsed = lastUsed;
+    this.timelines =
+        Timelines.read(
+            context.place(),
+            unused -> context.health().progress(),
+            context.source().disks()::isKnown);
+  }
+
+  /** The stream to write to; empty while the store must catch up before that can be decided. */
+  Optional<ChangeStream> open() throws IOException {
+    // Without it, a deposed leader or a slow follower would take itself for a fork.
+    boolean hasCaughtUp = barrier.isPresent() && barrier.get().getAsBoolean();
+    var store = context.store().read(StoreTimeline::of);
+    if (store.awaitsId()) {
+      return Optional.empty();
+    }
+    var own = ownTimeline(store);
+    if (own.isPresent()) {
+      var resumed = resume(own.get());
+      return Optional.of(resumed.isPresent() ? resumed.get() : beginStream(own.get()));
+    }
+    if (barrier.isEmpty() && !timelines.all().isEmpty()) {
+      barrier = Optional.of(context.source().barriers().get());
+      return open();
+    }
+    return hasCaughtUp || barrier.isEmpty() ? Optional.of(beginTimeline(store)) : Optional.empty();
+  }
+
+  /** The stream of this cluster's newest backup, if it can be continued. */
+  Optional<ChangeStream> resume() throws IOException {
+    var own = ownTimeline(context.store().read(StoreTimeline::of));
+    return own.isPresent() ? resume(own.get()) : Optional.empty();
+  }
+
+  /** The IDs of the streams that the location had of a stream's timeline. */
+  List<String> streamsBefore(ChangeStream stream) {
+    return timelines.find(stream.lastHead().getTimeline().getId()).stream()
+        .flatMap(timeline -> timeline.streams().stream())
+        .map(SavedStream::id)
+        .toList();
+  }
+
+  private Optional<Timeline> ownTimeline(StoreTimeline store) throws IOException {
+    // The order only saves reads.
+    var likelyFirst = Comparator.comparing((Timeline timeline) -> !hasKnownWriter(timeline));
+    for (Timeline timeline : timelines.all().reversed().stream().sorted(likelyFirst).toList()) {
+      var saved = endsOf(timeline);
+      if (!saved.isEmpty() && isIncluded(saved.getLast(), store)) {
+        return Optional.of(timeline);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean hasKnownWriter(Timeline timeline) {
+    return timeline.streams().stream()
+        .flatMap(stream -> stream.writers().stream())
+        .anyMatch(context.source().disks()::isKnown);
+  }
+
+  /** In the order of the log. */
+  private List<End> endsOf(Timeline timeline) throws IOException {
+    var known = ends.get(timeline);
+    if (known != null) {
+      return known;
+    }
+    var found = new ArrayList<End>();
+    for (SavedStream stream : timeline.streams()) {
+      try {
+        if (!stream.changes().isEmpty()) {
+          found.add(
+              new End(
+                  stream,
+                  StreamEnd.read(stream.place(), stream.changes(), context.health()::progress)));
+        }
+      } catch (IOException e) {
+        if (hasKnownWriter(timeline)) { // the files of another cluster may have another owner
+          throw e;
+        }
+      }
+    }
+    found.sort(LOG_ORDER);
+    ends.put(timeline, found);
+    return found;
+  }
+
+  private boolean isIncluded(End end, StoreTimeline store) throws IOException {
+    var head = end.saved.head();
+    var relation = head.hasPoint() ? store.relationOf(head.getPoint()) : Relation.UNKNOWN;
+    if (relation != Relation.UNKNOWN) {
+      return relation == Relation.INCLUDED && !store.precedesOrigin(head.getPoint());
+    }
+    long revision = end.saved.revision();
+    if (lastUsed
+        .filter(used -> used.id().equals(end.stream.id()) && revision <= used.revision())
+        .isPresent()) {
+      return true;
+    }
+    return context.source().disks().isKnown(end.lastFile().writer())
+        && context
+            .store()
+            .read(
+                content ->
+                    revision <= content.revision()
+                        && content.completeFromRevision() <= revision + 1
+                        && (!hasSameKeys(end)
+                            || !end.saved.isContradictedBy(content, context.recipients())));
+  }
+
+  private boolean hasSameKeys(End end) {
+    return end.saved.head().getRecipientsId() == Parts.idOf(context.recipients());
+  }
+
+  /** Empty after a change of keys: the new keys alone must be able to restore what follows. */
+  private Optional<ChangeStream> resume(Timeline timeline) throws IOException {
+    var saved = endsOf(timeline);
+    if (saved.getLast().saved.head().getRecipientsId() != 0) {
+      requireEncryption();
+    }
+    var previous = lastHeadOf(timeline);
+    return saved.reversed().stream()
+        .filter(end -> !end.stream.backups().isEmpty())
+        .findFirst()
+        .filter(end -> hasSameKeys(end) && !(end.stream.place() instanceof BackupFolder))
+        .filter(end -> end.stream.backups().getLast().encrypted() != context.recipients().isEmpty())
+        .map(
+            end ->
+                new ChangeStream(
+                    context,
+                    end.stream.id(),
+                    end.saved.revision(),
+                    end.lastFile().number(),
+                    previous));
+  }
+
+  private ChangeStream beginStream(Timeline timeline) throws IOException {
+    if (timeline.streams().getLast().backups().stream().anyMatch(BackupFile::encrypted)) {
+      requireEncryption();
+    }
+    return ChangeStream.begin(context, lastHeadOf(timeline));
+  }
+
+  private PartHead lastHeadOf(Timeline timeline) throws IOException {
+    var end = endsOf(timeline).getLast();
+    var info = timeline.info().toBuilder();
+    if (info.getId().isEmpty()) {
+      info.setId(end.stream.id()).setClusterId(context.source().clusterId());
+    }
+    var identity = end.stream.identity();
+    var head = end.saved.head();
+    return head.toBuilder()
+        .setTimeline(info)
+        .setStreamNumber(
+            timeline.streams().stream()
+                .mapToInt(stream -> stream.identity().getStreamNumber())
+                .max()
+                .orElseThrow())
+        .setClockSetBackFrom(Math.max(head.getClockSetBackFrom(), identity.getClockSetBackFrom()))
+        .build();
+  }
+
+  private ChangeStream beginTimeline(StoreTimeline store) throws IOException {
+    var streams =
+        timelines.all().stream().flatMap(timeline -> timeline.streams().stream()).toList();
+    if (lastUsed.isPresent()) {
+      var used = lastUsed.get();
+      var left = streams.stream().filter(stream -> stream.id().equals(used.id())).findAny();
+      if (left.isPresent() && left.get().changes().isEmpty()) {
+        return new ChangeStream(
+            context, used.id(), left.get().backups().getLast().revision(), 0, used.lastHead());
+      }
+    }
+    if (streams.stream().anyMatch(StreamChoice::isEncrypted)) {
+      requireEncryption();
+    }
+    var lost =
+        lastUsed
+            .map(ChangeStream::lastHead)
+            .filter(head -> timelines.find(head.getTimeline().getId()).isEmpty());
+    if (lost.isPresent()) {
+      return ChangeStream.begin(context, lost.get());
+    }
+    var info =
+        originOf(store)
+            .setClusterId(context.source().clusterId())
+            .setBeginEpochSeconds(context.source().epochSeconds().getAsLong())
+            .build();
+    log.info(
+        "backups start a timeline place={} timeline={} cause={} parent={} forkRevision={}",
+        context.place(),
+        info.getId(),
+        info.getCause(),
+        info.getParent().isEmpty() ? "none" : info.getParent(),
+        info.getForkRevision());
+    return ChangeStream.begin(context, PartHead.newBuilder().setTimeline(info).build());
+  }
+
+  private static boolean isEncrypted(SavedStream stream) {
+    return stream.identity().getRecipientsId() != 0
+        || stream.backups().stream().anyMatch(BackupFile::encrypted);
+  }
+
+  private void requireEncryption() throws IOException {
+    if (context.recipients().isEmpty() && !context.rule().allowUnencrypted()) {
+      throw new IOException(
+          "the location holds encrypted backups, but this member has no --backup-encrypt-to: set"
+              + " it, or allow plain backups with --backup-allow-unencrypted");
+    }
+  }
+
+  private TimelineInfo.Builder originOf(StoreTimeline store) throws IOException {
+    var info = store.origin().toBuilder();
+    var taken = timelines.find(info.getId());
+    var fork = lastFork(store);
+    boolean isCopy =
+        fork.isPresent() ? !store.precedesOrigin(fork.get().head.getPoint()) : taken.isPresent();
+    if (isCopy || taken.isPresent()) {
+      info.clear().setCause(Cause.DISK_COPY).setParent(taken.map(Timeline::id).orElse(""));
+      fork.flatMap(at -> store.idOfForkAfter(at.head.getPoint().getIndex()))
+          .filter(id -> timelines.find(id).isEmpty())
+          .ifPresent(info::setId);
+    }
+    fork.ifPresent(at -> info.setParent(at.parent.id()).setForkRevision(at.head.getRevision()));
+    if (info.getParent().isEmpty()) {
+      var written = timelines.all().reversed().stream().filter(this::hasKnownWriter).findFirst();
+      written.ifPresent(parent -> info.setParent(parent.id()).clearForkRevision());
+      if (written.isPresent() && info.getCause() != Cause.RECOVERY) {
+        info.setCause(Cause.UNVERIFIED);
+      }
+    }
+    return info.getId().isEmpty()
+        ? info.setId(StoreTimeline.idOf(context.source().random().nextLong()))
+        : info;
+  }
+
+  private Optional<Fork> lastFork(StoreTimeline store) throws IOException {
+    var forks = new ArrayList<Fork>();
+    for (Timeline timeline : timelines.all()) {
+      for (End end : endsOf(timeline)) {
+        lastIncluded(end.stream, store).ifPresent(head -> forks.add(new Fork(timeline, head)));
+      }
+    }
+    return forks.stream().max(Comparator.comparingLong(fork -> fork.head.getPoint().getIndex()));
+  }
+
+  /** A store has a prefix of any stream, so a binary search finds the file in which that ends. */
+  private Optional<PartHead> lastIncluded(SavedStream stream, StoreTimeline store)
+      throws IOException {
+    var files = stream.changes();
+    int low = 0;
+    for (int high = files.size() - 1; low < high; ) {
+      int middle = (low + high + 1) >>> 1;
+      boolean isBeyond =
+          PartReader.firstHead(stream.place(), files.get(middle)).stream()
+              .filter(PartHead::hasPoint)
+              .map(head -> store.relationOf(head.getPoint()))
+              .anyMatch(relation -> relation == Relation.EXCLUDED || relation == Relation.AHEAD);
+      if (isBeyond) {
+        high = middle - 1;
+      } else {
+        low = middle;
+      }
+    }
+    return PartReader.heads(stream.place(), files.get(low), 0).reversed().stream()
+        .map(PartReader.Head::head)
+        .filter(head -> head.hasPoint() && store.relationOf(head.getPoint()) == Relation.INCLUDED)
+        .findFirst();
+  }
+}

@@ -1,0 +1,142 @@
+package dev.keelson.server.backup;
+
+import static java.util.Objects.requireNonNull;
+
+import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.timeline.TimelineInfo;
+import dev.keelson.server.backup.SavedStream.Moment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The streams of one timeline. There may be gaps between them. */
+final class Timeline {
+  /** In the order of their first revisions. */
+  private final List<SavedStream> streams = new ArrayList<>();
+
+  private final Set<String> ids = new LinkedHashSet<>();
+
+  /** The timeline that a stream names; that of an earlier release is named after the stream. */
+  static String idOf(SavedStream stream) {
+    return stream.identity().hasTimeline() ? stream.identity().getTimeline().getId() : stream.id();
+  }
+
+  void add(SavedStream stream) {
+    streams.add(stream);
+    ids.addAll(List.of(idOf(stream), stream.id()));
+  }
+
+  String id() {
+    return idOf(streams.getFirst());
+  }
+
+  /** The ID of any stream selects the timeline too, as it did in earlier releases. */
+  boolean hasId(String id) {
+    return ids.contains(id);
+  }
+
+  /** Empty if only earlier releases have written it. */
+  TimelineInfo info() {
+    return streams.stream()
+        .map(SavedStream::identity)
+        .filter(PartHead::hasTimeline)
+        .map(PartHead::getTimeline)
+        .findFirst()
+        .orElse(TimelineInfo.getDefaultInstance());
+  }
+
+  List<SavedStream> streams() {
+    return streams;
+  }
+
+  /** The streams, the one that reaches furthest first. */
+  List<SavedStream> newestFirst() throws IOException {
+    var ends = new HashMap<SavedStream, Moment>();
+    for (SavedStream stream : streams) {
+      ends.put(stream, stream.end());
+    }
+    return streams.stream()
+        .sorted(
+            Comparator.<SavedStream>comparingLong(
+                    stream -> requireNonNull(ends.get(stream)).revision())
+                .thenComparingInt(stream -> stream.identity().getStreamNumber())
+                .thenComparing(ends::get, Moment.BY_REVISION))
+        .toList()
+        .reversed();
+  }
+
+  Moment begin() throws IOException {
+    return streams.getFirst().begin();
+  }
+
+  Moment end() throws IOException {
+    return newestFirst().getFirst().end();
+  }
+
+  long clockSetBackFrom() throws IOException {
+    long highest = 0;
+    for (SavedStream stream : streams) {
+      highest = Math.max(highest, stream.clockSetBackFrom());
+    }
+    return highest;
+  }
+
+  /** Whether the cluster of this timeline can have had a state of its own at the target. */
+  boolean mayMean(Wanted wanted) throws IOException {
+    var info = info();
+    return switch (wanted) {
+      case Wanted.Newest() -> true;
+      case Wanted.AtRevision(long revision) ->
+          revision > info.getForkRevision() || revision >= begin().revision();
+      case Wanted.AtTime(var time) ->
+          time.getEpochSecond()
+                  >= (info.getBeginEpochSeconds() > 0
+                      ? info.getBeginEpochSeconds()
+                      : begin().beforeEpochSeconds())
+              || time.getEpochSecond() <= clockSetBackFrom();
+    };
+  }
+
+  /** One line for the operator, from the names and ends of the files. */
+  String describe() throws IOException {
+    var begin = begin();
+    var end = end();
+    var origin = new ArrayList<>(List.of(origin()));
+    if (info().getClusterId() != 0) {
+      origin.add("cluster " + Long.toHexString(info().getClusterId()));
+    }
+    if (!folder().isEmpty()) {
+      origin.add("in " + folder());
+    }
+    return "%s: revisions %d to %d, %s to %s (%s)"
+        .formatted(
+            id(),
+            begin.revision(),
+            end.revision(),
+            begin.time(),
+            end.time(),
+            String.join(", ", origin));
+  }
+
+  private String origin() {
+    long fork = info().getForkRevision();
+    return switch (info().getCause()) {
+      case BOOTSTRAP -> "new cluster";
+      case RESTORE -> "restored from revision " + fork;
+      case TAKEOVER -> "taken over from etcd";
+      case RECOVERY -> "forced recovery" + (fork > 0 ? " after revision " + fork : "");
+      case DISK_COPY -> "started from a disk copy" + (fork > 0 ? " after revision " + fork : "");
+      case UNVERIFIED -> "may not continue its parent";
+      case UNKNOWN, UNRECOGNIZED -> "started by an earlier release";
+    };
+  }
+
+  /** Empty for the location itself. */
+  String folder() {
+    return streams.getFirst().place() instanceof BackupFolder folder ? folder.name() : "";
+  }
+}

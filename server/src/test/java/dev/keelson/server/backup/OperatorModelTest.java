@@ -1,0 +1,35 @@
+package dev.keelson.server.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs the {@link OperatorModel} on a directory, and on one that behaves like a bucket. */
+@Tag("full")
+@Tag("safety")
+class OperatorModelTest {
+  @TempDir private Path folder;
+
+  static LongStream seeds() {
+    return Seeds.of(OperatorModelTest.class, 12);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void everyRestoreEqualsItsTimelineOrRefuses(long seed) throws IOException {
+    var model =
+        new OperatorModel(
+            seed,
+            folder,
+            keys -> new RecordingPlace(folder.resolve("backups"), seed % 2 == 0, _ -> {}, keys));
+
+    assertThat(model.run(120)).containsKey("timelines");
+  }
+}
