@@ -16,6 +16,8 @@ enum Action {
   CONFLICT,
   /** Skipped because its lease has expired or was revoked. */
   LEASE_ENDED,
+  /** Skipped because it belongs to a live lease, whose owner may rely on it. */
+  LIVE_LEASE,
   /** Skipped because the cluster refuses a request of its size. */
   TOO_LARGE;
 

@@ -53,14 +53,18 @@ final class Batch {
         .toList();
   }
 
+  static PutRequest put(Step step) {
+    return PutRequest.newBuilder()
+        .setKey(step.key())
+        .setValue(step.wanted().kv().getValue())
+        .setLease(step.lease())
+        .build();
+  }
+
   private static TxnRequest guarded(Step step) {
     var write = RequestOp.newBuilder();
     if (step.wanted().exists()) {
-      write.setRequestPut(
-          PutRequest.newBuilder()
-              .setKey(step.key())
-              .setValue(step.wanted().kv().getValue())
-              .setLease(step.lease()));
+      write.setRequestPut(put(step));
     } else {
       write.setRequestDeleteRange(DeleteRangeRequest.newBuilder().setKey(step.key()));
     }

@@ -33,10 +33,6 @@ final class ChangedKeys {
     hashes.set(bit(key));
   }
 
-  boolean isEmpty() {
-    return few.isEmpty();
-  }
-
   Scope scope() {
     KeySpan all = KeySpan.between(first, last);
     return few.size() <= FEW

@@ -9,6 +9,7 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.undo.UndoCommand.Mode;
 import dev.keelson.client.KeelsonException;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -25,30 +26,32 @@ final class Dialogue {
   private final Goal goal;
   private final Plan plan;
   private final Outcome outcome;
+  private final QuotaForecast quotas;
   private final boolean json;
 
   /** Standard output, unless that is reserved for JSON. */
   private final Consumer<String> text;
 
-  Dialogue(Session session, Request request, Goal goal, Plan plan, Outcome outcome) {
+  Dialogue(
+      Session session,
+      Request request,
+      Goal goal,
+      Plan plan,
+      Outcome outcome,
+      QuotaForecast quotas) {
     this.session = session;
     this.terminal = session.terminal();
     this.request = request;
     this.goal = goal;
     this.plan = plan;
     this.outcome = outcome;
+    this.quotas = quotas;
     this.json = session.settings().format() == Format.JSON;
     this.text = json ? terminal::say : terminal.out()::escapedLine;
   }
 
   /** Returns the exit code. */
-  int run(String title, Mode mode, PlanWriter writer) throws CtlException {
-    if (plan.keys().count(_ -> true) + plan.unchanged() == 0 && goal instanceof Goal.Rewind) {
-      throw CtlException.failed(
-          ("no key matches, now or at revision %d. A pattern matches whole keys, unless it ends"
-                  + " with a slash")
-              .formatted(goal.base()));
-    }
+  int run(String title, Mode mode, PlanWriter writer, SortedSpool.Space space) throws CtlException {
     boolean brief = mode != Mode.DRY_RUN && Prompt.isPossible(terminal);
     var report = new TextReport(text, brief ? TextReport.SHORT_LIST : Long.MAX_VALUE);
     if (!json || mode == Mode.ASK) {
@@ -56,6 +59,11 @@ final class Dialogue {
     }
     if (plan.writeCount() == 0) {
       return finish("done");
+    }
+    quotas.unchecked().ifPresent(reason -> terminal.say("Note: " + reason + "."));
+    if (quotas.refusal().isPresent()) {
+      say("Nothing was changed. When the plan fits, apply it with: " + request.resume(goal, plan));
+      return fail(quotas.refusal().get());
     }
     if (mode == Mode.DRY_RUN) {
       say("Dry run: nothing was changed. To apply this plan: " + request.resume(goal, plan));
@@ -69,7 +77,7 @@ final class Dialogue {
     }
     var reported = new CountDownLatch(1);
     try (var _ = Interruption.runs("keelson-undo-stop", () -> stop(writer, reported))) {
-      return write(writer);
+      return write(writer, space);
     } finally {
       reported.countDown();
     }
@@ -84,7 +92,7 @@ final class Dialogue {
     }
   }
 
-  private int write(PlanWriter writer) {
+  private int write(PlanWriter writer, SortedSpool.Space space) {
     if (!plan.isAtomic(request.batchKeys())) {
       terminal.say("If this is interrupted, resume with: " + request.resume(goal, plan));
     }
@@ -96,13 +104,15 @@ final class Dialogue {
       failure = Optional.of(e.line());
     } catch (KeelsonException e) {
       failure = Optional.of(session.line(e));
+    } catch (UncheckedIOException e) {
+      failure = Optional.of(space.describe(e));
     }
     if (!json) {
       // No later command can list the keys that were skipped just now.
       new TextReport(text, Long.MAX_VALUE).outcome(plan, outcome);
     }
     if (!outcome.revisions().isEmpty()) {
-      say("To undo this undo: " + request.revert(outcome.revisions()));
+      say("To undo this undo: " + request.revert(plan, outcome.revisions()));
     }
     if (failure.isEmpty()) {
       return finish("done");
@@ -111,8 +121,13 @@ final class Dialogue {
       say("The last transaction may have been applied. Resuming is safe in both cases.");
     }
     say("To resume: " + request.resume(goal, plan));
-    printJson("failed", failure);
-    terminal.say("Error: " + failure.get());
+    return fail(failure.get());
+  }
+
+  private int fail(String reason) {
+    printJson("failed", Optional.of(reason));
+    terminal.out().flush();
+    terminal.say("Error: " + reason);
     return CtlException.FAILED;
   }
 
@@ -151,8 +166,9 @@ final class Dialogue {
         .raw("skipped", Long.toString(TextReport.skipped(plan, outcome)))
         .raw("unchanged", Long.toString(plan.unchanged() + outcome.unchanged()))
         .text("unchecked", plan.gap().or(outcome::gap).map(History.Gap::text).orElse(""))
+        .text("quotas_unchecked", quotas.unchecked().orElse(""))
         .texts("revisions", written.words())
-        .text("undo_command", written.isEmpty() ? "" : request.revert(written))
+        .text("undo_command", written.isEmpty() ? "" : request.revert(plan, written))
         .text("resume_command", finished ? "" : request.resume(goal, plan));
   }
 }

@@ -1,5 +1,8 @@
 package dev.keelson.cli.undo;
 
+import dev.keelson.api.keys.KeyPattern;
+import java.util.List;
+
 /** What the user wants undone. */
 sealed interface Goal {
   /** The keys that may be affected. */
@@ -8,8 +11,11 @@ sealed interface Goal {
   /** The revision whose keys are wanted back. */
   long base();
 
+  /** Whether the keys of live leases are changed too. */
+  boolean includeLeased();
+
   /** Reverts the changes of some revisions. Any later change of a key is a conflict. */
-  record Revert(Scope scope, Revisions revisions) implements Goal {
+  record Revert(Scope scope, Revisions revisions, boolean includeLeased) implements Goal {
     @Override
     public long base() {
       return revisions.first() - 1;
@@ -19,8 +25,16 @@ sealed interface Goal {
   /**
    * Returns keys to their state at a revision.
    *
+   * @param patterns each must match a key
    * @param keepAfter a change after this revision is a conflict
    * @param prune whether keys that did not exist then are deleted
    */
-  record Rewind(Scope scope, long base, long keepAfter, boolean prune) implements Goal {}
+  record Rewind(
+      Scope scope,
+      List<KeyPattern> patterns,
+      long base,
+      long keepAfter,
+      boolean prune,
+      boolean includeLeased)
+      implements Goal {}
 }

@@ -41,6 +41,6 @@ final class JsonReport {
     } else {
       json.text("key_base64", Base64.getEncoder().encodeToString(step.key().toByteArray()));
     }
-    json.number("changed_at", step.found().revision()).number("lease", step.lease());
+    json.number("changed_at", step.found().revision()).number("lease", step.listedLease());
   }
 }

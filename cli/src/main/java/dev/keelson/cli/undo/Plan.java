@@ -11,6 +11,7 @@ final class Plan implements AutoCloseable {
   private final KeyList keys;
   private long writeBytes;
   private long unchanged;
+  private boolean writesLeases;
 
   /**
    * An empty plan.
@@ -30,6 +31,7 @@ final class Plan implements AutoCloseable {
     if (step.action().writes()) {
       writes.add(step);
       writeBytes += Batch.bytes(step);
+      writesLeases |= step.lease() != 0 || step.found().kv().getLease() != 0;
     }
   }
 
@@ -56,6 +58,11 @@ final class Plan implements AutoCloseable {
 
   long writeCount() {
     return keys.count(Action::writes);
+  }
+
+  /** Whether a written key has a lease, before or afterwards. */
+  boolean writesLeases() {
+    return writesLeases;
   }
 
   KeyList keys() {

@@ -1,5 +1,6 @@
 package dev.keelson.cli.undo;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
@@ -10,10 +11,14 @@ import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.NotFoundException;
 import dev.keelson.client.OverloadedException;
+import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.SpaceExceededException;
 import dev.keelson.client.UnavailableException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /** Writes a plan, one transaction at a time. */
 final class PlanWriter {
@@ -23,6 +28,11 @@ final class PlanWriter {
   private final Outcome outcome;
   private final RecentDeletes deletes;
   private final boolean atomic;
+
+  /** The keys of {@link #current} that are written or skipped. */
+  private final Set<ByteString> settled = new HashSet<>();
+
+  private List<Step> current = List.of();
   private int maxKeys;
   private long maxBytes = Batch.MAX_BYTES;
   private volatile boolean stopped;
@@ -50,16 +60,45 @@ final class PlanWriter {
   }
 
   /**
-   * Writes the plan.
+   * Writes the plan in the order of creation, unless a quota rejects that order. The rest then
+   * starts with the writes that free space, so that the usage stays below that of the result. This
+   * needs no knowledge of the quotas, which only root can list.
    *
    * @param progress runs after each transaction
    */
   void write(Runnable progress) throws CtlException {
+    try {
+      write(_ -> true, progress);
+    } catch (QuotaExceededException e) {
+      if (atomic) {
+        throw overQuota(e);
+      }
+      Step first = current.getFirst();
+      var done = Set.copyOf(settled);
+      Predicate<Step> left =
+          step -> Step.WRITE_ORDER.compare(step, first) >= 0 && !done.contains(step.key());
+      try {
+        write(left.and(Step::freesQuota), progress);
+        write(left.and(step -> !step.freesQuota()), progress);
+      } catch (QuotaExceededException again) {
+        throw overQuota(again);
+      }
+    }
+  }
+
+  private static CtlException overQuota(QuotaExceededException refusal) {
+    return CtlException.failed(refusal.getMessage() + ". " + QuotaForecast.REMEDY);
+  }
+
+  private void write(Predicate<Step> which, Runnable progress) throws CtlException {
     var batch = new ArrayList<Step>();
     long bytes = 0;
     for (Step step : plan.writes()) {
+      if (!which.test(step)) {
+        continue;
+      }
       if (!batch.isEmpty() && (batch.size() >= maxKeys || bytes + Batch.bytes(step) > maxBytes)) {
-        write(batch);
+        writeBatch(batch);
         progress.run();
         batch.clear();
         bytes = 0;
@@ -67,6 +106,14 @@ final class PlanWriter {
       batch.add(step);
       bytes += Batch.bytes(step);
     }
+    if (!batch.isEmpty()) {
+      writeBatch(batch);
+    }
+  }
+
+  private void writeBatch(List<Step> batch) throws CtlException {
+    current = List.copyOf(batch);
+    settled.clear();
     write(batch);
   }
 
@@ -119,6 +166,7 @@ final class PlanWriter {
   }
 
   private void skip(Step step, Action reason, Version found) {
+    settled.add(step.key());
     outcome.skipped().add(step.listed(reason, found));
   }
 
@@ -135,9 +183,7 @@ final class PlanWriter {
       }
       case AccessDeniedException _ ->
           throw CtlException.failed(reason + ": undo must write the planned keys");
-      case KeelsonException _ when failure.code() == StatusCode.RESOURCE_EXHAUSTED ->
-          throw CtlException.failed(
-              reason + ". Raise the quota with `keelson quota set`, or delete keys first");
+      case QuotaExceededException _ -> throw failure;
       case IndefiniteException _ -> outcome.setUncertain(true);
       default -> throw CtlException.failed(reason);
     }
@@ -176,6 +222,7 @@ final class PlanWriter {
     List<Boolean> written = Batch.written(response, steps.size());
     var refused = new ArrayList<Step>();
     for (int i = 0; i < steps.size(); i++) {
+      settled.add(steps.get(i).key());
       if (written.get(i)) {
         outcome.addWritten(steps.get(i), response.getHeader().getRevision());
       } else {

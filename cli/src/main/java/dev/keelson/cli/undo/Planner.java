@@ -1,13 +1,18 @@
 package dev.keelson.cli.undo;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.keys.KeyPattern;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.print.Escaped;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one plan: collects the versions of the keys, sorts them by key, and decides each key. */
@@ -17,6 +22,7 @@ final class Planner implements AutoCloseable {
   private final History history;
   private final SortedSpool.Space space;
   private final SortedSpool<Fact> facts;
+  private final List<KeyPattern> unmatched = new ArrayList<>();
   private long sequence;
   private boolean revertsDeletes;
 
@@ -55,6 +61,9 @@ final class Planner implements AutoCloseable {
     this.history = history;
     this.space = space;
     this.facts = new SortedSpool<>(space, Fact.ORDER, Fact::read);
+    if (goal instanceof Goal.Rewind rewind) {
+      unmatched.addAll(rewind.patterns());
+    }
   }
 
   /** Empty if a compaction removed the current keys while they were read. */
@@ -80,10 +89,24 @@ final class Planner implements AutoCloseable {
     var plan = new Plan(revision, scope, laterChanges(scope, revision), space);
     try {
       decide(plan);
+      requireAllMatched();
       return Optional.of(plan);
     } catch (CtlException | RuntimeException e) {
       plan.close();
       throw e;
+    }
+  }
+
+  private void requireAllMatched() throws CtlException {
+    if (!unmatched.isEmpty()) {
+      String patterns =
+          unmatched.stream()
+              .map(pattern -> "'" + Escaped.line(pattern.toString()) + "'")
+              .collect(Collectors.joining(" or "));
+      throw CtlException.failed(
+          ("no key matches %s, now or at revision %d. A pattern matches whole keys, unless it ends"
+                  + " with a slash")
+              .formatted(patterns, goal.base()));
     }
   }
 
@@ -93,6 +116,7 @@ final class Planner implements AutoCloseable {
 
   private Scope changedBy(Goal.Revert revert) throws CtlException {
     Revisions revisions = revert.revisions();
+    Revisions withoutChange = revisions.copy();
     var changed = new ChangedKeys();
     history.allChanges(
         revert.scope(),
@@ -100,13 +124,14 @@ final class Planner implements AutoCloseable {
         revisions.last(),
         version -> {
           if (revisions.contains(version.revision())) {
+            withoutChange.removeRangeOf(version.revision());
             changed.add(version.key());
             revertsDeletes |= !version.exists();
             add(version.withoutValue());
           }
         });
-    if (changed.isEmpty()) {
-      throw CtlException.failed("no matching key changed at " + revisions.text());
+    if (!withoutChange.isEmpty()) {
+      throw CtlException.failed("no matching key changed at " + withoutChange.text());
     }
     Scope scope = changed.scope();
     if (revisions.words().size() > 1) {
@@ -200,9 +225,14 @@ final class Planner implements AutoCloseable {
       if (goal instanceof Goal.Revert && reverted == null) {
         return;
       }
+      // A resumed undo may already have deleted all keys of a pattern.
+      if (wanted.exists() || current.exists() || newer != null) {
+        unmatched.removeIf(pattern -> Scope.matches(pattern, current.key().toByteArray()));
+      }
       if (!current.hasContentOf(wanted)) {
         Version found = current.exists() || newer == null ? current : newer;
-        plan.add(new Step(action(), wanted, found.withoutValue()));
+        long addedBytes = wanted.quotaBytes() - current.quotaBytes();
+        plan.add(new Step(action(), wanted, found.withoutValue(), addedBytes));
       } else if (current.exists() || reverted != null) {
         plan.addUnchanged();
       }
@@ -215,11 +245,15 @@ final class Planner implements AutoCloseable {
       if (newer != null || isCurrentNewer()) {
         return Action.CONFLICT;
       }
-      if (!wanted.exists()) {
-        return Action.DELETE;
-      }
       if (!store.hasLease(wanted.kv().getLease())) {
         return Action.LEASE_ENDED;
+      }
+      // A restored lock would block others for a client that has released it.
+      if (!goal.includeLeased() && (current.kv().getLease() != 0 || wanted.isLockKey())) {
+        return Action.LIVE_LEASE;
+      }
+      if (!wanted.exists()) {
+        return Action.DELETE;
       }
       return current.exists() ? Action.OVERWRITE : Action.RESTORE;
     }

@@ -27,6 +27,11 @@ import java.util.stream.Stream;
 
 /** The command line of an undo: the goal that it names, and the commands that follow from it. */
 final class Request {
+  /** The revision of a store before its first change. */
+  private static final long EMPTY_REVISION = 1;
+
+  private static final String INCLUDE_LEASED = "--include-leased";
+
   private final Arguments arguments;
   private final Session session;
   private final Scope scope;
@@ -44,14 +49,14 @@ final class Request {
     if (batch < 1 || batch > Batch.MAX_KEYS) {
       throw CtlException.badArgs("--batch-size must be between 1 and " + Batch.MAX_KEYS);
     }
-    this.scope = isRewind() ? patternScope() : revisionScope();
+    this.scope = isRewind() ? Scope.of(patterns()) : revisionScope();
   }
 
   private boolean isRewind() {
     return arguments.isGiven("to");
   }
 
-  private Scope patternScope() throws CtlException {
+  private List<KeyPattern> patterns() throws CtlException {
     if (arguments.isGiven("prefix")) {
       throw CtlException.badArgs(
           "--prefix applies to revisions. With --to, end the pattern with a slash");
@@ -68,7 +73,7 @@ final class Request {
         throw CtlException.badArgs("'" + Escaped.line(word) + "': " + e.getMessage());
       }
     }
-    return Scope.of(patterns);
+    return patterns;
   }
 
   private Scope revisionScope() throws CtlException {
@@ -105,10 +110,11 @@ final class Request {
 
   /** Turns times into revisions. */
   Goal goal(LiveStore store) throws CtlException {
+    boolean includeLeased = arguments.isOn("include-leased");
     if (!isRewind()) {
       var revisions = Revisions.parse(arguments.words());
       requireWritten(revisions.last(), store);
-      return new Goal.Revert(scope, revisions);
+      return new Goal.Revert(scope, revisions, includeLeased);
     }
     long base = revisionOf("to", store);
     long keepAfter =
@@ -117,7 +123,8 @@ final class Request {
       throw CtlException.badArgs(
           "--keep-after (revision %d) is before --to (revision %d)".formatted(keepAfter, base));
     }
-    return new Goal.Rewind(scope, base, keepAfter, arguments.isOn("prune"));
+    return new Goal.Rewind(
+        scope, patterns(), base, keepAfter, arguments.isOn("prune"), includeLeased);
   }
 
   private Moment moment(String flag) throws CtlException {
@@ -125,9 +132,27 @@ final class Request {
   }
 
   private long revisionOf(String flag, LiveStore store) throws CtlException {
-    long revision = new InspectClient(session, true).revisionAt(moment(flag));
+    var client = new InspectClient(session, true);
+    long revision = client.revisionAt(moment(flag));
+    if (revision == EMPTY_REVISION && moment(flag) instanceof Moment.Time(var time)) {
+      throw beforeHistory(flag, time, client.lookUp(time).getOldestTimeMillis());
+    }
     requireWritten(revision, store);
     return revision;
+  }
+
+  private static CtlException beforeHistory(String flag, ZonedDateTime time, long oldestMillis) {
+    if (oldestMillis == 0) {
+      return CtlException.failed("the cluster has no recorded change to undo");
+    }
+    return CtlException.failed(
+        ("%s is before the first recorded change, at %s. Check the date, or use --%s=%d if you"
+                + " mean the empty store")
+            .formatted(
+                Times.withZone(time),
+                Times.withZone(Times.at(oldestMillis, time.getZone())),
+                flag,
+                EMPTY_REVISION));
   }
 
   private void requireWritten(long revision, LiveStore store) throws CtlException {
@@ -140,7 +165,7 @@ final class Request {
 
   /** The goal in one line, with the time zone that was assumed. */
   String title(Goal goal, LiveStore store) throws CtlException {
-    if (goal instanceof Goal.Revert(var _, var revisions)) {
+    if (goal instanceof Goal.Revert(var _, var revisions, var _)) {
       boolean single = revisions.first() == revisions.last();
       return "Undo " + revisions.text() + (single ? origin(revisions.first(), true, store) : "");
     }
@@ -180,15 +205,21 @@ final class Request {
         flags.add("--prune");
       }
     }
+    if (goal.includeLeased()) {
+      flags.add(INCLUDE_LEASED);
+    }
     return command(
         arguments.words(), flags, List.of("prefix", "backups", "identity", "batch-size"));
   }
 
-  /** The command that reverts these revisions. */
-  String revert(Revisions written) {
+  /** The command that reverts the revisions that were written for a plan. */
+  String revert(Plan plan, Revisions written) {
     var flags = new ArrayList<String>();
     if (isRewind() && FollowUp.mayBeRestricted(arguments) && !commonPrefix().isEmpty()) {
       flags.add("--prefix=" + commonPrefix());
+    }
+    if (plan.writesLeases()) {
+      flags.add(INCLUDE_LEASED);
     }
     return command(written.words(), flags, List.of("prefix", "backups", "identity"));
   }

@@ -48,6 +48,19 @@ final class Revisions {
     ranges.put(from, to);
   }
 
+  /** Removes the whole range that contains a revision, if there is one. */
+  void removeRangeOf(long revision) {
+    if (contains(revision)) {
+      ranges.remove(ranges.floorKey(revision));
+    }
+  }
+
+  Revisions copy() {
+    var copy = new Revisions();
+    copy.ranges.putAll(ranges);
+    return copy;
+  }
+
   boolean contains(long revision) {
     var range = ranges.floorEntry(revision);
     return range != null && revision <= range.getValue();

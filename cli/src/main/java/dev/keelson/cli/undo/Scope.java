@@ -32,11 +32,15 @@ record Scope(List<KeySpan> read, List<KeySpan> watched, Predicate<ByteString> fi
 
   private static boolean matches(List<KeyPattern> patterns, byte[] key) {
     for (KeyPattern pattern : patterns) {
-      if (isPrefix(pattern) ? pattern.matchesPrefixOf(key) : pattern.matches(key)) {
+      if (matches(pattern, key)) {
         return true;
       }
     }
     return false;
+  }
+
+  static boolean matches(KeyPattern pattern, byte[] key) {
+    return isPrefix(pattern) ? pattern.matchesPrefixOf(key) : pattern.matches(key);
   }
 
   private static boolean isPrefix(KeyPattern pattern) {

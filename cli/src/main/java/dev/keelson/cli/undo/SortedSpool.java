@@ -1,5 +1,6 @@
 package dev.keelson.cli.undo;
 
+import dev.keelson.server.backup.Scratch;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -54,7 +55,15 @@ final class SortedSpool<T extends SortedSpool.Item> implements Iterable<T>, Auto
    *
    * @param memoryBytes how much it holds before it writes to the directory
    */
-  record Space(Path directory, long memoryBytes) {}
+  record Space(Path directory, long memoryBytes) {
+    /** The message for a failure of a temporary file. */
+    String describe(UncheckedIOException failure) {
+      return failure instanceof Scratch.UnusableException
+          ? String.valueOf(failure.getMessage())
+          : "cannot use a temporary file in %s: %s. Set TMPDIR to a directory with free space"
+              .formatted(directory, failure.getCause());
+    }
+  }
 
   /** Sorted items in the file. */
   private record Run(long position, int count) {}

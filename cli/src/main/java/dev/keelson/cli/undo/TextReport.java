@@ -61,7 +61,7 @@ final class TextReport {
         out.accept(heading(section).formatted(keys(count)));
       }
       if (shown < listed) {
-        out.accept("  " + Escaped.line(step.key()) + detail(step));
+        out.accept("  " + Escaped.line(step.key()) + detail(step) + lease(step));
       } else if (shown == listed) {
         out.accept("  ... and %s more (--dry-run lists all)".formatted(number(count - listed)));
       }
@@ -77,14 +77,23 @@ final class TextReport {
       case KEEP -> "Keep %s that did not exist before (add --prune to delete):";
       case CONFLICT -> "Skip %s with a newer change:";
       case LEASE_ENDED -> "Skip %s whose lease has expired or was revoked:";
+      case LIVE_LEASE ->
+          "Skip %s of a live lease, such as a lock (add --include-leased to change):";
       case TOO_LARGE -> "Skip %s above the members' --max-request-bytes:";
     };
   }
 
+  /** Marks a write that affects the owner of a lease. */
+  private static String lease(Step step) {
+    long current = step.found().kv().getLease();
+    long lease = current != 0 ? current : step.lease();
+    return step.action().writes() && lease != 0 ? "  (live lease %016x)".formatted(lease) : "";
+  }
+
   private static String detail(Step step) {
     Version found = step.found();
-    if (step.action() == Action.LEASE_ENDED) {
-      return "  (lease %016x)".formatted(step.lease());
+    if (step.action() == Action.LEASE_ENDED || step.action() == Action.LIVE_LEASE) {
+      return "  (lease %016x)".formatted(step.listedLease());
     }
     if (step.action() == Action.RESTORE || step.action() == Action.TOO_LARGE) {
       return "";

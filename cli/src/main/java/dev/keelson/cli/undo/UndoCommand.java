@@ -10,11 +10,10 @@ import dev.keelson.cli.ctl.Prompt;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.client.AccessDeniedException;
+import dev.keelson.server.backup.Scratch;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /** {@code undo}: reverts revisions, or returns keys to an earlier state. */
@@ -46,7 +45,7 @@ public final class UndoCommand implements CtlCommand {
   public UndoCommand() {
     this(
         new Tuning(
-            new SortedSpool.Space(temporaryDirectory(), SPOOL_BYTES),
+            new SortedSpool.Space(Scratch.path(), SPOOL_BYTES),
             OUTAGE_LIMIT,
             BACKUP_CATCH_UP,
             UnaryOperator.identity()));
@@ -54,11 +53,6 @@ public final class UndoCommand implements CtlCommand {
 
   UndoCommand(Tuning tuning) {
     this.tuning = tuning;
-  }
-
-  private static Path temporaryDirectory() {
-    String named = Objects.requireNonNullElse(System.getenv("TMPDIR"), "");
-    return Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
   }
 
   @Override
@@ -88,6 +82,7 @@ public final class UndoCommand implements CtlCommand {
         Flag.text(
             "keep-after", "", "with --to, skip keys that changed after this time or revision"),
         Flag.text("prefix", "", "revert only the revision's changes to keys with this prefix"),
+        Flag.on("include-leased", "also change keys of live leases, such as locks that are held"),
         Flag.on("dry-run", "print the whole plan and change nothing"),
         Flag.on("yes", "do not ask for confirmation"),
         Flag.text(
@@ -120,9 +115,7 @@ public final class UndoCommand implements CtlCommand {
           ? LiveStore.denied()
           : CtlException.failed(session.line(e));
     } catch (UncheckedIOException e) {
-      throw CtlException.failed(
-          "cannot use a temporary file in %s: %s. Set TMPDIR to a directory with free space"
-              .formatted(tuning.space().directory(), e.getCause()));
+      throw CtlException.failed(tuning.space().describe(e));
     }
   }
 
@@ -142,9 +135,11 @@ public final class UndoCommand implements CtlCommand {
       var history = new History(store, backups);
       try (var plan = plan(goal, store, history);
           var outcome = new Outcome(tuning.space())) {
+        var quotas = QuotaForecast.of(plan, request.batchKeys(), store);
         var sender = tuning.writes().apply(store::write);
         var writer = new PlanWriter(plan, request.batchKeys(), store, history, sender, outcome);
-        return new Dialogue(session, request, goal, plan, outcome).run(title, mode, writer);
+        return new Dialogue(session, request, goal, plan, outcome, quotas)
+            .run(title, mode, writer, tuning.space());
       }
     }
   }

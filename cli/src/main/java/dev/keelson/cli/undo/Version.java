@@ -41,6 +41,17 @@ record Version(KeyValue kv) implements SortedSpool.Item {
         && kv.getValue().equals(other.kv.getValue());
   }
 
+  /** What the key counts toward a quota by prefix. */
+  long quotaBytes() {
+    return exists() ? (long) key().size() + kv.getValue().size() : 0;
+  }
+
+  /** Locks and elections name each key after its lease, as in {@code /lock/694d7a5c}. */
+  boolean isLockKey() {
+    return kv.getLease() != 0
+        && key().endsWith(ByteString.copyFromUtf8("/" + Long.toString(kv.getLease(), 16)));
+  }
+
   Version withoutValue() {
     return new Version(kv.toBuilder().clearValue().build());
   }

@@ -288,6 +288,74 @@ class UndoCommandTest {
     assertThat(run.said()).contains("no key matches", "ends with a slash");
   }
 
+  @Test
+  void everyPatternAndEveryRevisionMustMatch() {
+    long to = store.put("/each/pods/shop/a", "v");
+    long deleted = store.delete("/each/");
+    store.put("/elsewhere", "v");
+    long other = store.put("/elsewhere", "w");
+
+    Run pattern = store.run("undo /each/**/shop/ /each/namespace/shop --yes --to=" + to);
+    Run revision = store.run("undo %d %d --prefix=/each/ --yes".formatted(deleted, other));
+
+    assertThat(pattern.said()).contains("no key matches '/each/namespace/shop', now");
+    assertThat(revision.said()).contains("no matching key changed at revision " + other);
+    assertThat(List.of(pattern.exitCode(), revision.exitCode())).containsOnly(1);
+    assertThat(store.values("/each/")).isEmpty();
+  }
+
+  @Test
+  void resumeAcceptsAPatternWhoseKeysAreAlreadyPruned() {
+    long to = store.put("/pruned/old", "v");
+    store.put("/pruned/new", "v");
+    String resume =
+        TestStore.json(
+                store.run("undo /pruned/old /pruned/new --prune --dry-run -w json --to=" + to))
+            .get("resume_command")
+            .getAsString();
+    var tuning = store.tuning(1 << 20, real -> real);
+
+    assertThat(store.undo(resume + " --yes", tuning).said()).contains("1 key deleted");
+    assertThat(store.undo(resume + " --yes", tuning).said()).endsWith("Nothing to write.\n");
+  }
+
+  @Test
+  void timeBeforeTheHistoryIsAnError() {
+    store.put("/year/a", "v");
+
+    Run run = store.run("undo /year/ --to=2020-12-27 --prune --yes");
+
+    assertThat(run.said()).contains("2020-12-27", "before the first recorded change, at 20");
+    assertThat(run.exitCode()).isOne();
+    assertThat(store.values("/year/")).hasSize(1);
+  }
+
+  @Test
+  void locksAreNeitherTakenAwayNorTakenAgainUnlessAsked() {
+    long holder = store.grant();
+    long earlier = store.grant();
+    String held = "/app/lock/%x".formatted(holder);
+    String released = "/app/lock/%x".formatted(earlier);
+    store.write(List.of(TestStore.putOf("/app/service", "v", earlier)));
+    long to = store.write(List.of(TestStore.putOf(released, "", earlier)));
+    store.delete("/app/");
+    store.write(List.of(TestStore.putOf(held, "", holder)));
+    String undo = "undo /app/ --prune --yes --to=" + to;
+
+    Run run = store.run(undo);
+
+    assertThat(run.said())
+        .contains(
+            "/app/service  (live lease %016x)".formatted(earlier),
+            "Skip 2 keys of a live lease",
+            "%s  (lease %016x)".formatted(held, holder),
+            "keelson undo " + (to + 3) + " --include-leased\n");
+    assertThat(run.exitCode()).isEqualTo(UndoCommand.SKIPPED);
+    assertThat(store.values("/app/")).containsOnlyKeys("/app/service", held);
+    assertThat(store.run(undo + " --include-leased").exitCode()).isZero();
+    assertThat(store.values("/app/")).containsOnlyKeys("/app/service", released);
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

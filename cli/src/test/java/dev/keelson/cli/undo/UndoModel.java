@@ -29,6 +29,9 @@ final class UndoModel {
     }
   }
 
+  /** The live leases, and whether the undo may change their keys. */
+  record Leases(Set<Long> live, boolean included) {}
+
   /** Records the state after at most one more revision, and returns the keys that changed. */
   Set<String> record(RangeResponse all) {
     var state = new TreeMap<String, Entry>();
@@ -80,7 +83,7 @@ final class UndoModel {
         .toList();
   }
 
-  Map<String, Expected> revert(Predicate<Long> reverted, Set<Long> leases) {
+  Map<String, Expected> revert(Predicate<Long> reverted, Leases leases) {
     var plan = new TreeMap<String, Expected>();
     for (String key : keysEver()) {
       var changes = changesOf(key).stream().dropWhile(reverted.negate()).toList();
@@ -93,7 +96,7 @@ final class UndoModel {
   }
 
   Map<String, Expected> rewind(
-      Predicate<String> matches, long to, long keepAfter, boolean prune, Set<Long> leases) {
+      Predicate<String> matches, long to, long keepAfter, boolean prune, Leases leases) {
     var plan = new TreeMap<String, Expected>();
     for (String key : keysEver().stream().filter(matches).toList()) {
       expect(plan, key, at(to, key), changesOf(key).getLast() > keepAfter, leases);
@@ -104,22 +107,51 @@ final class UndoModel {
     return plan;
   }
 
+  /** Whether a pattern has a key at one of the two revisions, or lost one after a third. */
+  boolean hasMatch(Predicate<String> matches, long to, long keepAfter) {
+    return keysEver().stream()
+        .filter(matches)
+        .anyMatch(
+            key ->
+                at(to, key).isPresent()
+                    || at(last(), key).isPresent()
+                    || changesOf(key).getLast() > keepAfter);
+  }
+
+  /** The keys or bytes of a prefix after a plan is written. */
+  long usageAfter(Map<String, Expected> plan, String prefix, boolean bytes) {
+    long usage = 0;
+    for (String key : keysEver()) {
+      Expected expected = plan.get(key);
+      var entry = expected != null && expected.writes() ? expected.wanted() : at(last(), key);
+      if (key.startsWith(prefix) && entry.isPresent()) {
+        usage += bytes ? key.length() + entry.get().value().length() : 1;
+      }
+    }
+    return usage;
+  }
+
   private void expect(
       Map<String, Expected> plan,
       String key,
       Optional<Entry> wanted,
       boolean conflict,
-      Set<Long> leases) {
+      Leases leases) {
     if (isNow(key, wanted)) {
       return;
     }
+    long wantedLease = wanted.map(Entry::lease).orElse(0L);
+    boolean isLeased = at(last(), key).filter(entry -> entry.lease() != 0).isPresent();
     String action;
     if (conflict) {
       action = "conflict";
+    } else if (wantedLease != 0 && !leases.live().contains(wantedLease)) {
+      action = "lease_ended";
+    } else if (!leases.included()
+        && (isLeased || (wantedLease != 0 && key.endsWith("/%x".formatted(wantedLease))))) {
+      action = "live_lease";
     } else if (wanted.isEmpty()) {
       action = "delete";
-    } else if (wanted.get().lease() != 0 && !leases.contains(wanted.get().lease())) {
-      action = "lease_ended";
     } else {
       action = at(last(), key).isEmpty() ? "restore" : "overwrite";
     }

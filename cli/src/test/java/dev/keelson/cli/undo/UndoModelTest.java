@@ -11,6 +11,7 @@ import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.cli.undo.UndoModel.Expected;
+import dev.keelson.client.QuotaExceededException;
 import dev.keelson.embedded.EmbeddedCluster;
 import dev.keelson.testing.Seeds;
 import java.nio.file.Path;
@@ -24,9 +25,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,35 +38,69 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Undoes random histories on three members, between compactions, leader changes, other writers,
- * lost responses and interruptions.
+ * lost responses and interruptions, with live leases and mistyped patterns. Tight quotas are tested
+ * on one member.
  */
 @Tag("full")
 @Timeout(600)
 @Tag("safety")
 class UndoModelTest {
-  private static final int UNDOS = 6;
+  private static final int UNDOS = 8;
   private static final int MAX_RUNS = 100;
 
+  private static final long NEVER = Long.MAX_VALUE;
+  private static final List<Glob> GLOBS =
+      List.of(
+          new Glob("", ".*"),
+          new Glob("**", ".*"),
+          new Glob("*/", ".*"),
+          new Glob("a/", "a/.*"),
+          new Glob("b/", "b/.*"),
+          new Glob("*/1", "./1"),
+          new Glob("**/2", "./2"),
+          new Glob("b/3", "b/3"),
+          new Glob("a", "a"));
+
+  /** A pattern below the root, and the keys that it stands for. */
+  private record Glob(String text, String regex) {}
+
   @TempDir private static Path directory;
-  private static TestStore store;
+  private static TestStore three;
+  private static TestStore one;
 
   private final UndoModel model = new UndoModel();
   private final Set<Long> leases = new TreeSet<>();
   private final List<Long> granted = new ArrayList<>();
+  private TestStore store;
   private Random random = new Random(0);
   private String root = "";
+  private boolean limited;
   private List<Long> lastUndo = List.of();
 
   @BeforeAll
   static void start() {
-    var builder = EmbeddedCluster.builder().members(3).onDisk(directory.resolve("data"));
-    store = new TestStore(builder.flag("backup-dir", directory + "/backups"), directory);
-    store.awaitBackup(directory.resolve("backups"));
+    three = startCluster(3);
+    one = startCluster(1);
+  }
+
+  private static TestStore startCluster(int members) {
+    Path backups = directory.resolve("backups" + members);
+    var builder =
+        EmbeddedCluster.builder().members(members).onDisk(directory.resolve("data" + members));
+    var started = new TestStore(builder.flag("backup-dir", backups.toString()), directory);
+    started.awaitBackup(backups);
+    return started;
+  }
+
+  @BeforeEach
+  void useThreeMembers() {
+    store = three;
   }
 
   @AfterAll
   static void stop() {
-    store.close();
+    three.close();
+    one.close();
   }
 
   static LongStream seeds() {
@@ -73,6 +110,18 @@ class UndoModelTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void undoYieldsTheModelsStateOrReportsTheConflicts(long seed) {
+    undoRandomHistory(seed);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void undoFitsTightQuotasOrWritesNothing(long seed) {
+    store = one;
+    limited = true;
+    undoRandomHistory(seed);
+  }
+
+  private void undoRandomHistory(long seed) {
     System.out.println("UndoModelTest seed " + seed);
     random = new Random(seed * 0x9e3779b97f4a7c15L);
     root = "/" + seed + "/";
@@ -114,7 +163,7 @@ class UndoModelTest {
   private RequestOp anyPut(String key) {
     long lease = granted.isEmpty() ? 0 : granted.get(random.nextInt(granted.size()));
     boolean leased = random.nextInt(3) == 0 && leases.contains(lease);
-    return TestStore.putOf(key, "v" + random.nextInt(8), leased ? lease : 0);
+    return TestStore.putOf(key, "v".repeat(1 + 5 * random.nextInt(8)), leased ? lease : 0);
   }
 
   private static RequestOp deleteOf(String key) {
@@ -122,7 +171,7 @@ class UndoModelTest {
   }
 
   private void writeSomething() {
-    switch (random.nextInt(8)) {
+    switch (random.nextInt(9)) {
       case 0 -> store.delete(root + (random.nextBoolean() ? "a/" : ""));
       case 1 -> {
         if (leases.size() < 2) {
@@ -130,6 +179,14 @@ class UndoModelTest {
           leases.add(granted.getLast());
         } else {
           revokeLease();
+        }
+      }
+      case 2 -> {
+        if (!granted.isEmpty() && leases.contains(granted.getLast())) {
+          String lock = "%sa/%x".formatted(root, granted.getLast());
+          boolean held = model.at(model.last(), lock).isPresent();
+          store.write(
+              List.of(held ? deleteOf(lock) : TestStore.putOf(lock, "", granted.getLast())));
         }
       }
       default -> {
@@ -157,39 +214,48 @@ class UndoModelTest {
 
   private void revert(List<Long> revisions) {
     String words = String.join(" ", revisions.stream().map(String::valueOf).toList());
-    new Trial(model.revert(revisions::contains, leases)).run("undo " + words);
+    var leased = new UndoModel.Leases(leases, random.nextBoolean());
+    new Trial(model.revert(revisions::contains, leased)).run("undo " + words + flag(leased));
+  }
+
+  private static String flag(UndoModel.Leases leased) {
+    return leased.included() ? " --include-leased" : "";
   }
 
   private void rewind() {
     long to = anyRevision();
-    boolean prune = random.nextBoolean();
-    long keepAfter = random.nextInt(3) == 0 ? random.nextLong(to, model.last() + 1) : -1;
-    var patterns =
-        List.of(
-            List.of(root, root + ".*"),
-            List.of(root + "a/ " + root + "*/1", root + "(a/.*|./1)"),
-            List.of(root + "**/2 " + root + "b/3 " + root + "b/", root + "(./2|b/.*)"));
-    var pattern = patterns.get(random.nextInt(patterns.size()));
-    if (model.keysEver().stream()
-        .filter(key -> key.matches(pattern.getLast()))
-        .allMatch(key -> model.at(to, key).isEmpty())) {
+    boolean prune = random.nextInt(3) != 0;
+    long keepAfter = random.nextInt(3) == 0 ? random.nextLong(to, model.last() + 1) : NEVER;
+    var leased = new UndoModel.Leases(leases, random.nextBoolean());
+    List<Glob> globs =
+        random.ints(1 + random.nextInt(3), 0, GLOBS.size()).mapToObj(GLOBS::get).toList();
+    String command =
+        "undo %s --to=%d%s%s%s"
+            .formatted(
+                String.join(" ", globs.stream().map(glob -> root + glob.text()).toList()),
+                to,
+                prune ? " --prune" : "",
+                keepAfter == NEVER ? "" : " --keep-after=" + keepAfter,
+                flag(leased));
+    var unmatched =
+        globs.stream()
+            .filter(glob -> !model.hasMatch(key -> key.matches(root + glob.regex()), to, keepAfter))
+            .map(glob -> "'" + root + glob.text() + "'")
+            .toList();
+    if (!unmatched.isEmpty()) {
+      assertRefused(command + " --yes", "no key matches " + String.join(" or ", unmatched) + ",");
       return;
     }
-    var plan =
-        model.rewind(
-            key -> key.matches(pattern.getLast()),
-            to,
-            keepAfter < 0 ? Long.MAX_VALUE : keepAfter,
-            prune,
-            leases);
-    new Trial(plan)
-        .run(
-            "undo %s --to=%d%s%s"
-                .formatted(
-                    pattern.getFirst(),
-                    to,
-                    prune ? " --prune" : "",
-                    keepAfter < 0 ? "" : " --keep-after=" + keepAfter));
+    Predicate<String> matches =
+        key -> globs.stream().anyMatch(glob -> key.matches(root + glob.regex()));
+    new Trial(model.rewind(matches, to, keepAfter, prune, leased)).run(command);
+  }
+
+  private void assertRefused(String command, String reason) {
+    Run run = store.undo(command, store.tuning(1 << 20, real -> real));
+    assertThat(run.said()).as(command).contains(reason);
+    assertThat(run.exitCode()).isOne();
+    assertThat(observe()).isEmpty();
   }
 
   /** One undo, with the runs that resume it. */
@@ -202,17 +268,42 @@ class UndoModelTest {
     private long lastCreated;
     private boolean lostTrack;
     private boolean resumed;
+    private boolean rejectedByQuota;
 
     Trial(Map<String, Expected> plan) {
       this.plan = plan;
     }
 
-    void run(String command) {
-      int batch = List.of(1, 2, 3, Batch.MAX_KEYS).get(random.nextInt(4));
+    void run(String undo) {
+      String command =
+          undo + " --batch-size=" + List.of(1, 2, 3, Batch.MAX_KEYS).get(random.nextInt(4));
+      if (!limited) {
+        apply(command);
+        return;
+      }
+      boolean bytes = random.nextBoolean();
+      long result =
+          Math.max(
+              model.usageAfter(plan, root + "a/", bytes),
+              model.usageAfter(plan, root + "b/", bytes));
+      long limit = Math.max(1, result - List.of(0, 0, 0, 1, 4).get(random.nextInt(5)));
+      String quota = "quota set %s*/ --%s=%d".formatted(root, bytes ? "bytes" : "keys", limit);
+      assertThat(store.run(quota).said()).contains("Quota set");
+      Run dry = store.undo(command + " --dry-run", store.tuning(1 << 20, real -> real));
+      if (dry.exitCode() == CtlException.FAILED) {
+        assertThat(result).as(dry.said()).isGreaterThan(limit);
+        assertRefused(command + " --yes", "would exceed a quota");
+      } else {
+        apply(command);
+      }
+      assertThat(store.run("quota delete " + root + "*/").exitCode()).isZero();
+    }
+
+    private void apply(String command) {
       var tuning =
           store.tuning(
               random.nextBoolean() ? 1_000 : 1 << 20, real -> request -> send(real, request));
-      Run run = store.undo(command + " --batch-size=" + batch + " --yes -w json", tuning);
+      Run run = store.undo(command + " --yes -w json", tuning);
       JsonObject result = TestStore.json(run);
       var planned = new TreeMap<String, String>();
       plan.forEach((key, expected) -> planned.put(key, expected.action()));
@@ -236,7 +327,7 @@ class UndoModelTest {
 
     private void checkSkipped(Run run, JsonObject result) {
       var reported = actions(result, "plan");
-      reported.values().removeIf(action -> !Set.of("conflict", "lease_ended").contains(action));
+      reported.values().retainAll(Set.of("conflict", "lease_ended", "live_lease"));
       reported.putAll(actions(result, "skipped_while_writing"));
       var required = new HashSet<String>();
       plan.forEach(
@@ -279,6 +370,9 @@ class UndoModelTest {
         interfere(true);
         failSometimes();
         return response;
+      } catch (QuotaExceededException e) {
+        rejectedByQuota = true;
+        throw e;
       } finally {
         checkWrites();
       }
@@ -294,7 +388,7 @@ class UndoModelTest {
         assertThat(touched).as("newer changes").doesNotContain(key);
         assertThat(written.add(key)).as("first write of " + key).isTrue();
         long created = wanted(key).map(UndoModel.Entry::created).orElse(Long.MAX_VALUE);
-        assertThat(created).as("order of creation").isGreaterThanOrEqualTo(earliest);
+        assertThat(rejectedByQuota || created >= earliest).as("order of creation").isTrue();
         lastCreated = Math.max(lastCreated, created);
       }
       if (!keys.isEmpty()) {
@@ -318,6 +412,9 @@ class UndoModelTest {
     private void interfere(boolean mayLeaveNoTrace) {
       String key = anyKey();
       int kind = disturbed ? random.nextInt(12) : -1;
+      if (limited && kind > 0) {
+        return; // other writers would change what fits the quota
+      }
       if (kind == 0) {
         store.compact(model.last());
       } else if (kind == 1 && mayLeaveNoTrace) {
