@@ -239,13 +239,26 @@ class ReleasedBackupsTest {
       }
     }
 
-    assertRefused("holds 2 different histories; select one with --history=ID");
+    assertRefused("holds 2 different histories; select one with --timeline=ID");
     assertRefused("\n  075014dd: revisions 1 to 14, ", "--revision=2");
     assertRefused("\n  429a40a6: revisions 1 to 2, ", "--history=unknown");
     assertThat(snapshot("restore", location, "--history=075014dd").said())
         .startsWith("restored revision 14 ");
-    assertThat(snapshot("restore", location, "--history=429a40a6").said())
+    assertThat(snapshot("restore", location, "--timeline=429a40a6").said())
         .startsWith("restored revision 2 ");
     assertThat(snapshot("status", location, "-w=table").said()).contains("HISTORY", "429a40a6");
+  }
+
+  @Test
+  void theFoldersOfTheReleasedChartAreTimelinesOfTheLocation() throws IOException {
+    Files.move(folder.resolve("compacted"), location.resolve("restore-1"));
+
+    assertRefused("holds 2 different histories");
+    assertThat(snapshot("status", location).said())
+        .contains("Timelines:", "  075014dd: revisions 1 to 14, ", "in restore-1)");
+    assertThat(snapshot("restore", location, "--timeline=075014dd").said())
+        .startsWith("restored revision 14 ");
+    assertThat(snapshot("restore", location, "--timeline=35f4dc34").said())
+        .startsWith("restored revision 30 ");
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
 import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.TestCluster;
 import dev.keelson.server.backup.AgeKey;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.SavedRevisions;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,6 +93,43 @@ class UndoBackupsTest {
 
       assertThat(undo(store, "undo 3 --backups=" + mixed).exitCode()).isZero();
       assertThat(store.values("/a")).isEqualTo(Map.of("/a", "own"));
+    }
+  }
+
+  @Test
+  void aHistoryThatTheClusterHasAbandonedIsNotUsed() throws IOException {
+    Path data = directory.resolve("data");
+    Path backups = directory.resolve("own");
+    Supplier<TestStore> withBackups =
+        () ->
+            new TestStore(
+                EmbeddedCluster.builder().onDisk(data).flag("backup-dir", backups.toString()),
+                directory);
+    try (var store = withBackups.get()) {
+      store.awaitBackup(backups);
+      store.put("/a", "1");
+    }
+    Path copy = TestCluster.copy(data, directory.resolve("copy"));
+    try (var store = withBackups.get()) {
+      store.put("/abandoned", "1");
+      compactAndAwaitSaved(store, "own", store.put("/abandoned2", "1"));
+    }
+    TestCluster.delete(data);
+    Files.move(copy, data);
+    try (var store = new TestStore(EmbeddedCluster.builder().onDisk(data), directory)) {
+      store.put("/real1", "1");
+      store.put("/real2", "1");
+      store.put("/real3", "1");
+      store.compact(store.put("/real4", "1"));
+    }
+
+    try (var store = withBackups.get()) {
+      compactAndAwaitSaved(store, "own", store.put("/real5", "1"));
+
+      var run = undo(store, "undo / --to=4 --prune");
+      assertThat(run.exitCode()).as(run.said()).isOne();
+      assertThat(run.said()).contains("they have writes that it does not have");
+      assertThat(store.values("/")).containsKey("/real1").doesNotContainKey("/abandoned");
     }
   }
 

@@ -75,12 +75,12 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
    */
   private Optional<Timeline> predecessorOf(SavedStream next) throws IOException {
     for (Timeline timeline : all.reversed()) {
-      for (SavedStream stream : timeline.streams()) {
-        boolean isRelated =
-            isOrphan(next) || !Collections.disjoint(stream.writers(), next.writers());
-        if (isRelated && stream.end().revision() <= firstRevision(next)) {
-          return Optional.of(timeline);
-        }
+      boolean isRelated =
+          isOrphan(next)
+              || timeline.streams().stream()
+                  .anyMatch(stream -> !Collections.disjoint(stream.writers(), next.writers()));
+      if (isRelated && timeline.end().revision() <= firstRevision(next)) {
+        return Optional.of(timeline);
       }
     }
     return Optional.empty();

@@ -189,6 +189,11 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
     clock.advance(TimeUnit.SECONDS.toNanos(seconds));
   }
 
+  /** Sets the wall clock alone. */
+  void stepClock(long seconds) {
+    now += seconds;
+  }
+
   /** Lets each member do one round of its backups. */
   void save() {
     members.forEach(member -> member.worker.run());

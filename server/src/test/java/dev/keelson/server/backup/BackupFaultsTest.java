@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.keelson.machine.testing.ManualClock;
+import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -233,6 +236,53 @@ class BackupFaultsTest {
 
     assertThat(reset.files(stream.getFirst().substring(0, 16))).isEqualTo(stream);
     assertThat(reset.files("keelson-")).hasSize(2);
+  }
+
+  @Test
+  void aFollowerReportsASharedLocationThatLacksChanges() {
+    var follower = new BackupMember(12, directory, clock);
+    follower.leadsInTerm = 0;
+    follower.followsInTerm = 1;
+    for (int second = 0; second < 20; second++) {
+      writeAndSave();
+      follower.put("key", "value");
+      follower.runAfter(0);
+      assertThat(follower.backups().lastSavedChangeAgeSeconds()).isZero();
+    }
+
+    member.put("key", "value");
+    follower.put("key", "value");
+    follower.runAfter(5);
+    follower.runAfter(5);
+    assertThat(follower.backups().lastSavedChangeAgeSeconds()).isEqualTo(5);
+
+    member.runAfter(0);
+    follower.runAfter(5);
+    assertThat(follower.backups().lastSavedChangeAgeSeconds()).isZero();
+
+    follower.runAfter(181);
+    assertThat(follower.backups().lastSavedChangeAgeSeconds()).as("a silent leader").isPositive();
+  }
+
+  @Test
+  void plainFilesJoinEncryptedOnesOnlyWithAFlag(@TempDir Path keys) throws IOException {
+    var location = new BackupLocation.Directory(directory);
+    var recipients = AgeKey.generate(keys.resolve("key")).recipients();
+    new BackupMember(12, clock, new ServerConfig.Backup(location, HOUR, 3, HOUR, recipients))
+        .runAfter(0);
+    var encrypted = member.files("");
+
+    for (var plain : List.of(member, new BackupMember(21, directory, clock))) {
+      plain.put("secret", "value");
+      plain.runAfter(1);
+      assertThat(plain.files("")).isEqualTo(encrypted);
+      assertThat(plain.backups().failingSinceEpochSeconds()).isPositive();
+    }
+
+    new BackupMember(
+            13, clock, new ServerConfig.Backup(location, HOUR, 3, HOUR, Recipients.NONE, true))
+        .runAfter(1);
+    assertThat(member.files("keelson-")).anyMatch(name -> name.endsWith(".db"));
   }
 
   @Test

@@ -39,6 +39,7 @@ final class BackupMember {
   final Path directory;
   long leadsInTerm = 1;
   long followsInTerm;
+  long clockError;
   Interceptor beforeCall = _ -> {};
 
   private final long disk;
@@ -146,7 +147,7 @@ final class BackupMember {
   }
 
   long now() {
-    return BEGIN + TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime());
+    return BEGIN + clockError + TimeUnit.NANOSECONDS.toSeconds(clock.nanoTime());
   }
 
   /** Lets time pass, and runs one round. */

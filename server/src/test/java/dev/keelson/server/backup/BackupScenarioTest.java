@@ -1,9 +1,11 @@
 package dev.keelson.server.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.etcd.store.SnapshotStatus;
 import dev.keelson.machine.disk.PosixDisk;
@@ -92,6 +94,69 @@ class BackupScenarioTest {
       assertThat(cluster.client(1).get("shop/2")).isEqualTo("pears");
       // Its changes are others than those that were lost: they begin anew.
       await().untilAsserted(() -> assertThat(spans(backups)).hasSize(2));
+    }
+  }
+
+  @Test
+  void aDrillAndADiskCopyStartTimelinesOfTheirOwn() throws StartException, IOException {
+    Path backups = directory.resolve("backups");
+    var place = new BackupDirectory(new PosixDisk(), backups);
+    String flag = "--backup-dir=" + backups;
+    try (var real = new TestCluster(directory.resolve("real"), 1, flag).startAll();
+        var drill = new TestCluster(directory.resolve("drill"), 1, flag)) {
+      var _ = awaitSaved(backups, real.client(0).put("a", "old"));
+      restore(backups, new Wanted.Newest(), drill.config(0));
+      drill.startAll().client(0).put("drill", "x");
+      await().until(() -> SavedTimeline.list(place).size() == 2);
+      drill.stop(0);
+      real.stop(0);
+      Path copy = TestCluster.copy(real.dataDir(0), directory.resolve("copy"));
+      real.startAll().client(0).put("abandoned", "1");
+      real.stop(0);
+      real.wipe(0);
+      Files.move(copy, real.dataDir(0));
+      real.startAll().client(0).put("real", "1");
+
+      await().until(() -> SavedTimeline.list(place).size() == 3);
+    }
+
+    assertThat(Coverage.of(place).tree())
+        .satisfiesExactly(
+            root -> assertThat(root).matches("[0-9a-f]{16}: revisions [12] to 3, .*new cluster.*"),
+            child -> assertThat(child).startsWith("|-- "),
+            child -> assertThat(child).startsWith("`-- "))
+        .anyMatch(line -> line.contains("restored from revision 2"))
+        .anyMatch(line -> line.contains("started from a disk copy after revision 2"));
+    assertThatThrownBy(() -> SavedStore.open(place, new Wanted.Newest(), place))
+        .hasMessageContaining("holds 3 different histories");
+  }
+
+  @Test
+  void aRestoreKeepsCompactionsAndFitsTheQuota() throws StartException, IOException {
+    Path backups = directory.resolve("backups");
+    try (var cluster =
+        new TestCluster(directory, 1, "--backup-dir=" + backups, "--quota-backend-bytes=4000000")
+            .startAll()) {
+      var _ = awaitSaved(backups, 1);
+      var client = cluster.client(0);
+      long revision = 0;
+      for (int round = 0; round < 8; round++) {
+        revision = client.put("k", "v".repeat(1_000_000));
+        var _ =
+            client
+                .kv()
+                .compact(
+                    CompactionRequest.newBuilder().setRevision(revision).setPhysical(true).build());
+      }
+      cluster.stop(0);
+      cluster.wipe(0);
+
+      restore(backups, new Wanted.Newest(), cluster.config(0));
+
+      var restored = cluster.startAll().client(0);
+      assertThat(restored.put("next", "v")).isEqualTo(revision + 1);
+      assertThat(restored.hash(0).getCompactRevision()).isEqualTo(revision);
+      assertThat(restored.status().getErrorsList()).isEmpty();
     }
   }
 

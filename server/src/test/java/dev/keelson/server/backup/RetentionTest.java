@@ -8,9 +8,13 @@ import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RetentionTest {
   @TempDir private Path directory;
@@ -68,6 +72,78 @@ class RetentionTest {
     assertThat(member.restorable()).contains("2-4");
     backUpHourly(member, 4);
     assertThat(member.files("keelson-")).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {30 * 24 * HOUR, -30 * 24 * HOUR})
+  void aWrongClockDeletesNothing(long error) throws IOException {
+    var member = member(11, 1, 168 * HOUR);
+    backUpHourly(member, 3);
+    var files = member.files("");
+
+    member.clockError = error;
+    member.restart();
+    member.leadsInTerm = 2;
+    backUpHourly(member, 1);
+    member.clockError = 0;
+    backUpHourly(member, 2);
+
+    assertThat(member.files("")).containsAll(files);
+  }
+
+  @Test
+  void aBackupFromTheFutureExpiresWithItsSuccessor() throws IOException {
+    var member = member(11, 1, 2 * HOUR);
+    member.clockError = 1_000 * HOUR;
+    backUpHourly(member, 1);
+    member.clockError = 0;
+
+    backUpHourly(member, 3);
+
+    assertThat(member.restorable()).containsExactly("4-5");
+  }
+
+  /** Nothing can be written while there are this many backups. */
+  private static void limit(BackupMember member, int backups) {
+    member.beforeCall =
+        method -> {
+          if (List.of("save", "append").contains(method)
+              && member.files("keelson-").size() >= backups) {
+            throw new IOException("No space left on device");
+          }
+        };
+  }
+
+  @Test
+  void aFullLocationFreesExpiredBackupsAndResumes() throws IOException {
+    var member = member(11, 1, 24 * HOUR);
+    backUpHourly(member, 4);
+    limit(member, 3);
+    member.put("key", "value");
+    member.runAfter(HOUR);
+    assertThat(member.files("keelson-")).as("none has expired").hasSize(4);
+
+    for (int round = 0; round < 6; round++) {
+      member.runAfter(round == 0 ? 48 * HOUR : 1);
+    }
+
+    assertThat(member.backups().latest().epochSeconds()).isGreaterThan(member.now() - 10);
+    assertThat(member.restorable().getFirst()).endsWith("-6");
+  }
+
+  @Test
+  void aFullLocationKeepsItsLastIntactBackup() throws IOException {
+    var member = member(11, 1, 24 * HOUR);
+    backUpHourly(member, 3);
+    var backups = member.files("keelson-");
+    Files.write(directory.resolve(backups.getLast()), new byte[4_096]);
+    limit(member, 0);
+
+    for (int round = 0; round < 6; round++) {
+      member.runAfter(48 * HOUR);
+    }
+
+    assertThat(member.files("keelson-")).isEqualTo(backups.subList(1, 3));
   }
 
   @Test

@@ -3,7 +3,10 @@ package dev.keelson.server.bootstrap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.api.etcdserverpb.AuthGrpc;
+import dev.keelson.api.etcdserverpb.AuthUserAddRequest;
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
+import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.MemberAddRequest;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
@@ -219,6 +222,39 @@ class BootstrapScenarioTest {
         restore(newer, cluster.config(member));
       }
       assertThat(cluster.startAll().client(2).put("k", "v")).isEqualTo(21);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"user", "lease", "compaction"})
+  void aMemberRestoredFromAnotherStateOfTheSameRevisionStops(String change) throws Exception {
+    Path before = directory.resolve("before.db");
+    Path after = directory.resolve("after.db");
+    try (var source = new TestCluster(directory.resolve("source"), 1).startAll()) {
+      var client = source.client(0);
+      put(source, 3);
+      save(client, before);
+      switch (change) {
+        case "user" -> {
+          var user = AuthUserAddRequest.newBuilder().setName("root").setPassword("pw");
+          var _ = AuthGrpc.newBlockingStub(client.channel()).userAdd(user.build());
+        }
+        case "lease" -> {
+          var _ = client.leases().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build());
+        }
+        default -> client.compact(3);
+      }
+      save(client, after);
+    }
+    try (var cluster = new TestCluster(directory, 3)) {
+      for (int member = 0; member < 3; member++) {
+        restore(member < 2 ? after : before, cluster.config(member));
+      }
+
+      var _ = cluster.startAll();
+
+      assertStops(cluster, 2, "were restored from different states of revision 4");
+      assertThat(cluster.client(0).put("k", "v")).isEqualTo(5);
     }
   }
 

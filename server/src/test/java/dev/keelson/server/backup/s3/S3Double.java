@@ -22,9 +22,6 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -99,13 +96,7 @@ final class S3Double implements AutoCloseable {
 
   /** Never looks for credentials anywhere. */
   S3Client client() {
-    return S3Connection.prepared()
-        .endpointOverride(URI.create(url()))
-        .forcePathStyle(true)
-        .region(Region.US_EAST_1)
-        .credentialsProvider(
-            StaticCredentialsProvider.create(AwsBasicCredentials.create("key", "secret")))
-        .build();
+    return LoopbackClient.of(url(), "key", "secret");
   }
 
   /** By path, which begins with the bucket. */

@@ -11,15 +11,27 @@ import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.MemberSpec;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
+import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.OperatorModel;
+import dev.keelson.server.backup.s3.LoopbackClient;
+import dev.keelson.server.backup.s3.S3Bucket;
+import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.support.age.Identities;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Backups in a bucket of a real server that speaks the protocol of S3, on loopback. */
 @Tag("full")
@@ -92,6 +104,32 @@ class BucketBackupTest {
         assertThat(Files.readString(Path.of("/proc/" + member.pid() + "/cmdline")))
             .doesNotContain(SECRET);
       }
+    }
+  }
+
+  static LongStream seeds() {
+    return Seeds.of(BucketBackupTest.class, 1);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void everyRestoreOfAnOperatorEqualsItsTimelineOrRefuses(long seed, @TempDir Path root)
+      throws IOException {
+    Path minio = External.needsMinio();
+    try (var port = ReservedPort.any();
+        var server = server(minio, port, root)) {
+      server.start();
+      Function<Identities, BackupPlace> bucket =
+          keys ->
+              new S3Bucket(
+                  BackupLocation.Bucket.parse(PLACE).orElseThrow(),
+                  () -> LoopbackClient.of("http://127.0.0.1:" + port.number(), KEY, SECRET),
+                  keys);
+      try (var place = bucket.apply(Identities.NONE)) {
+        await().atMost(Clusters.PATIENCE).ignoreExceptions().until(() -> place.list("").isEmpty());
+      }
+
+      assertThat(new OperatorModel(seed, root, bucket).run(50)).containsKey("timelines");
     }
   }
 

@@ -17,16 +17,24 @@ import dev.keelson.api.quota.QuotaListRequest;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.conformance.store.Store;
+import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.TestProcess;
+import dev.keelson.server.backup.BackupDirectory;
+import dev.keelson.server.backup.BackupPlaces;
 import dev.keelson.testing.Release;
 import dev.keelson.testing.Tier;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -48,6 +56,8 @@ class RollingUpgradeTest {
    */
   private static final String[] PATIENT = {"--heartbeat-interval=500", "--election-timeout=10000"};
 
+  @TempDir private Path backups;
+
   static Stream<Release> releases() {
     return Release.all().stream().filter(release -> release.isNewest() || Tier.isExtended());
   }
@@ -63,6 +73,47 @@ class RollingUpgradeTest {
 
   private static boolean hasOlderClusterVersion(Release release) {
     return release.clusterVersion().equals("3.6");
+  }
+
+  /** Each build continues the files of the other, and reads them as one history. */
+  @Test
+  @Tag("UP-mixed")
+  void backupsContinueThroughAnUpgradeAndBack(@TempDir Path scratch) {
+    var released =
+        ReleasedProgram.of(releases().filter(Release::isNewest).findFirst().orElseThrow());
+    var place = new BackupDirectory(new PosixDisk(), backups);
+    Clusters.with(
+        released,
+        3,
+        cluster -> {
+          await().atMost(Clusters.PATIENCE).until(() -> BackupPlaces.hasBackups(place));
+          long revision = 0;
+          for (Program next : List.of(Programs.underTest(), released, Programs.underTest())) {
+            for (MemberProcess member : cluster.members()) {
+              replace(member, next);
+              revision = put(member);
+            }
+          }
+          cluster.members().forEach(MemberProcess::stop);
+          for (Program reader : List.of(released, Programs.underTest())) {
+            assertThat(verify(reader, scratch))
+                .contains("revisions 1 to " + revision + " can be restored")
+                .doesNotContain("histories");
+          }
+        },
+        Stream.concat(Stream.of(PATIENT), Stream.of("--backup-dir=" + backups))
+            .toArray(String[]::new));
+  }
+
+  private String verify(Program reader, Path scratch) {
+    var command = new ArrayList<>(((Program.Keelson) reader).java());
+    command.addAll(List.of("snapshot", "verify", backups.toString()));
+    try (var process =
+        new TestProcess(command, Map.of(), scratch.resolve(UUID.randomUUID() + ".log"))) {
+      process.start();
+      assertThat(process.awaitExit()).as(process.logTail()).isZero();
+      return process.logText();
+    }
   }
 
   @ParameterizedTest
