@@ -411,7 +411,11 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private Outcome append(ChangeStream stream) throws IOException {
     lastUsed = Optional.of(stream);
     ours.add(stream.id());
-    timeline = stream.lastHead().getTimeline().getId();
+    String id = stream.lastHead().getTimeline().getId();
+    if (!id.equals(timeline)) {
+      log.info("backups use a timeline place={} timeline={}", place, id);
+    }
+    timeline = id;
     changes = Optional.empty(); // stays empty if the stream fails
     var outcome = stream.append(false);
     changesDueNanos = source.clock().nanoTime() + place.pace().changesSeconds() * SECOND_NANOS;

@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import static java.util.Objects.requireNonNull;
+import static java.util.stream.Collectors.joining;
 
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.timeline.TimelineInfo;
@@ -107,8 +108,9 @@ final class Timeline {
     var end = end();
     var origin = new ArrayList<>(List.of(origin()));
     if (info().getClusterId() != 0) {
-      origin.add("cluster " + Long.toHexString(info().getClusterId()));
+      origin.add("cluster ID " + Long.toHexString(info().getClusterId()));
     }
+    origin.add(streams.stream().map(SavedStream::id).collect(joining(" ", "streams ", "")));
     if (!folder().isEmpty()) {
       origin.add("in " + folder());
     }

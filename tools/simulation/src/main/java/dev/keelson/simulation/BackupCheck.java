@@ -17,7 +17,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
-/** I34: every revision that a backup location lists as restorable equals the committed history. */
+/**
+ * I34: every revision that a backup location lists as restorable equals the committed history. No
+ * failover, clock step or lost disk starts a timeline.
+ */
 record BackupCheck(World world, BackupDirectory location) {
   static final String INVARIANT = "I34";
   private static final Pattern BACKUP = Pattern.compile("keelson-\\w+-(\\d+)-\\w+\\.db");
@@ -31,7 +34,13 @@ record BackupCheck(World world, BackupDirectory location) {
           bases.add(Long.parseLong(name.group(1)));
         }
       }
-      for (var history : Coverage.of(location).histories()) {
+      var coverage = Coverage.of(location);
+      if (coverage.histories().size()
+          > 1 + world.counts().getOrDefault(LostQuorum.RECOVERIES, 0L)) {
+        throw new SimulationFailure(
+            INVARIANT, "only a forced recovery starts a timeline: " + coverage.tree());
+      }
+      for (var history : coverage.histories()) {
         for (var span : history.spans()) {
           // A restore begins at the newest earlier backup, and replays every revision after it.
           for (long last = span.lastRevision(); last >= span.firstRevision(); ) {

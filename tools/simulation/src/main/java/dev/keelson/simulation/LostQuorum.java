@@ -12,6 +12,8 @@ import java.util.List;
  * every acknowledged write between them, and goes on with the newest.
  */
 final class LostQuorum {
+  static final String RECOVERIES = "clusters recovered on a survivor";
+
   private LostQuorum() {}
 
   static void strike(World world, SimulatedMember spared, Fault fault) {
@@ -52,7 +54,7 @@ final class LostQuorum {
         }
       }
       world.monitor().configurations().recoversOn(chosen.id());
-      world.count("clusters recovered on a survivor");
+      world.count(RECOVERIES);
       world.log("only %s is left, after %s", chosen.name(), chosen.last());
     } catch (IOException e) {
       throw new SimulationFailure("recovery", "refused: " + e.getMessage(), e);

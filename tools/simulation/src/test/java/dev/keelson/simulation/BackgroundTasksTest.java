@@ -3,6 +3,7 @@ package dev.keelson.simulation;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.server.KeelsonServer;
@@ -12,11 +13,14 @@ import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.PeerFilter;
 import dev.keelson.testing.Seeds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +123,28 @@ class BackgroundTasksTest {
     assertThat(result.counts().get("revisions restored from backups")).isGreaterThan(20);
   }
 
+  private static int crc(byte[] bytes, int from, int to) {
+    var crc = new CRC32C();
+    crc.update(bytes, from, to - from);
+    return (int) crc.getValue();
+  }
+
+  /** The head has a checksum of the header, and the header one of the head. */
+  private static void updateHead(ByteBuffer part, int end) {
+    int start = 6 * Integer.BYTES;
+    var fields = ByteBuffer.allocate(3 * Integer.BYTES);
+    IntStream.of(1, 3, 5).forEach(field -> fields.putInt(part.getInt(field * Integer.BYTES)));
+    try {
+      var head = PartHead.parseFrom(part.slice(start, end - start)).toBuilder();
+      part.put(
+          start,
+          head.setHeaderCrc(crc(fields.array(), 0, fields.capacity())).build().toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    part.putInt(4 * Integer.BYTES, crc(part.array(), start, end));
+  }
+
   /** The checksums are right, so only a comparison with the history can find this. */
   @Test
   @Tag("mutants")
@@ -132,9 +158,8 @@ class BackgroundTasksTest {
             int value = new String(part, ISO_8859_1).indexOf("w0-", content);
             if (value > 0) {
               part[value] = 'x';
-              var crc = new CRC32C();
-              crc.update(part, content, part.length - content);
-              header.putInt(5 * Integer.BYTES, (int) crc.getValue());
+              header.putInt(5 * Integer.BYTES, crc(part, content, part.length));
+              updateHead(header, content);
             }
             return part;
           }
