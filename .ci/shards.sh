@@ -61,7 +61,7 @@ shard() {
 
 # A safety test fails if its program is missing, so a failed download needs no check here.
 install_programs() {
-  require jdk mvn etcdctl etcd cc shellcheck debootstrap curl openssl age npm chromium
+  require jdk mvn etcdctl etcd cc shellcheck debootstrap curl openssl age npm chromium promtool
   # Not every Debian release has these packages.
   ! has_package python3-etcd3 || require python3-etcd3
   ! has_package micromamba || require micromamba

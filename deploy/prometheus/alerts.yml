@@ -1,18 +1,46 @@
 # Alert rules for Keelson. Each alert has an entry in docs/operate/runbooks.md.
+# The severity is critical if requests fail or are about to, or if data may be corrupt.
 groups:
   - name: keelson
     rules:
       - alert: KeelsonMemberDown
         expr: up{job="keelson"} == 0
         for: 1m
+        labels:
+          severity: warning
         annotations:
           summary: "Member {{ $labels.instance }} is down"
           description: >-
             Prometheus has been unable to scrape {{ $labels.instance }} for 1 minute.
           runbook: docs/operate/runbooks.md#keelsonmemberdown
+      - alert: KeelsonMemberMissing
+        expr: >-
+          count(up{job="keelson"})
+          < max(count by (instance) (etcd_network_known_peers{job="keelson"})) + 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A member is not a scrape target"
+          description: >-
+            Prometheus has only {{ $value }} of the members as targets. A pod may be unschedulable,
+            or the scrape configuration may lack a member.
+          runbook: docs/operate/runbooks.md#keelsonmembermissing
+      - alert: KeelsonClusterAbsent
+        expr: absent(up{job="keelson"} == 1)
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "No member is running"
+          description: >-
+            Prometheus has been unable to find or scrape any member for 5 minutes.
+          runbook: docs/operate/runbooks.md#keelsonclusterabsent
       - alert: KeelsonNoLeader
         expr: etcd_server_has_leader == 0
         for: 1m
+        labels:
+          severity: critical
         annotations:
           summary: "Member {{ $labels.instance }} has no leader"
           description: >-
@@ -21,6 +49,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonnoleader
       - alert: KeelsonManyLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total[15m]) > 3
+        labels:
+          severity: warning
         annotations:
           summary: "The leader changes frequently"
           description: >-
@@ -30,6 +60,8 @@ groups:
       - alert: KeelsonProposalsFail
         expr: rate(etcd_server_proposals_failed_total[15m]) * 60 > 5
         for: 5m
+        labels:
+          severity: warning
         annotations:
           summary: "Proposals are failing on {{ $labels.instance }}"
           description: >-
@@ -40,6 +72,8 @@ groups:
         expr: >-
           histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
         for: 5m
+        labels:
+          severity: warning
         annotations:
           summary: "WAL writes are slow on {{ $labels.instance }}"
           description: >-
@@ -49,6 +83,8 @@ groups:
         expr: >-
           histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket[5m])) > 0.25
         for: 5m
+        labels:
+          severity: warning
         annotations:
           summary: "Store commits are slow on {{ $labels.instance }}"
           description: >-
@@ -58,6 +94,8 @@ groups:
         expr: >-
           histogram_quantile(0.99, rate(etcd_network_peer_round_trip_time_seconds_bucket[5m])) > 0.15
         for: 5m
+        labels:
+          severity: warning
         annotations:
           summary: "Peer latency is high on {{ $labels.instance }}"
           description: >-
@@ -67,6 +105,8 @@ groups:
       - alert: KeelsonNearlyFull
         expr: >-
           etcd_mvcc_db_total_size_in_use_in_bytes > 0.95 * (etcd_server_quota_backend_bytes > 0)
+        labels:
+          severity: critical
         annotations:
           summary: "The store on {{ $labels.instance }} is nearly full"
           description: >-
@@ -75,6 +115,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonnearlyfull
       - alert: KeelsonPrefixNearQuota
         expr: max without (instance) (keelson_quota_usage_ratio) >= 0.9
+        labels:
+          severity: warning
         annotations:
           summary: "A prefix of the quota {{ $labels.pattern }} is near its limit"
           description: >-
@@ -84,6 +126,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonprefixnearquota
       - alert: KeelsonAlarm
         expr: etcd_debugging_server_alarms > 0
+        labels:
+          severity: critical
         annotations:
           summary: "Alarm {{ $labels.alarm_type }} is active"
           description: >-
@@ -93,6 +137,8 @@ groups:
       - alert: KeelsonApplyBacklog
         expr: delta(keelson_apply_backlog[10m]) > 0 and keelson_apply_backlog > 10000
         for: 10m
+        labels:
+          severity: warning
         annotations:
           summary: "Member {{ $labels.instance }} cannot keep up with committed entries"
           description: >-
@@ -101,6 +147,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonapplybacklog
       - alert: KeelsonCertificateEnds
         expr: keelson_certificate_days_left < 14
+        labels:
+          severity: warning
         annotations:
           summary: "A certificate on {{ $labels.instance }} expires soon"
           description: >-
@@ -110,6 +158,8 @@ groups:
       - alert: KeelsonCertificateProblem
         expr: keelson_certificate_problem > 0
         for: 1m
+        labels:
+          severity: critical
         annotations:
           summary: "Member {{ $labels.instance }} has a certificate problem"
           description: >-
@@ -120,6 +170,8 @@ groups:
         expr: >-
           increase(keelson_backup_failures_total[1h]) > 0
           or keelson_backup_failing_since_timestamp_seconds > 0
+        labels:
+          severity: warning
         annotations:
           summary: "Backups are failing on {{ $labels.instance }}"
           description: >-
@@ -128,14 +180,18 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonbackupfails
       - alert: KeelsonBackupLags
         expr: keelson_backup_last_saved_change_age_seconds > 120
+        labels:
+          severity: warning
         annotations:
           summary: "Continuous backup is lagging on {{ $labels.instance }}"
           description: >-
-            Changes on {{ $labels.instance }} have not reached the backup location for more than 2
-            minutes.
+            The backup location of {{ $labels.instance }} has lacked changes for more than 2
+            minutes. The leader may be writing to another location.
           runbook: docs/operate/runbooks.md#keelsonbackuplags
       - alert: KeelsonBackupUnreadable
         expr: increase(keelson_backup_trial_failures_total[2h]) > 0
+        labels:
+          severity: warning
         annotations:
           summary: "A trial restore failed on {{ $labels.instance }}"
           description: >-
@@ -143,16 +199,43 @@ groups:
             cause.
           runbook: docs/operate/runbooks.md#keelsonbackupunreadable
       - alert: KeelsonBackupOld
-        expr: >-
-          time() - max(keelson_backup_last_timestamp_seconds) > 3 * 3600
+        expr: time() - keelson_backup_last_timestamp_seconds > 3 * 3600
+        for: 15m
+        labels:
+          severity: warning
         annotations:
-          summary: "The newest backup is older than 3 hours"
+          summary: "The newest backup of {{ $labels.instance }} is older than 3 hours"
           description: >-
-            No member reports a full backup from the last 3 hours.
+            The backup location of {{ $labels.instance }} has no full backup from the last 3 hours.
           runbook: docs/operate/runbooks.md#keelsonbackupold
+      - alert: KeelsonSettingsDiffer
+        expr: count by (job, flag) (count by (job, flag, value) (keelson_protection_setting)) > 1
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Members differ in --{{ $labels.flag }}"
+          description: >-
+            Backups or the audit log depend on which member is the leader or serves a client.
+            keelson doctor names the members.
+          runbook: docs/operate/runbooks.md#keelsonsettingsdiffer
+      - alert: KeelsonAuditLinesLost
+        expr: >-
+          increase(keelson_audit_lost_lines_total[1h]) > 0
+          or time() - keelson_audit_last_loss_timestamp_seconds < 3600
+        labels:
+          severity: warning
+        annotations:
+          summary: "Member {{ $labels.instance }} has lost audit log lines"
+          description: >-
+            {{ $labels.instance }} dropped audit log lines in the last hour, because the output was
+            full, failing or too slow.
+          runbook: docs/operate/runbooks.md#keelsonauditlineslost
       - alert: KeelsonStalled
         expr: keelson_stalled_workers > 0
         for: 1m
+        labels:
+          severity: critical
         annotations:
           summary: "A thread on {{ $labels.instance }} is stalled"
           description: >-
@@ -161,6 +244,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonstalled
       - alert: KeelsonStatesDiffer
         expr: increase(keelson_state_differences_total[1h]) > 0
+        labels:
+          severity: critical
         annotations:
           summary: "Members have different state hashes"
           description: >-
@@ -169,6 +254,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonstatesdiffer
       - alert: KeelsonMemberReplaced
         expr: increase(keelson_member_replacements_total[1h]) > 0
+        labels:
+          severity: warning
         annotations:
           summary: "A member lost its data and was replaced automatically"
           description: >-
@@ -179,6 +266,8 @@ groups:
         expr: >-
           scalar(max(etcd_server_proposals_applied_total)) - etcd_server_proposals_applied_total > 10000
         for: 5m
+        labels:
+          severity: warning
         annotations:
           summary: "Member {{ $labels.instance }} is lagging"
           description: >-
@@ -187,6 +276,8 @@ groups:
           runbook: docs/operate/runbooks.md#keelsonmemberlags
       - alert: KeelsonFewFilesLeft
         expr: process_open_fds{job="keelson"} / process_max_fds{job="keelson"} > 0.8
+        labels:
+          severity: warning
         annotations:
           summary: "Member {{ $labels.instance }} is running out of file descriptors"
           description: >-

@@ -25,6 +25,7 @@ package_of() {
     zlib) echo zlib1g-dev ;;
     etcd) echo etcd-server ;;
     etcdctl) echo etcd-client ;;
+    promtool) if has_package promtool; then echo promtool; else echo prometheus; fi ;;
     *) echo "$1" ;;
   esac
 }

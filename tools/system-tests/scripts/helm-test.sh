@@ -86,6 +86,8 @@ check() {
   quietly helm install store "$chart" --dry-run=client \
     --set auth.client.secureTransport=true,auth.client.existingSecret=tls,auth.client.caFilename=ca.crt
   ! grep 'authentication is disabled' "$state/out" || fail 'the notes ignore client certificates'
+  expect '< 5' helm template store "$chart" -s templates/monitoring.yaml --set metrics.podMonitor.enabled=true,replicaCount=5
+  [ "$(grep -c ' severity: ' "$state/out")" = "$(grep -c ' alert: ' "$state/out")" ] || fail 'an alert rule has no severity'
   # Scaling and restoring must not restart the pods one by one.
   quietly helm template store "$chart" -s templates/statefulset.yaml
   grep -v ' replicas: ' "$state/out" >"$state/before"

@@ -32,6 +32,10 @@ spec:
 {{- range $groups }}
 {{- range .rules }}
 {{- $plain := replace "{job=\"keelson\"}" "" .expr }}
+{{- /* A pod that has never run is not a member yet. */}}
+{{- if eq .alert "KeelsonMemberMissing" }}
+{{- $plain = printf "%s or count(up) < %d" $plain (int $.Values.replicaCount) }}
+{{- end }}
 {{- $_ := set . "expr" (regexReplaceAll "\\b(up|(etcd|keelson|process)_\\w+)\\b" $plain (printf "${1}{keelson_cluster=%q}" $cluster)) }}
 {{- $_ := set . "labels" (merge (dict "keelson_cluster" $cluster) (.labels | default dict)) }}
 {{- end }}

@@ -28,6 +28,22 @@ export const scenarios = {
     }
   },
 
+  async 'backups names a stalled location and a member without backups'({ tab }) {
+    await tab.page.route('**/inspect/cluster', async (route) => {
+      const json = await (await route.fetch()).json();
+      json.findings = [{ level: 'WARNING', about: 'm2', problem: 'has a backup location that lacks the changes of the last 12 s' }];
+      json.members[2].backups = undefined;
+      await route.fulfill({ json });
+    });
+    try {
+      await tab.go('#backups');
+      await tab.sees('m2 has a backup location that lacks', '.findings');
+      for (const row of [/^m1.*Working$/, /^m2.*Needs attention$/, /^m3Off$/]) await tab.sees(row, 'tr');
+    } finally {
+      await tab.page.unrouteAll({ behavior: 'wait' });
+    }
+  },
+
   async 'usage leads to a prefix and sets its quota'({ tab, root }) {
     await tab.go('#usage');
     await tab.role('region', 'Space by prefix').getByRole('link', { name: '/registry/' }).click();

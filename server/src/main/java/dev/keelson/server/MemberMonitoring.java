@@ -49,6 +49,7 @@ record MemberMonitoring(
     var health = new HealthMeasures();
     var sources =
         new MetricSources(
+            config,
             runtime.identity(),
             runtime.stages(),
             runtime.store(),
@@ -62,7 +63,6 @@ record MemberMonitoring(
             watchdog::stalls,
             tasks.scrub,
             tasks.usage,
-            config.metrics().prefixes(),
             tasks.backups,
             audit,
             certificates,

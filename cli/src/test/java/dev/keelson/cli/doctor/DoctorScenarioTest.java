@@ -212,7 +212,7 @@ class DoctorScenarioTest {
 
       var finding = cluster.awaitFinding("", "m1", "has been failing to write backups since 2");
 
-      assertThat(finding.advice()).contains("--backup-dir", "resume automatically");
+      assertThat(finding.advice()).contains("--backup-dir", "resume once the cause is fixed");
       Files.delete(volume);
       cluster.awaitRepaired();
     }

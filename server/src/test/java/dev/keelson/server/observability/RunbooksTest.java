@@ -1,6 +1,8 @@
 package dev.keelson.server.observability;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -8,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RunbooksTest {
@@ -30,6 +33,30 @@ class RunbooksTest {
       assertThat(alert)
           .contains("summary: ", "description: ", "runbook: " + RUNBOOKS + "#" + anchor + "\n");
     }
+  }
+
+  @Test
+  void everyAlertHasASeverity() throws IOException {
+    assertThat(sections(ALERTS, "- alert: "))
+        .allSatisfy(
+            alert ->
+                assertThat(alert).containsPattern("labels:\n +severity: (warning|critical)\n"));
+  }
+
+  @Test
+  @Tag("full")
+  void alertsFireInPrometheus() throws IOException, InterruptedException {
+    var promtool = Path.of("/usr/bin/promtool");
+    assumeTrue(Files.isExecutable(promtool), "promtool is not installed");
+    var cases =
+        Path.of(System.getProperty("keelson.root"), "server/src/test/resources/alert-cases.yml");
+    var process =
+        new ProcessBuilder(promtool.toString(), "test", "rules", cases.toString())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+
+    assertThat(process.waitFor()).as(output).isZero();
   }
 
   @Test

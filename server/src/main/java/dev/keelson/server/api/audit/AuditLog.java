@@ -31,7 +31,8 @@ public final class AuditLog implements CallAudit, AutoCloseable {
     this.member = member;
     this.epochMillis = epochMillis;
     this.queue =
-        new AuditQueue(output, MAX_QUEUED_BYTES, lost -> line("lost").lost(lost).toBytes(), bugs);
+        new AuditQueue(
+            output, MAX_QUEUED_BYTES, lost -> line("lost").lost(lost).toBytes(), epochMillis, bugs);
   }
 
   /**
@@ -93,6 +94,11 @@ public final class AuditLog implements CallAudit, AutoCloseable {
   /** Lines that were dropped, because the queue was full or the output failed. */
   public long lost() {
     return queue.lost();
+  }
+
+  /** When a line was last dropped; 0 if none was. */
+  public long lastLossEpochSeconds() {
+    return queue.lastLossMillis() / 1_000;
   }
 
   @Override

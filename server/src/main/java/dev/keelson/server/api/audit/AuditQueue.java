@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,9 +23,11 @@ final class AuditQueue implements AutoCloseable {
   private final AuditOutput output;
   private final long maxBytes;
   private final LongFunction<byte[]> lossLine;
+  private final LongSupplier epochMillis;
   private final Thread thread;
   private final AtomicLong written = new AtomicLong();
   private final AtomicLong lost = new AtomicLong();
+  private volatile long lastLossMillis;
 
   // Guarded by this. The counts include the lines that are being written.
   private final ArrayDeque<byte[]> lines = new ArrayDeque<>();
@@ -45,10 +48,12 @@ final class AuditQueue implements AutoCloseable {
       AuditOutput output,
       long maxBytes,
       LongFunction<byte[]> lossLine,
+      LongSupplier epochMillis,
       Thread.UncaughtExceptionHandler bugs) {
     this.output = output;
     this.maxBytes = maxBytes;
     this.lossLine = lossLine;
+    this.epochMillis = epochMillis;
     this.thread =
         Thread.ofPlatform()
             .name("keelson-audit")
@@ -66,7 +71,7 @@ final class AuditQueue implements AutoCloseable {
    */
   synchronized void offer(byte[] line, boolean important) {
     if (closed || heldBytes + line.length > (important ? maxBytes : maxBytes / 2)) {
-      lost.incrementAndGet();
+      lose(1);
     } else {
       heldBytes += line.length;
       heldLines++;
@@ -81,6 +86,17 @@ final class AuditQueue implements AutoCloseable {
 
   long lost() {
     return lost.get();
+  }
+
+  long lastLossMillis() {
+    return lastLossMillis;
+  }
+
+  private void lose(int count) {
+    if (count > 0) {
+      lastLossMillis = epochMillis.getAsLong();
+      lost.addAndGet(count);
+    }
   }
 
   private void run() {
@@ -131,7 +147,7 @@ final class AuditQueue implements AutoCloseable {
       failing = false;
     } catch (IOException e) {
       taken.subList(done, taken.size()).forEach(this::release);
-      lost.addAndGet(taken.size() - done);
+      lose(taken.size() - done);
       if (!failing) {
         log.error("failed to write the audit log, so its lines are lost: {}", e.toString());
       }

@@ -32,9 +32,9 @@ public final class Builds {
   }
 
   /**
-   * Lists the builds with their members; empty unless they differ.
+   * Lists the builds, or other values, with their members; empty unless they differ.
    *
-   * @param byMember builds by the name of the member; unknown ones are empty, and are ignored
+   * @param byMember values by the name of the member; unknown ones are empty, and are ignored
    */
   public static Optional<String> differences(Map<String, String> byMember) {
     var members = new TreeMap<String, List<String>>();

@@ -7,7 +7,9 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Compares the members of a cluster with each other. */
 final class ClusterChecks {
@@ -25,6 +27,7 @@ final class ClusterChecks {
     var checks = new ClusterChecks(cluster);
     checks.checkAddresses();
     checks.checkVersions();
+    checks.checkProtection();
     checks.checkClocks();
     checks.checkLag();
     checks.checkOrigins();
@@ -144,6 +147,33 @@ final class ClusterChecks {
             .formatted(
                 waits ? "Start the missing members" : "Restart each member with the older build",
                 cluster.command("downgrade cancel")));
+  }
+
+  /** A member that does not report a flag, such as an older build, is left out. */
+  private void checkProtection() {
+    var byFlag = new TreeMap<String, Map<String, String>>();
+    for (var member : cluster.members()) {
+      var metrics = member.probe().map(Probe::metrics).orElse(MetricsPage.EMPTY);
+      for (var setting : metrics.named("keelson_protection_setting")) {
+        byFlag
+            .computeIfAbsent(setting.label("flag"), unused -> new HashMap<>())
+            .put(member.name(), setting.label("value"));
+      }
+    }
+    byFlag.forEach(
+        (flag, values) ->
+            Builds.differences(values)
+                .ifPresent(
+                    all ->
+                        find(
+                            Level.WARNING,
+                            Finding.CLUSTER,
+                            "has members that differ in --%s: %s".formatted(flag, all),
+                            (flag.startsWith("audit")
+                                    ? "Each member logs only the calls that it serves."
+                                    : "Backups depend on which member is the leader.")
+                                + " Restart the members that differ with the same flags as the"
+                                + " others, one at a time.")));
   }
 
   private void checkClocks() {

@@ -15,8 +15,11 @@ final class MemberChecks {
   private static final double DAYS_LEFT_NOW = 2;
   private static final long FEW_FILES = 4_096;
 
-  /** As in the alert KeelsonBackupLags. */
+  /** For builds that do not report their limit. As in the alert KeelsonBackupLags. */
   private static final double BACKUP_LAG_SECONDS = 120;
+
+  /** As in the alert KeelsonAuditLinesLost. */
+  private static final double RECENT_LOSS_SECONDS = 3_600;
 
   private final String name;
   private final MetricsPage metrics;
@@ -33,6 +36,7 @@ final class MemberChecks {
     checks.checkResponses(probe);
     checks.checkDisk();
     checks.checkBackups();
+    checks.checkAuditLog();
     checks.checkCertificates();
     checks.checkProcess();
     return checks.found;
@@ -98,9 +102,16 @@ final class MemberChecks {
   }
 
   private void checkBackups() {
+    var lagLimit = metrics.values("keelson_backup_lag_limit_seconds").findFirst();
+    // Builds that do not report the limit never delete backups from a full location.
     String advice =
-        "Check the disk space and the permissions of its --backup-dir. Its server log has the"
-            + " cause. Backups resume automatically.";
+        "Its server log has the cause. Check the mount, permissions or credentials of its"
+            + " --backup-dir. "
+            + (lagLimit.isPresent()
+                ? "If the location is full, the member deletes expired backups. If that is not"
+                    + " enough, add disk space or lower --backup-retention and --backup-keep."
+                : "If the location is full, add disk space.")
+            + " Backups resume once the cause is fixed.";
     var since = metrics.values("keelson_backup_failing_since_timestamp_seconds").findFirst();
     long failures = (long) metrics.values("keelson_backup_failures_total").sum();
     double last = metrics.values("keelson_backup_last_timestamp_seconds").sum();
@@ -112,11 +123,13 @@ final class MemberChecks {
           "has been failing to write backups since %s%s"
               .formatted(Words.time(since.getAsDouble()), newest),
           advice);
-    } else if (lag > BACKUP_LAG_SECONDS) {
+    } else if (lag > lagLimit.orElse(BACKUP_LAG_SECONDS)) {
       find(
           Level.WARNING,
-          "has not saved its changes to the backup location for %d s".formatted((long) lag),
-          "Check the speed of its --backup-dir. A restore would lack these changes.");
+          "has a backup location that lacks the changes of the last %d s".formatted((long) lag),
+          "A restore from it would lose them. If the members share the location, check that the"
+              + " leader's --backup-dir leads to it: a mount may be missing. Otherwise check the"
+              + " speed of the location.");
     } else if (since.isEmpty() && failures > 0) {
       // Older builds only count failures, and do not report whether they have ended.
       find(
@@ -131,6 +144,22 @@ final class MemberChecks {
           "has found a backup that cannot be restored since it started",
           "Run `keelson snapshot verify LOCATION` on its --backup-dir.");
     }
+  }
+
+  private void checkAuditLog() {
+    long lost = (long) metrics.values("keelson_audit_lost_lines_total").sum();
+    if (lost == 0) {
+      return;
+    }
+    // Older builds only count the lines.
+    double last = metrics.values("keelson_audit_last_loss_timestamp_seconds").sum();
+    boolean isPast =
+        last > 0 && metrics.values("keelson_clock_seconds").sum() - last > RECENT_LOSS_SECONDS;
+    find(
+        isPast ? Level.NOTE : Level.WARNING,
+        "has lost audit log lines since it started (lines: %d)%s"
+            .formatted(lost, last > 0 ? ", most recently at " + Words.time(last) : ""),
+        "Check the disk space and the speed of its --audit-log. Lost lines cannot be recovered.");
   }
 
   private void checkCertificates() {

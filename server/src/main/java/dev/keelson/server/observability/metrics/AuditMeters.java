@@ -14,5 +14,9 @@ record AuditMeters(Optional<AuditLog> audit) {
         "keelson_audit_lost_lines_total",
         "Audit log lines that were dropped because the output was too slow or failed.",
         () -> audit.map(AuditLog::lost).orElse(0L));
+    families.gauge(
+        "keelson_audit_last_loss_timestamp_seconds",
+        "Unix time at which an audit log line was last dropped; 0 if none was since the start.",
+        () -> audit.map(AuditLog::lastLossEpochSeconds).orElse(0L));
   }
 }

@@ -93,7 +93,9 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     new StageMeters(sources).register(families, registry);
     new CertificateMeters(sources.certificates(), sources.epochSeconds()).register(families);
     new AuditMeters(sources.audit()).register(families);
-    new UsageMeters(Optional.of(sources.usage()).filter(unused -> sources.exportsPrefixes()))
+    new ProtectionMeters(sources.config()).register(families);
+    new UsageMeters(
+            Optional.of(sources.usage()).filter(unused -> sources.config().metrics().prefixes()))
         .register(families);
     new EngineMeters(sources.store()).register(registry);
     new ProcessMeters(sources.memoryBytes()).register(families, registry);

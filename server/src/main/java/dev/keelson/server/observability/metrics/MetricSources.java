@@ -5,6 +5,7 @@ import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.backup.Backups;
 import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.lease.LeaseStats;
 import dev.keelson.server.maintenance.certificates.CertificateWatch;
 import dev.keelson.server.maintenance.scrub.Scrub;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
  * @param memoryBytes what the member may take
  */
 public record MetricSources(
+    ServerConfig config,
     ServerIdentity identity,
     Stages stages,
     LiveStore store,
@@ -44,7 +46,6 @@ public record MetricSources(
     Supplier<List<Stall>> stalls,
     Scrub scrub,
     SpaceScan usage,
-    boolean exportsPrefixes,
     Optional<Backups> backups,
     Optional<AuditLog> audit,
     CertificateWatch certificates,

@@ -119,8 +119,8 @@ record StoreMeters(MetricSources sources) {
         backups::failingSinceEpochSeconds);
     families.gauge(
         "keelson_backup_last_saved_change_age_seconds",
-        "Seconds since changes were last backed up; 0 if none is pending or another"
-            + " member writes the backups.",
+        "Seconds for which this member's backup location has lacked changes, whichever member"
+            + " writes to it; 0 if it lacks none.",
         backups::lastSavedChangeAgeSeconds);
     families.counter(
         "keelson_backup_trials_total",

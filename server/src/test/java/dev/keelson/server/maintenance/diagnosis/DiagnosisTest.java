@@ -261,7 +261,7 @@ class DiagnosisTest {
             "is 19995 Raft log entries behind",
             "has used 90% of its quota",
             "has a slow disk: a WAL sync takes 30 ms on average",
-            "has not saved its changes to the backup location for 300 s",
+            "has a backup location that lacks the changes of the last 300 s",
             "has a certificate that expires in 7.5 days",
             "has detected, since it started, that another member's data differed",
             "has a low limit on open files and connections");
@@ -324,6 +324,58 @@ class DiagnosisTest {
         .containsExactly(
             tuple("m1", "has failed to write backups since it started (failures: 2)"),
             tuple("m3", "has been failing to write backups since 1970-01-02T00:00:00Z"));
+  }
+
+  @Test
+  void settingsAreComparedOnlyAmongMembersThatReportThem() {
+    String keep = "keelson_protection_setting{flag=\"backup-keep\",value=\"%d\"} 1.0";
+
+    assertThat(diagnose(with(1, keep.formatted(24)), well(2), with(3, keep.formatted(24))))
+        .isEmpty();
+    assertThat(diagnose(with(1, keep.formatted(24)), well(2), with(3, keep.formatted(3))))
+        .extracting(Finding::level, Finding::problem)
+        .containsExactly(
+            tuple(Level.WARNING, "has members that differ in --backup-keep: 24 on m1; 3 on m3"));
+  }
+
+  @Test
+  void aFollowerWhoseLocationStopsGrowingIsReported() {
+    String age = "keelson_backup_last_saved_change_age_seconds ";
+    String limited = "keelson_backup_lag_limit_seconds 10.0\n" + age;
+
+    assertThat(diagnose(with(1, limited + "0.0"), with(2, limited + "12.0"), with(3, age + "12.0")))
+        .extracting(Finding::about, Finding::problem)
+        .containsExactly(
+            tuple("m2", "has a backup location that lacks the changes of the last 12 s"));
+  }
+
+  @Test
+  void onlyBuildsThatFreeAFullLocationPromiseIt() {
+    String failing = "keelson_backup_failing_since_timestamp_seconds 1.0\n";
+
+    assertThat(
+            diagnose(
+                with(1, failing),
+                with(2, failing + "keelson_backup_lag_limit_seconds 10.0"),
+                well(3)))
+        .extracting(Finding::advice)
+        .satisfiesExactly(
+            older -> assertThat(older).contains("add disk space").doesNotContain("expired"),
+            newer -> assertThat(newer).contains("deletes expired backups", "add disk space"));
+  }
+
+  @Test
+  void lostAuditLinesAreAWarningForAnHour() {
+    String lost = "keelson_audit_lost_lines_total 225.0\nkeelson_clock_seconds 90000.0\n";
+    String last = lost + "keelson_audit_last_loss_timestamp_seconds ";
+    String problem = "has lost audit log lines since it started (lines: 225)";
+
+    assertThat(diagnose(with(1, lost), with(2, last + "86400.0"), with(3, last + "86399.0")))
+        .extracting(Finding::level, Finding::problem)
+        .containsExactly(
+            tuple(Level.WARNING, problem),
+            tuple(Level.WARNING, problem + ", most recently at 1970-01-02T00:00:00Z"),
+            tuple(Level.NOTE, problem + ", most recently at 1970-01-01T23:59:59Z"));
   }
 
   @Test

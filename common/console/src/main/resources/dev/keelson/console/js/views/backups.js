@@ -5,6 +5,7 @@ import { ago, clock, count, duration, num, size } from '../core/format.js';
 import { cluster } from '../core/inspect.js';
 import { useLoad } from '../core/loading.js';
 import { command } from '../core/shell.js';
+import { Findings } from '../overview/findings.js';
 import { Command, CommandLine } from '../parts/command.js';
 import { onValue, tag } from '../parts/controls.js';
 import { html } from '../parts/html.js';
@@ -91,14 +92,26 @@ function totals(states, periods) {
   ]);
 }
 
-/** @param {State[]} states @param {number} chosen */
-function backups(states, chosen) {
+/** @param {Api.Member} member @param {Api.Finding[]} findings */
+function stateOf({ name, contact, backups }, findings) {
+  if (contact) return 'Unknown';
+  if (!backups) return tag('Off', 'warn');
+  if (backups.failing_since_millis) return tag(`Failing since ${clock(backups.failing_since_millis)}`, 'bad');
+  return findings.some(({ about, level }) => about === name && level) ? tag('Needs attention', 'warn') : tag('Working', 'good');
+}
+
+/** @param {Api.Cluster} cluster @param {number} chosen */
+function backups({ members = [], findings: all = [] }, chosen) {
+  const states = members.flatMap((member) => (member.backups ? { ...member.backups, member: member.name ?? '' } : []));
+  if (!states.length) return NOT_CONFIGURED;
+  const findings = all.filter(({ problem }) => problem?.includes('backup'));
   const periods = periodsOf(states);
   const problems = new Set(states.flatMap((state) => state.listing?.problems ?? []));
   const none = states.some((state) => state.listing)
     ? html`<${Empty} name="backups" title="No backup yet" text="The first full backup has not been listed yet." />`
     : skeleton(3);
   return html`
+    <${Findings} findings=${findings} />
     ${[...problems].map((problem) => html`<${Notice} tone="warn">${safe(problem)}<//>`)}
     ${totals(states, periods)}
     <${Card} title="Point-in-time restore" note="move the marker to choose a time">${periods.length ? html`<${TimeLine} periods=${periods} chosen=${chosen} />` : none}<//>
@@ -117,15 +130,10 @@ function backups(states, chosen) {
       <//>`
     }
     <${Card} title="Locations">
-      ${table(states, [
-        ['Member', (state) => safe(state.member)],
-        ['Location', (state) => safe(state.location), 'wide key'],
-        [
-          'State',
-          (state) =>
-            state.failing_since_millis ? tag(`Failing since ${clock(state.failing_since_millis)}`, 'bad') : tag('Working', 'good'),
-          'n',
-        ],
+      ${table(members, [
+        ['Member', (member) => safe(member.name)],
+        ['Location', (member) => safe(member.backups?.location), 'wide key'],
+        ['State', (member) => stateOf(member, findings), 'n'],
       ])}
     <//>`;
 }
@@ -140,10 +148,7 @@ const NOT_CONFIGURED = html`
 /** @param {{params: import('../core/address.js').Params}} props */
 export function Backups({ params }) {
   const loaded = useLoad((signal) => cluster({ backup_spans: true }, signal), []);
-  const render = (/** @type {Api.Cluster} */ { members = [] }) => {
-    const states = members.flatMap((member) => (member.backups ? { ...member.backups, member: member.name ?? '' } : []));
-    return states.length ? backups(states, Number(params.time)) : NOT_CONFIGURED;
-  };
+  const render = (/** @type {Api.Cluster} */ data) => backups(data, Number(params.time));
   return html`
     <div class="page">
       <${Heading} title="Backups" note="What can be restored, and how" />

@@ -1,0 +1,113 @@
+package dev.keelson.cli.doctor;
+
+import static dev.keelson.cli.doctor.DrillCluster.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups and the audit log protect a cluster only if they work on every member. */
+@Timeout(300)
+@Tag("full")
+@Tag("safety")
+class DoctorProtectionTest {
+  private static final String KEY =
+      "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
+
+  @TempDir private Path folder;
+
+  @Test
+  void differentFlagsAreReportedByDoctorAndTheConsoleUntilTheyAreEqual() {
+    try (var cluster = new DrillCluster(folder, 3)) {
+      cluster.start(1, flags(1, "--backup-encrypt-to=" + KEY, "--audit-log-reads=/a,/b"));
+      cluster.start(2, flags(2, "--backup-interval=90m", "--backup-keep=3"));
+      cluster.start(3);
+      String[] differences = {
+        "--audit-log: not set on m3; set on m1, m2",
+        "--audit-log-reads: fingerprint on m1; not set on m2",
+        "--backup-dir: not set on m3; set on m1, m2",
+        "--backup-encrypt-to: fingerprint on m1; not set on m2",
+        "--backup-interval: 1h on m1; 1h30m on m2",
+        "--backup-keep: 24 on m1; 3 on m2",
+        "--backup-retention: 24h on m1; 4h30m on m2"
+      };
+
+      soon()
+          .untilAsserted(
+              () ->
+                  assertThat(differencesIn(cluster.doctor("").run().said()))
+                      .containsExactly(differences));
+      soon()
+          .untilAsserted(
+              () -> assertThat(differencesIn(console(cluster))).containsExactly(differences));
+
+      for (int member = 2; member <= 3; member++) {
+        cluster.stop(member);
+        cluster.start(
+            member,
+            flags(
+                member,
+                "--backup-encrypt-to=" + KEY,
+                "--audit-log-reads=/b,/a",
+                "--backup-retention=1440m",
+                "--backup-keep=24"));
+      }
+      soon().untilAsserted(() -> cluster.run("put k v"));
+      cluster.awaitRepaired();
+    }
+  }
+
+  /** Each member has its own paths, which is no difference. */
+  private String[] flags(int member, String... more) {
+    var paths =
+        Stream.of(
+            "--backup-dir=" + folder.resolve("backups" + member),
+            "--audit-log=" + folder.resolve("audit" + member));
+    return Stream.concat(paths, Stream.of(more)).toArray(String[]::new);
+  }
+
+  private static List<String> differencesIn(String findings) {
+    return Pattern.compile("has members that differ in ([^\"\n]*)")
+        .matcher(findings)
+        .results()
+        .map(found -> found.group(1).replaceAll("fingerprint \\p{XDigit}{8}", "fingerprint"))
+        .toList();
+  }
+
+  private static String console(DrillCluster cluster) throws IOException, InterruptedException {
+    var uri = URI.create("http://" + cluster.endpoint(1) + "/v3/keelson/inspect/cluster");
+    try (var http = HttpClient.newHttpClient()) {
+      var request =
+          HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString("{}")).build();
+      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    }
+  }
+
+  @Test
+  void lostAuditLinesAreReported() throws IOException {
+    Path volume = Files.createDirectory(folder.resolve("volume"));
+    try (var cluster =
+        new DrillCluster(folder, 1).startWithData("--audit-log=" + volume.resolve("audit.log"))) {
+      Files.move(volume, folder.resolve("unmounted"));
+      cluster.run("put unrecorded 1");
+
+      var finding = cluster.awaitFinding("", "m1", "has lost audit log lines");
+
+      assertThat(finding.level()).isEqualTo("warning");
+      assertThat(finding.text()).contains("most recently at 2");
+      soon().untilAsserted(() -> assertThat(console(cluster)).contains("has lost audit log lines"));
+    }
+  }
+}

@@ -1,0 +1,83 @@
+# Cases for `promtool test rules`, run by RunbooksTest. Time starts at the Unix epoch.
+rule_files:
+  - ../../../../deploy/prometheus/alerts.yml
+tests:
+  # A member stops being a target. While it is a target that is down, only one alert fires.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1x30}
+      - {series: 'up{job="keelson",instance="m2"}', values: 1x30}
+      - {series: 'up{job="keelson",instance="m3"}', values: 1x9 0x9 stale}
+      - {series: 'etcd_network_known_peers{job="keelson",instance="m1",Remote="2"}', values: 1x30}
+      - {series: 'etcd_network_known_peers{job="keelson",instance="m1",Remote="3"}', values: 1x30}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 19m
+        exp_samples:
+          - {labels: '{alertname="KeelsonMemberDown",instance="m3"}', value: 1}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="KeelsonMemberMissing"}', value: 1}
+  # No member is a target.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1 stale}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="KeelsonClusterAbsent"}', value: 1}
+  # The leader m1 writes elsewhere, so only m2 sees the shared location fall behind.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1x200}
+      - {series: 'keelson_backup_last_timestamp_seconds{instance="m1"}', values: 0+60x200}
+      - {series: 'keelson_backup_last_timestamp_seconds{instance="m2"}', values: 1x200}
+      - {series: 'keelson_backup_last_saved_change_age_seconds{instance="m1"}', values: 0x200}
+      - {series: 'keelson_backup_last_saved_change_age_seconds{instance="m2"}', values: 0+60x200}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 200m
+        exp_samples:
+          - {labels: '{alertname="KeelsonBackupLags",instance="m2"}', value: 1}
+          - {labels: '{alertname="KeelsonBackupOld",instance="m2"}', value: 1}
+  # One flag differs. m3 is an older build that reports none.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m3"}', values: 1x20}
+      - {series: 'keelson_protection_setting{job="keelson",instance="m1",flag="backup-dir",value="set"}', values: 1x20}
+      - {series: 'keelson_protection_setting{job="keelson",instance="m2",flag="backup-dir",value="set"}', values: 1x20}
+      - {series: 'keelson_protection_setting{job="keelson",instance="m1",flag="backup-keep",value="24"}', values: 1x20}
+      - {series: 'keelson_protection_setting{job="keelson",instance="m2",flag="backup-keep",value="3"}', values: 1x20}
+    promql_expr_test:
+      - expr: count by (alertname, flag) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: []
+      - expr: count by (alertname, flag) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KeelsonSettingsDiffer",flag="backup-keep"}', value: 1}
+  # m1 is an older build. m2 lost lines before its first scrape, and m3 lost none.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1x200}
+      - {series: 'keelson_audit_lost_lines_total{instance="m1"}', values: 0x70 5x129}
+      - {series: 'keelson_audit_lost_lines_total{instance="m2"}', values: _x70 5x129}
+      - {series: 'keelson_audit_last_loss_timestamp_seconds{instance="m2"}', values: _x70 4200x129}
+      - {series: 'keelson_audit_last_loss_timestamp_seconds{instance="m3"}', values: 0x200}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="KeelsonAuditLinesLost",instance="m1"}', value: 1}
+          - {labels: '{alertname="KeelsonAuditLinesLost",instance="m2"}', value: 1}
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 140m
+        exp_samples: []
