@@ -26,10 +26,11 @@
       <version>3.1.1</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- 10.26.5 to 10.28.1 have CVE-2026-22028. Move to 10.28.2 or later once it is available as a WebJar. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>preact</artifactId>
-      <version>10.28.0</version>
+      <version>10.26.4</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>

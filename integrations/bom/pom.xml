@@ -12,7 +12,7 @@
   <!-- Those of the root pom.xml, which cannot hand them down: BomTest compares them. -->
   <properties>
     <grpc.version>1.85.1</grpc.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
   </properties>
 

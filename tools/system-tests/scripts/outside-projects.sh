@@ -272,9 +272,9 @@ if $all; then
     cp -R "$root/examples/outside/$project" "$work/$project-3"
     sed -i 's,<version>4[.0-9]*<,<version>3.5.16<,; s,-webmvc<,-web<,' "$work/$project-3/pom.xml"
   done
-  expect 'Spring Boot 3.5 guide, test' '' "$jdk25" spring-boot-3 maven test -Dnetty.version=4.2.18.Final
+  expect 'Spring Boot 3.5 guide, test' '' "$jdk25" spring-boot-3 maven test -Dnetty.version=4.2.21.Final
   expect 'Spring Boot 4 service through outages' '' "$jdk25" spring-service maven verify
-  expect 'Spring Boot 3.5 service through outages' '' "$jdk25" spring-service-3 maven verify -Dnetty.version=4.2.18.Final
+  expect 'Spring Boot 3.5 service through outages' '' "$jdk25" spring-service-3 maven verify -Dnetty.version=4.2.21.Final
 fi
 
 if start_cluster; then
