@@ -39,8 +39,12 @@ public final class FakeReplica implements Replica, AutoCloseable {
   private final Queue<Runnable> held = new ConcurrentLinkedQueue<>();
   private final AtomicInteger proposals = new AtomicInteger();
   private final AtomicInteger barriers = new AtomicInteger();
-  private volatile boolean holding;
-  private volatile boolean leaderless;
+
+  // Guarded by this, so that a task is never held after a release, or passed by the call that
+  // passed its cause.
+  private boolean holding;
+  private boolean leaderless;
+
   private volatile List<AlarmMember> alarms = List.of();
   private volatile Optional<EtcdError> failure = Optional.empty();
   private volatile RaftStatus status = status(Role.LEADER, MEMBER);
@@ -67,25 +71,25 @@ public final class FakeReplica implements Replica, AutoCloseable {
   }
 
   /** Keeps answers back until {@link #release}. */
-  public void hold() {
+  public synchronized void hold() {
     holding = true;
   }
 
-  public void release() {
+  public synchronized void release() {
     holding = false;
     leaderless = false;
     pass();
   }
 
   /** Lets go what is kept back by now, and goes on keeping. */
-  void pass() {
+  synchronized void pass() {
     for (var task = held.poll(); task != null; task = held.poll()) {
       applier.execute(task);
     }
   }
 
   /** Holds commands before they are proposed, so that {@link #release} drops cancelled ones. */
-  void awaitLeader() {
+  synchronized void awaitLeader() {
     leaderless = true;
     hold();
   }
@@ -103,7 +107,7 @@ public final class FakeReplica implements Replica, AutoCloseable {
   }
 
   @Override
-  public void propose(Command command, Completion<ApplyResult> completion) {
+  public synchronized void propose(Command command, Completion<ApplyResult> completion) {
     if (leaderless) {
       held.add(
           () -> {
@@ -150,7 +154,7 @@ public final class FakeReplica implements Replica, AutoCloseable {
     applier.shutdownNow();
   }
 
-  private void run(Runnable task) {
+  private synchronized void run(Runnable task) {
     if (holding) {
       held.add(task);
     } else {
