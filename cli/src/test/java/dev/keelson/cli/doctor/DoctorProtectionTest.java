@@ -3,6 +3,7 @@ package dev.keelson.cli.doctor;
 import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.server.KeelsonServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -87,12 +88,65 @@ class DoctorProtectionTest {
   }
 
   private static String console(DrillCluster cluster) throws IOException, InterruptedException {
-    var uri = URI.create("http://" + cluster.endpoint(1) + "/v3/keelson/inspect/cluster");
+    return send(
+        request(cluster, 1, "/v3/keelson/inspect/cluster")
+            .POST(HttpRequest.BodyPublishers.ofString("{}")));
+  }
+
+  private static HttpRequest.Builder request(DrillCluster cluster, int member, String path) {
+    return HttpRequest.newBuilder(URI.create("http://" + cluster.endpoint(member) + path));
+  }
+
+  private static String send(HttpRequest.Builder request) throws IOException, InterruptedException {
     try (var http = HttpClient.newHttpClient()) {
-      var request =
-          HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.ofString("{}")).build();
-      return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
+      return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
     }
+  }
+
+  @Test
+  void followersReportALeaderThatWritesToAnotherLocation() {
+    try (var cluster = new DrillCluster(folder, 3)) {
+      String shared = "--backup-dir=" + folder.resolve("shared");
+      var members =
+          List.of(
+              cluster.start(1, shared),
+              cluster.start(2, shared),
+              cluster.start(3, "--backup-dir=" + folder.resolve("mount-point")));
+      // A follower saves the changes itself until another member has used its location.
+      for (int member = 1; member <= 3; member++) {
+        lead(cluster, members.get(member - 1));
+        var metrics = request(cluster, member, "/metrics");
+        soon()
+            .untilAsserted(
+                () ->
+                    assertThat(send(metrics))
+                        .contains("keelson_backup_last_saved_change_age_seconds 0.0\n"));
+      }
+      String stalled = "has a backup location that lacks the changes";
+
+      soon()
+          .untilAsserted(
+              () -> {
+                lead(cluster, members.getLast());
+                assertThat(cluster.doctor("").about("m1", stalled).advice()).contains("mount");
+                assertThat(console(cluster)).contains(stalled);
+              });
+
+      lead(cluster, members.getFirst());
+      cluster.awaitRepaired();
+    }
+  }
+
+  /** Makes the member the leader, and writes a key. */
+  private static void lead(DrillCluster cluster, KeelsonServer member) {
+    soon()
+        .untilAsserted(
+            () -> {
+              if (!member.status().isLeader()) {
+                cluster.run("move-leader " + Long.toHexString(member.status().id()));
+              }
+              cluster.run("put k v");
+            });
   }
 
   @Test
