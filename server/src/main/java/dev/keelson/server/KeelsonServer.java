@@ -16,6 +16,7 @@ import dev.keelson.server.api.service.Monitoring;
 import dev.keelson.server.bootstrap.ListenFailure;
 import dev.keelson.server.bootstrap.NetworkMemberLookup;
 import dev.keelson.server.bootstrap.PeerTransportSettings;
+import dev.keelson.server.bootstrap.RestoredRevision;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
@@ -180,7 +181,11 @@ public final class KeelsonServer implements AutoCloseable {
   private void listenToPeers() throws StartException {
     var router = machine.peers().incoming(runtime().identity().memberId(), runtime().router());
     transport().speak(runtime().store().version()::current);
-    transport().compareRestores(runtime().store()::timeline);
+    var store = runtime().store();
+    transport()
+        .compareRestores(
+            store::restored,
+            () -> store.current().applied().term() > RestoredRevision.RESTORE_TERM);
     try {
       transport().start(router, runtime().incoming());
     } catch (IOException e) {

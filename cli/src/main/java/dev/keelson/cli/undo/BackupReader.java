@@ -44,8 +44,10 @@ final class BackupReader implements AutoCloseable {
   private String location;
   private Set<Long> memberDisks = Set.of();
 
-  /** What the members write to; empty if they do not say. */
-  private List<String> timelines = List.of();
+  /**
+   * What the members write to. Unlike the ID of a timeline, a disk copy cannot reuse it elsewhere.
+   */
+  private List<String> streams = List.of();
 
   private @Nullable BackupPlace place;
   private @Nullable SavedRevisions saved;
@@ -147,9 +149,9 @@ final class BackupReader implements AutoCloseable {
   private BackupPlace openPlace() throws IOException, CtlException {
     List<MemberState> members = askCluster();
     memberDisks = members.stream().map(MemberState::getDataDirectoryId).collect(Collectors.toSet());
-    timelines =
+    streams =
         members.stream()
-            .map(member -> member.getBackups().getTimeline())
+            .map(member -> member.getBackups().getStream())
             .filter(id -> !id.isEmpty())
             .distinct()
             .toList();
@@ -205,7 +207,7 @@ final class BackupReader implements AutoCloseable {
       var all = SavedRevisions.candidates(opened);
       var growing =
           all.stream()
-              .filter(found -> timelines.isEmpty() || isOwn(found))
+              .filter(found -> streams.isEmpty() || isOwn(found))
               .filter(found -> found.lastWritten().plus(LONGEST_SILENCE).isAfter(Instant.now()))
               .toList();
       if (growing.isEmpty() || growing.getFirst().lastRevision() >= revision || !retries.pause()) {
@@ -220,12 +222,12 @@ final class BackupReader implements AutoCloseable {
 
   /** The last revision at which the backups are recorded to be the cluster's history. */
   private long lastShared(Candidate candidate) {
-    if (timelines.isEmpty()) {
+    if (streams.isEmpty()) {
       // Earlier releases record only who wrote a file.
       boolean wrote = !Collections.disjoint(candidate.writers(), memberDisks);
       return wrote && !candidate.namesTimeline() ? Long.MAX_VALUE : 0;
     }
-    return timelines.stream().mapToLong(candidate::lastSharedWith).max().orElseThrow();
+    return streams.stream().mapToLong(candidate::lastSharedWith).max().orElseThrow();
   }
 
   private SavedRevisions select(List<Candidate> candidates, BackupDirectory temporary)

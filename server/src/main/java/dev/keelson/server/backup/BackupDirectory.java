@@ -251,11 +251,15 @@ public final class BackupDirectory implements BackupPlace {
       disk.syncDirectory(directory);
     }
     var end = growing.get().end;
+    boolean isFirst = end.position == 0;
     try {
       end.write(part, 0, part.length);
       end.sync();
     } catch (IOException e) {
       endGrowing();
+      if (isFirst) { // a full disk would collect an empty file at each retry
+        delete(name);
+      }
       throw e;
     }
     checkGrowingFile();

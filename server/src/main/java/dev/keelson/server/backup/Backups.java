@@ -79,9 +79,9 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   private Optional<StreamChoice> choice = Optional.empty();
   private Optional<ChangeStream> lastUsed = Optional.empty();
-  private volatile String timeline = "";
+  private volatile String written = "";
 
-  /** The streams of that timeline. */
+  /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
 
   /** Taken from the newest backup's time once, so that a step of the clock does not change it. */
@@ -153,9 +153,9 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     worker.start(this);
   }
 
-  /** The ID of the timeline that this member has written last; empty if it has not written. */
-  public String timeline() {
-    return timeline;
+  /** The ID in the names of the files that this member writes; empty while it writes none. */
+  public String stream() {
+    return written;
   }
 
   public Latest latest() {
@@ -264,7 +264,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       return FULL.matcher(failure.toString()).find()
           && new Retention(place, rule, ours, health::progress)
               .makeRoom(source.epochSeconds().getAsLong());
-    } catch (IOException e) {
+    } catch (IOException | RuntimeException | LinkageError e) {
       log.warn("failed to delete expired backups place={} reason={}", place, e.toString());
       return false;
     }
@@ -307,6 +307,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private long follow() throws IOException {
     changes = Optional.empty();
     choice = Optional.empty();
+    written = "";
     backupRetryEpochSeconds = 0;
     health.saved(-1);
     long now = source.clock().nanoTime();
@@ -338,7 +339,10 @@ public final class Backups extends ReportingRound implements AutoCloseable {
             .toList();
     long nanos = source.clock().nanoTime();
     if (times.isEmpty() || backupDueNanos.isEmpty()) {
-      long last = times.stream().filter(time -> time <= now).reduce(0L, Math::max);
+      long last =
+          times.stream()
+              .filter(time -> time <= now + ChangeStream.SKEW_SECONDS)
+              .reduce(0L, Math::max);
       backupDueNanos =
           OptionalLong.of(nanos + Math.max(0, last + rule.intervalSeconds() - now) * SECOND_NANOS);
     }
@@ -364,7 +368,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       var backup = BackupFile.of(stored.name()).filter(file -> streams.test(file.stream()));
       backup.ifPresent(found::add);
       long time = backup.map(BackupFile::epochSeconds).orElse(0L);
-      if (time > newest.epochSeconds && time <= now) {
+      if (time > newest.epochSeconds && time <= now + ChangeStream.SKEW_SECONDS) {
         newest = new Latest(time, stored.bytes());
       }
     }
@@ -409,13 +413,12 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   }
 
   private Outcome append(ChangeStream stream) throws IOException {
+    if (!stream.id().equals(written)) {
+      log.info("backups use a timeline place={} timeline={}", place, stream.timeline());
+    }
+    written = stream.id();
     lastUsed = Optional.of(stream);
     ours.add(stream.id());
-    String id = stream.lastHead().getTimeline().getId();
-    if (!id.equals(timeline)) {
-      log.info("backups use a timeline place={} timeline={}", place, id);
-    }
-    timeline = id;
     changes = Optional.empty(); // stays empty if the stream fails
     var outcome = stream.append(false);
     changesDueNanos = source.clock().nanoTime() + place.pace().changesSeconds() * SECOND_NANOS;
@@ -436,11 +439,11 @@ public final class Backups extends ReportingRound implements AutoCloseable {
         trial.runIfDue(stream, latest.bytes(), now, this::pace); // now, as most changes follow it
       }
       long begunNanos = source.clock().nanoTime();
-      var written = store.read(this::save);
+      var backup = store.read(this::save);
       backupDueNanos = OptionalLong.of(begunNanos + rule.intervalSeconds() * SECOND_NANOS);
       backupRetryEpochSeconds = 0;
-      log.info("backup written place={} file={}", place, written.name());
-      new Retention(place, rule, ours, this::keepUp).apply(written);
+      log.info("backup written place={} file={}", place, backup.name());
+      new Retention(place, rule, ours, this::keepUp).apply(backup);
       var unused = backups(ours::contains);
     } catch (CancelledException e) {
       throw e;

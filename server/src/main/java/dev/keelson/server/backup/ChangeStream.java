@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.backup.SavedChange;
+import dev.keelson.api.backup.TimeRange;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.server.support.age.Recipients;
@@ -23,6 +24,9 @@ final class ChangeStream {
 
   /** An empty part records that nothing was written, which a restore to a time needs to know. */
   private static final long LONGEST_SILENCE_SECONDS = 60;
+
+  /** The clocks of two leaders may differ by this much. Time then stands still in the heads. */
+  static final long SKEW_SECONDS = 3;
 
   private final Context context;
   private final StateRecorder states;
@@ -74,8 +78,10 @@ final class ChangeStream {
         PartHead.newBuilder()
             .setTimeline(previous.getTimeline())
             .setStreamNumber(previous.getStreamNumber())
-            .setBeforeEpochSeconds(previous.getBeforeEpochSeconds())
-            .setClockSetBackFrom(previous.getClockSetBackFrom());
+            .setBeforeEpochSeconds(previous.getBeforeEpochSeconds());
+    if (previous.hasRepeatedTimes()) {
+      carried.setRepeatedTimes(previous.getRepeatedTimes());
+    }
     this.context = context;
     this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
     this.revision = revision;
@@ -90,6 +96,11 @@ final class ChangeStream {
     return new ChangeStream(context, id, context.store.read(StoreContent::revision), 0, next);
   }
 
+  /** The ID of its timeline. */
+  String timeline() {
+    return carried.getTimeline().getId();
+  }
+
   /** What the next stream of the timeline takes over. */
   PartHead lastHead() {
     return carried.build();
@@ -98,9 +109,18 @@ final class ChangeStream {
   /** The head for the whole of a view. It notes if the clock was set back. */
   PartHead headOf(StoreContent content) {
     long before = context.source.epochSeconds().getAsLong() + 1;
-    if (before < carried.getBeforeEpochSeconds()) {
-      carried.setClockSetBackFrom(
-          Math.max(carried.getClockSetBackFrom(), carried.getBeforeEpochSeconds()));
+    long last = carried.getBeforeEpochSeconds();
+    if (before < last - SKEW_SECONDS) {
+      var times =
+          carried.hasRepeatedTimes()
+              ? carried.getRepeatedTimes()
+              : TimeRange.newBuilder().setFirstEpochSeconds(before).build();
+      carried
+          .getRepeatedTimesBuilder()
+          .setFirstEpochSeconds(Math.min(before, times.getFirstEpochSeconds()))
+          .setLastEpochSeconds(Math.max(last, times.getLastEpochSeconds()));
+    } else {
+      before = Math.max(before, last);
     }
     var head = carried.setBeforeEpochSeconds(before).clone();
     StoreTimeline.of(content).point().ifPresent(head::setPoint);

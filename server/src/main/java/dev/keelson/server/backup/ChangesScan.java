@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.backup.TimeRange;
 import dev.keelson.server.backup.PartReader.Part;
 import dev.keelson.server.backup.PartReader.Stop;
 import dev.keelson.server.backup.SavedStream.Moment;
@@ -15,10 +16,11 @@ final class ChangesScan {
   private final ChangesFile file;
   private final ReadListener reading;
   private Moment end;
+  private long endIndex;
   private boolean finished;
   private Optional<Problem> problem = Optional.empty();
   private boolean truncated;
-  private long clockSetBackFrom;
+  private TimeRange repeatedTimes = TimeRange.getDefaultInstance();
 
   ChangesScan(BackupPlace place, ChangesFile file, ReadListener reading) {
     this.reading = reading;
@@ -122,9 +124,10 @@ final class ChangesScan {
   }
 
   private void see(PartHead head) {
-    clockSetBackFrom = Math.max(clockSetBackFrom, head.getClockSetBackFrom());
+    repeatedTimes = head.hasRepeatedTimes() ? head.getRepeatedTimes() : repeatedTimes;
     if (head.getRevision() >= end.revision()) {
       end = Moment.of(head);
+      endIndex = head.getPoint().getIndex();
     }
   }
 
@@ -133,8 +136,13 @@ final class ChangesScan {
     return end;
   }
 
-  long clockSetBackFrom() {
-    return clockSetBackFrom;
+  /** The log index of {@link #end}; 0 if it is not known. */
+  long endIndex() {
+    return endIndex;
+  }
+
+  TimeRange repeatedTimes() {
+    return repeatedTimes;
   }
 
   boolean isFinished() {

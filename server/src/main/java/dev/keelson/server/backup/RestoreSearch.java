@@ -17,7 +17,7 @@ final class RestoreSearch {
 
   private final OpenBackup.Opener opener;
   private final SavedStore.Request request;
-  private final Moment limit;
+  private Moment limit;
   private long lastIndex = Long.MAX_VALUE;
   private final List<Problem> warnings = new ArrayList<>();
 
@@ -107,14 +107,17 @@ final class RestoreSearch {
                 new Wanted.AtRevision(head.getRevision()),
                 request.history(),
                 request.allowStaleState()));
-    exact.lastIndex = head.hasPoint() ? head.getPoint().getIndex() : Long.MAX_VALUE;
+    if (head.hasPoint()) {
+      exact.lastIndex = head.getPoint().getIndex();
+    } else {
+      exact.limit = Moment.of(head);
+    }
     exact.warnings.addAll(warnings);
     return exact.open(found.getFirst().stream());
   }
 
   private SavedStore openIn(Timeline timeline) throws IOException {
-    if (request.wanted() instanceof Wanted.AtTime(var time)
-        && time.getEpochSecond() <= timeline.clockSetBackFrom()) {
+    if (request.wanted() instanceof Wanted.AtTime(var time) && timeline.mayRepeat(time)) {
       return openAtUnorderedTime(timeline, time);
     }
     var streams = timeline.newestFirst();

@@ -148,13 +148,19 @@ record Retention(
       if (oldest != null && ours.contains(stream.getKey())) {
         unneeded = changes.before(oldest);
       } else if (oldest == null
-          && changes.last.isBefore(now.orElseThrow().minus(SILENCE_OF_ENDED))) {
+          && changes.last.isBefore(now.orElseThrow().minus(SILENCE_OF_ENDED))
+          && !showsLossOfOthers(stream.getKey())) {
         unneeded = changes.files;
       }
       for (var file : unneeded) {
         delete(file.name(), "no backup needs these changes");
       }
     }
+  }
+
+  /** Without such changes, an older state of another timeline would seem to be its newest. */
+  private boolean showsLossOfOthers(String stream) throws IOException {
+    return !ours.contains(stream) && Timelines.read(place, unused -> {}).hasBackupsIn(stream);
   }
 
   private void delete(String name, String reason) throws IOException {

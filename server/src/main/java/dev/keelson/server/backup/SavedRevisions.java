@@ -50,12 +50,12 @@ public final class SavedRevisions implements Closeable {
     }
 
     /**
-     * The last revision that it shares with a timeline: any if it is part of it, and that of the
-     * fork if it is part of an ancestor. 0 if none is known.
+     * The last revision that it shares with the timeline of a stream: any if it is part of it, and
+     * that of the fork if it is part of an ancestor. 0 if none is known.
      */
-    public long lastSharedWith(String timelineId) {
+    public long lastSharedWith(String streamId) {
       long shared = Long.MAX_VALUE;
-      var next = timelines.find(timelineId);
+      var next = timelines.find(streamId);
       for (int depth = 0; next.isPresent() && depth < timelines.all().size(); depth++) {
         if (next.get().equals(timeline)) {
           return shared;

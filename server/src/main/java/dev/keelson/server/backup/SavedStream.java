@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.backup.TimeRange;
 import dev.keelson.server.backup.PartReader.Part;
 import java.io.IOException;
 import java.time.Instant;
@@ -151,13 +152,16 @@ final class SavedStream {
     return identity;
   }
 
-  /** Times up to this one may be out of order; 0 if all are in order. */
-  long clockSetBackFrom() throws IOException {
-    long highest = identity.getClockSetBackFrom();
+  /** Whether the clock may have passed this second more than once. */
+  boolean mayRepeat(long second) throws IOException {
+    var ranges = new ArrayList<TimeRange>(List.of(identity.getRepeatedTimes()));
     for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
-      highest = Math.max(highest, scan(file).clockSetBackFrom());
+      ranges.add(scan(file).repeatedTimes());
     }
-    return highest;
+    return ranges.stream()
+        .anyMatch(
+            times ->
+                times.getFirstEpochSeconds() <= second && second <= times.getLastEpochSeconds());
   }
 
   /** Oldest first. */
@@ -196,6 +200,15 @@ final class SavedStream {
       moments.add(scan(file).end());
     }
     return moments.stream().max(Moment.BY_REVISION).orElseThrow();
+  }
+
+  /** The highest log index of its changes; 0 if it is not known. */
+  long endIndex() throws IOException {
+    long index = 0;
+    for (ChangesFile file : lastOfEachWriter(Long.MAX_VALUE)) {
+      index = Math.max(index, scan(file).endIndex());
+    }
+    return index;
   }
 
   /** A deposed leader may have written beyond the point where the next file begins. */

@@ -87,7 +87,7 @@ final class StreamChoice {
 
   /** The IDs of the streams that the location had of a stream's timeline. */
   List<String> streamsBefore(ChangeStream stream) {
-    return timelines.find(stream.lastHead().getTimeline().getId()).stream()
+    return timelines.find(stream.timeline()).stream()
         .flatMap(timeline -> timeline.streams().stream())
         .map(SavedStream::id)
         .toList();
@@ -120,7 +120,7 @@ final class StreamChoice {
     var found = new ArrayList<End>();
     for (SavedStream stream : timeline.streams()) {
       try {
-        if (!stream.changes().isEmpty()) {
+        if (!stream.changes().isEmpty() && !Timelines.isOrphan(stream)) {
           found.add(
               new End(
                   stream,
@@ -199,16 +199,16 @@ final class StreamChoice {
     if (info.getId().isEmpty()) {
       info.setId(end.stream.id()).setClusterId(context.source().clusterId());
     }
-    var identity = end.stream.identity();
-    var head = end.saved.head();
-    return head.toBuilder()
-        .setTimeline(info)
+    var head = end.saved.head().toBuilder();
+    if (!head.hasRepeatedTimes() && end.stream.identity().hasRepeatedTimes()) {
+      head.setRepeatedTimes(end.stream.identity().getRepeatedTimes());
+    }
+    return head.setTimeline(info)
         .setStreamNumber(
             timeline.streams().stream()
                 .mapToInt(stream -> stream.identity().getStreamNumber())
                 .max()
                 .orElseThrow())
-        .setClockSetBackFrom(Math.max(head.getClockSetBackFrom(), identity.getClockSetBackFrom()))
         .build();
   }
 
@@ -276,7 +276,7 @@ final class StreamChoice {
     fork.ifPresent(at -> info.setParent(at.parent.id()).setForkRevision(at.head.getRevision()));
     if (info.getParent().isEmpty()) {
       var written = timelines.all().reversed().stream().filter(this::hasKnownWriter).findFirst();
-      written.ifPresent(parent -> info.setParent(parent.id()).clearForkRevision());
+      written.ifPresent(parent -> info.setParent(parent.id()));
       if (written.isPresent() && info.getCause() != Cause.RECOVERY) {
         info.setCause(Cause.UNVERIFIED);
       }

@@ -29,15 +29,13 @@ record StreamEnd(long revision, Optional<SavedChange> lastChange, PartHead head)
   static StreamEnd read(BackupPlace place, List<ChangesFile> files, Runnable progress)
       throws IOException {
     var end = read(place, files.getLast(), progress);
-    for (var file : files.reversed().stream().limit(MAX_FILES).skip(1).toList()) {
-      if (end.lastChange.isEmpty()) {
-        var earlier = read(place, file, progress);
-        end =
-            new StreamEnd(
-                end.revision,
-                earlier.lastChange,
-                end.head.getRevision() > 0 ? end.head : earlier.head);
+    for (int back = 1; back < files.size(); back++) {
+      boolean hasHead = end.head.getRevision() > 0;
+      if (hasHead && (end.lastChange.isPresent() || back >= MAX_FILES)) {
+        break;
       }
+      var earlier = read(place, files.reversed().get(back), progress);
+      end = new StreamEnd(end.revision, earlier.lastChange, hasHead ? end.head : earlier.head);
     }
     return end;
   }

@@ -3,6 +3,7 @@ package dev.keelson.server.backup;
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.server.backup.PartReader.Part;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,31 +14,37 @@ import java.util.TreeMap;
  * this reads every part in the order of the log. It needs no key.
  */
 final class TimeSearch implements SavedStream.PartConsumer {
+  /** Parts of earlier releases have no index, so each time counts as another state. */
+  private static final Comparator<PartHead> STATES =
+      Comparator.comparingLong(PartHead::getRevision)
+          .thenComparingLong(
+              head -> head.hasPoint() ? head.getPoint().getIndex() : head.getBeforeEpochSeconds());
+
   private final long second;
-  private final Map<Long, Found> foundByIndex = new TreeMap<>();
+  private final Map<PartHead, Found> found;
   private final SavedStream stream;
   private Optional<PartHead> previous = Optional.empty();
 
   /** The last part that was saved by that time. */
   record Found(SavedStream stream, PartHead head) {}
 
-  private TimeSearch(SavedStream stream, long second) {
+  private TimeSearch(SavedStream stream, long second, Map<PartHead, Found> found) {
+    this.found = found;
     this.stream = stream;
     this.second = second;
   }
 
   /** One state for each time that the clock passed this second while changes were being saved. */
   static List<Found> run(Timeline timeline, long second) throws IOException {
-    var found = new TreeMap<Long, Found>();
+    var found = new TreeMap<PartHead, Found>(STATES);
     for (SavedStream stream : timeline.streams()) {
-      var search = new TimeSearch(stream, second);
+      var search = new TimeSearch(stream, second, found);
       for (ChangesFile file : stream.changes()) {
         if (!stream.hasPredecessor(file)) {
           search.lost();
         }
         new ChangesScan(stream.place(), file, unused -> {}).check(search);
       }
-      found.putAll(search.foundByIndex);
     }
     return List.copyOf(found.values());
   }
@@ -45,7 +52,7 @@ final class TimeSearch implements SavedStream.PartConsumer {
   @Override
   public boolean part(Part part) {
     var head = part.head();
-    if (previous.isPresent() && head.getPoint().getIndex() < previous.get().getPoint().getIndex()) {
+    if (previous.filter(last -> isOlder(head, last)).isPresent()) {
       return true; // repeated by another writer
     }
     long time = head.getBeforeEpochSeconds();
@@ -59,7 +66,7 @@ final class TimeSearch implements SavedStream.PartConsumer {
           if (passes) {
             add(last);
           } else if (lastTime == second && time == second) {
-            foundByIndex.remove(last.getPoint().getIndex());
+            found.remove(last);
           }
         });
     if (time == second) {
@@ -69,8 +76,14 @@ final class TimeSearch implements SavedStream.PartConsumer {
     return true;
   }
 
+  private static boolean isOlder(PartHead head, PartHead last) {
+    return head.hasPoint() && last.hasPoint()
+        ? STATES.compare(head, last) < 0
+        : head.getRevision() < last.getRevision();
+  }
+
   private void add(PartHead head) {
-    foundByIndex.put(head.getPoint().getIndex(), new Found(stream, head));
+    found.put(head, new Found(stream, head));
   }
 
   @Override

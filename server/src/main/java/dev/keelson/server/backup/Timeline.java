@@ -1,15 +1,14 @@
 package dev.keelson.server.backup;
 
-import static java.util.Objects.requireNonNull;
 import static java.util.stream.Collectors.joining;
 
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.timeline.TimelineInfo;
 import dev.keelson.server.backup.SavedStream.Moment;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -20,6 +19,8 @@ final class Timeline {
   private final List<SavedStream> streams = new ArrayList<>();
 
   private final Set<String> ids = new LinkedHashSet<>();
+
+  private record End(SavedStream stream, Moment moment, long index) {}
 
   /** The timeline that a stream names; that of an earlier release is named after the stream. */
   static String idOf(SavedStream stream) {
@@ -56,16 +57,29 @@ final class Timeline {
 
   /** The streams, the one that reaches furthest first. */
   List<SavedStream> newestFirst() throws IOException {
-    var ends = new HashMap<SavedStream, Moment>();
+    var ends = new ArrayList<End>();
     for (SavedStream stream : streams) {
-      ends.put(stream, stream.end());
+      ends.add(new End(stream, stream.end(), stream.endIndex()));
     }
-    return streams.stream()
+    long highest = ends.stream().mapToLong(end -> end.moment.revision()).max().orElseThrow();
+    // Earlier releases record no index, which leaves only the time to order the states of a
+    // revision.
+    Comparator<End> withinRevision =
+        ends.stream()
+                .allMatch(
+                    end ->
+                        end.index > 0
+                            || end.moment.beforeEpochSeconds() == 0
+                            || end.moment.revision() < highest)
+            ? Comparator.comparingLong(End::index)
+                .thenComparing(end -> !end.stream.backups().isEmpty())
+            : Comparator.comparingLong(end -> end.moment.beforeEpochSeconds());
+    return ends.stream()
         .sorted(
-            Comparator.<SavedStream>comparingLong(
-                    stream -> requireNonNull(ends.get(stream)).revision())
-                .thenComparingInt(stream -> stream.identity().getStreamNumber())
-                .thenComparing(ends::get, Moment.BY_REVISION))
+            Comparator.<End>comparingLong(end -> end.moment.revision())
+                .thenComparing(withinRevision)
+                .thenComparingInt(end -> end.stream.identity().getStreamNumber()))
+        .map(End::stream)
         .toList()
         .reversed();
   }
@@ -78,12 +92,14 @@ final class Timeline {
     return newestFirst().getFirst().end();
   }
 
-  long clockSetBackFrom() throws IOException {
-    long highest = 0;
+  /** Whether the clock may have passed this time more than once. */
+  boolean mayRepeat(Instant time) throws IOException {
     for (SavedStream stream : streams) {
-      highest = Math.max(highest, stream.clockSetBackFrom());
+      if (stream.mayRepeat(time.getEpochSecond())) {
+        return true;
+      }
     }
-    return highest;
+    return false;
   }
 
   /** Whether the cluster of this timeline can have had a state of its own at the target. */
@@ -98,7 +114,7 @@ final class Timeline {
                   >= (info.getBeginEpochSeconds() > 0
                       ? info.getBeginEpochSeconds()
                       : begin().beforeEpochSeconds())
-              || time.getEpochSecond() <= clockSetBackFrom();
+              || mayRepeat(time);
     };
   }
 

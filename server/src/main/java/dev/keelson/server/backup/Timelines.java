@@ -50,7 +50,9 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
   private void add(SavedStream stream) throws IOException {
     String id = Timeline.idOf(stream);
     var timeline = find(id);
-    if (timeline.isEmpty() && id.equals(stream.id())) {
+    // A writer that was killed can leave a file without a part, which shows nothing.
+    boolean isBlank = isOrphan(stream) && stream.end().beforeEpochSeconds() == 0;
+    if (timeline.isEmpty() && id.equals(stream.id()) && !isBlank) {
       timeline = predecessorOf(stream);
     }
     if (timeline.isEmpty() && isOrphan(stream)) {
@@ -64,19 +66,21 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
     timeline.get().add(stream);
   }
 
-  private static boolean isOrphan(SavedStream stream) {
+  /** Nothing in such a stream shows whose it is. */
+  static boolean isOrphan(SavedStream stream) {
     return stream.backups().isEmpty() && !stream.identity().hasTimeline();
   }
 
   /**
    * Earlier releases record only the data directory that wrote a file. Their stream continues one
    * that the same directory wrote before it. Changes without a backup may continue any earlier
-   * stream: nothing is restored from them, and they show that the newest state is missing.
+   * stream of such a release: nothing is restored from them, and they show that the newest state is
+   * missing.
    */
   private Optional<Timeline> predecessorOf(SavedStream next) throws IOException {
     for (Timeline timeline : all.reversed()) {
       boolean isRelated =
-          isOrphan(next)
+          (isOrphan(next) && timeline.info().getId().isEmpty())
               || timeline.streams().stream()
                   .anyMatch(stream -> !Collections.disjoint(stream.writers(), next.writers()));
       if (isRelated && timeline.end().revision() <= firstRevision(next)) {
@@ -88,6 +92,13 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
 
   Optional<Timeline> find(String id) {
     return all.stream().filter(timeline -> timeline.hasId(id)).findFirst();
+  }
+
+  /** Whether anything can be restored from the timeline of a stream. */
+  boolean hasBackupsIn(String streamId) {
+    return find(streamId).stream()
+        .flatMap(timeline -> timeline.streams().stream())
+        .anyMatch(stream -> !stream.backups().isEmpty());
   }
 
   /** Empty if the location does not hold it. */

@@ -11,7 +11,7 @@ import java.util.Optional;
  * from an older revision, and the two logs can never match.
  */
 public record RestoredRevision(long revision) {
-  private static final long RESTORE_TERM = 1;
+  public static final long RESTORE_TERM = 1;
 
   /** Empty unless the member was restored and its log still begins at the restored revision. */
   public static Optional<RestoredRevision> of(ServerIdentity self, LogPosition logBase) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,34 @@ class BackupOrderTest {
     assertThatThrownBy(() -> restoreAt(22))
         .hasMessageContaining("more than once, at revisions 4 and 6");
     assertThat(restoreAt(33).revision()).isEqualTo(7);
+  }
+
+  @Test
+  void aLeaderWhoseClockIsSlightlyBehindRepeatsNoTime() throws IOException {
+    try (var cluster = cluster(false)) {
+      put(cluster);
+      save(cluster, 10);
+      cluster.elect(1);
+      cluster.stepClock(-2);
+      put(cluster);
+      save(cluster, 0);
+      save(cluster, 60);
+    }
+
+    assertThat(restoreAt(10).revision()).isEqualTo(2);
+    assertThat(restoreAt(11).revision()).isEqualTo(4);
+  }
+
+  @Test
+  void anEmptyFileDoesNotLetAnotherClusterIntoTheTimeline() throws IOException {
+    cluster(false).close();
+    try (var drill = new BackedUpCluster(new Setup(directory, 1, BEGIN + 100, 100, false, false))) {
+      IntStream.range(0, 5).forEach(_ -> put(drill));
+      Files.createFile(directory.resolve(new ChangesFile("0000beef", 6, 1, 6).name()));
+      drill.save();
+    }
+
+    assertThat(SavedTimeline.list(place())).hasSize(2);
   }
 
   @Test

@@ -150,8 +150,8 @@ public final class OperatorModel implements OperatedCluster.Site {
       member.hasKey = random.nextInt(3) > 0;
       member.hasMount = random.nextInt(3) > 0;
       member.restart();
-    } else if (kind < 62) {
-      isFull = !isFull && random.nextBoolean();
+    } else if (kind < 62 || (isFull && kind < 64)) {
+      isFull = !isFull && random.nextInt(4) > 0;
     } else if (kind < 66) {
       stop(cluster);
     } else if (kind < 71) {
@@ -260,7 +260,7 @@ public final class OperatorModel implements OperatedCluster.Site {
   private void checkUndo(OperatedCluster cluster) throws IOException {
     try (var place = location.apply(identities)) {
       for (var candidate : SavedRevisions.candidates(place)) {
-        long shared = candidate.lastSharedWith(timelineOf(cluster));
+        long shared = candidate.lastSharedWith(cluster.leader().backups.stream());
         if (shared >= candidate.firstRevision()) {
           try (var revisions =
               candidate.open(candidate.firstRevision(), temporary(), _ -> {}).orElseThrow()) {
@@ -399,7 +399,8 @@ public final class OperatorModel implements OperatedCluster.Site {
             (_, method, arguments) -> {
               switch (method.getName()) {
                 case "save" -> requireRoom();
-                case "append" -> appending(member, (String) arguments[0], (byte[]) arguments[1]);
+                case "append" ->
+                    appending(member, place, (String) arguments[0], (byte[]) arguments[1]);
                 case "delete" -> deleting(member, place, (String) arguments[0]);
                 default -> {}
               }
@@ -417,7 +418,11 @@ public final class OperatorModel implements OperatedCluster.Site {
     }
   }
 
-  private void appending(Member member, String name, byte[] part) throws IOException {
+  private void appending(Member member, BackupPlace place, String name, byte[] part)
+      throws IOException {
+    if (isFull && place.filesGrow() && place.list(name).isEmpty()) {
+      place.append(name, new byte[0]); // as a member leaves it that is killed
+    }
     requireRoom();
     int headBytes = ByteBuffer.wrap(part).getInt(2 * Integer.BYTES);
     var head = PartHead.parseFrom(ByteBuffer.wrap(part, Parts.HEADER_BYTES, headBytes));
@@ -444,8 +449,9 @@ public final class OperatorModel implements OperatedCluster.Site {
   private void deleting(Member member, BackupPlace place, String name) throws IOException {
     var backup = BackupFile.of(name);
     if (backup.isPresent()) {
-      String timeline = member.backups.timeline();
-      assertThat(timelineOfStream).containsEntry(backup.get().stream(), timeline);
+      String timeline = requireNonNull(timelineOfStream.get(backup.get().stream()));
+      assertThat(timelineOfStream.getOrDefault(member.backups.stream(), timeline))
+          .isEqualTo(timeline);
       long newer =
           place.list(BackupFile.PREFIX).stream()
               .flatMap(file -> BackupFile.of(file.name()).stream())

@@ -7,7 +7,6 @@ import dev.keelson.etcd.store.StoreState;
 import dev.keelson.etcd.store.StoredChange;
 import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.backup.SavedStore;
-import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.storage.mvcc.StoreContent;
 import java.io.IOException;
 import java.util.function.LongPredicate;
@@ -62,9 +61,10 @@ public interface StoreOrigin {
 
   /** The store of a Keelson member. */
   record Keelson(StoreContent content) implements StoreOrigin {
+    /** A disk copy has the ID of the original, so the store cannot say. */
     @Override
     public String timeline() {
-      return StoreTimeline.of(content).origin().getId();
+      return "";
     }
 
     @Override

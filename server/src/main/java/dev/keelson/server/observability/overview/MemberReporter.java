@@ -135,7 +135,7 @@ final class MemberReporter {
     var state =
         BackupState.newBuilder()
             .setLocation(backups.location())
-            .setTimeline(backups.timeline())
+            .setStream(backups.stream())
             .setLastFullMillis(backups.latest().epochSeconds() * 1_000)
             .setLastFullBytes(backups.latest().bytes())
             .setUnsavedSeconds(backups.lastSavedChangeAgeSeconds())

@@ -4,7 +4,7 @@ import dev.keelson.api.command.Capabilities;
 import dev.keelson.api.peer.Hello;
 import dev.keelson.api.peer.Refusal;
 import dev.keelson.api.peer.Welcome;
-import dev.keelson.api.timeline.TimelineRecord;
+import dev.keelson.api.timeline.RestoredState;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
@@ -16,6 +16,7 @@ import dev.keelson.server.datadir.PeerIncarnations;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Decides whether two members may talk. Works on values alone; the connections act on it. */
@@ -30,15 +31,18 @@ final class Handshake {
   private final PeerIncarnations disks;
   private final String serverVersion;
   private final Supplier<ClusterVersion> clusterVersion;
-  private final Supplier<TimelineRecord> timeline;
+  private final Supplier<RestoredState> restored;
+  private final BooleanSupplier hasFormed;
 
   Handshake(
       ServerIdentity self,
       PeerIncarnations disks,
       String serverVersion,
       Supplier<ClusterVersion> clusterVersion,
-      Supplier<TimelineRecord> timeline) {
-    this.timeline = timeline;
+      Supplier<RestoredState> restored,
+      BooleanSupplier hasFormed) {
+    this.restored = restored;
+    this.hasFormed = hasFormed;
     this.clusterVersion = clusterVersion;
     this.self = self;
     this.disks = disks;
@@ -57,7 +61,7 @@ final class Handshake {
         .setToMember(peer)
         .setServerVersion(serverVersion)
         .setPurpose(purpose)
-        .setRestored(timeline.get().getRestored())
+        .setRestored(restored.get())
         .setSpeaks(ClusterVersion.NEWEST)
         .setCapabilities(Features.OWN)
         .build();
@@ -109,15 +113,14 @@ final class Handshake {
    * itself tells different revisions apart.
    */
   private Optional<Refusal> judgeRestored(Hello hello, MemberTable members) {
-    var own = timeline.get();
+    var own = restored.get();
     var theirs = hello.getRestored();
-    if (theirs.getRevision() != own.getRestored().getRevision()
-        || theirs.equals(own.getRestored())) {
+    if (theirs.getRevision() != own.getRevision() || theirs.equals(own)) {
       return Optional.empty();
     }
     // Final only once a majority has agreed on this member's state.
     return refuse(
-        own.getTermsCount() > 0 ? Refusal.Reason.REPLACED : Refusal.Reason.CLUSTER_ID,
+        hasFormed.getAsBoolean() ? Refusal.Reason.REPLACED : Refusal.Reason.CLUSTER_ID,
         ("members %s and %s were restored from different states of revision %d: their keys,"
                 + " history, users, leases, quotas or compacted revisions differ. Restore all"
                 + " members from one snapshot, or from one location with the same --revision")

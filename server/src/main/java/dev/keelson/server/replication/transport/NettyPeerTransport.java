@@ -7,7 +7,7 @@ import dev.keelson.api.peer.LeaseAnswers;
 import dev.keelson.api.peer.LeaseQuestions;
 import dev.keelson.api.peer.PeerQuery;
 import dev.keelson.api.peer.Ping;
-import dev.keelson.api.timeline.TimelineRecord;
+import dev.keelson.api.timeline.RestoredState;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
@@ -36,6 +36,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -74,7 +75,8 @@ public final class NettyPeerTransport implements MemberTransport {
   private final AtomicInteger wake = new AtomicInteger(IDLE);
   private volatile PeerListener listener = NoListener.LISTENS;
   private volatile Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.UNDECIDED;
-  private volatile Supplier<TimelineRecord> timeline = TimelineRecord::getDefaultInstance;
+  private volatile Supplier<RestoredState> restored = RestoredState::getDefaultInstance;
+  private volatile BooleanSupplier hasFormed = () -> false;
   private volatile List<InetSocketAddress> boundAddresses = List.of();
 
   /** Replaced by the event loop, never changed. */
@@ -120,7 +122,8 @@ public final class NettyPeerTransport implements MemberTransport {
                 disks,
                 config.serverVersion(),
                 () -> clusterVersion.get(),
-                () -> timeline.get()),
+                () -> restored.get(),
+                () -> hasFormed.getAsBoolean()),
             new Dialler(sockets, lookup, config.timing()),
             sockets.loop(),
             members,
@@ -140,9 +143,14 @@ public final class NettyPeerTransport implements MemberTransport {
     clusterVersion = version;
   }
 
-  /** From now on peers are refused that were restored from other data; called before the start. */
-  public void compareRestores(Supplier<TimelineRecord> recorded) {
-    timeline = recorded;
+  /**
+   * From now on peers are refused that were restored from other data; called before the start.
+   *
+   * @param formed whether the restored cluster has committed an entry
+   */
+  public void compareRestores(Supplier<RestoredState> state, BooleanSupplier formed) {
+    restored = state;
+    hasFormed = formed;
   }
 
   /**

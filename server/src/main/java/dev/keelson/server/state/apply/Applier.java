@@ -112,13 +112,13 @@ final class Applier {
    * Applies a configuration entry. Returns the change of the members that has taken effect by it.
    */
   Optional<MemberRegister.Done> configure(Entry entry, TimelineWriter timeline) {
-    long before = store.pendingRevision();
+
     timeline.applied(entry.position(), 0);
     var decoded = ConfigurationCodec.decodeWithNote(entry.payload());
     var done = members.configure(store, decoded.configuration(), decoded.note());
     if (done.map(MemberRegister.Done::isRecovery).orElse(false)) {
       version.recovered(store);
-      timeline.recovered(before);
+      timeline.recovered();
     }
     return done;
   }

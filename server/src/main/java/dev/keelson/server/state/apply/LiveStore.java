@@ -1,6 +1,6 @@
 package dev.keelson.server.state.apply;
 
-import dev.keelson.api.timeline.TimelineRecord;
+import dev.keelson.api.timeline.RestoredState;
 import dev.keelson.machine.work.Workers;
 import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.server.state.timeline.StoreTimeline;
@@ -24,6 +24,7 @@ public final class LiveStore implements AutoCloseable {
   private final AuthRegister auth;
   private final VersionRegister version;
   private final QuotaRegister quotas;
+  private volatile RestoredState restored;
   private final Workers workers;
   private final Consumer<Throwable> failed;
   private final boolean journaled;
@@ -63,6 +64,7 @@ public final class LiveStore implements AutoCloseable {
     this.auth = AuthRegister.load(store);
     this.version = VersionRegister.load(store);
     this.quotas = QuotaRegister.load(store);
+    this.restored = StoreTimeline.restoredOf(store);
   }
 
   /** For the apply thread, and for reads of single numbers; a range needs {@link #openView}. */
@@ -126,11 +128,9 @@ public final class LiveStore implements AutoCloseable {
     return new HeldView(held.store.openView(), held);
   }
 
-  /** What the current store has recorded about its timeline. */
-  public TimelineRecord timeline() {
-    try (var view = openView()) {
-      return StoreTimeline.of(view.content()).recorded();
-    }
+  /** What the cluster was restored from; empty if it was not. Never blocks. */
+  public RestoredState restored() {
+    return restored;
   }
 
   /** The current store, kept open until the holder is closed. */
@@ -160,6 +160,7 @@ public final class LiveStore implements AutoCloseable {
     auth.reload(installed);
     version.reload(installed);
     quotas.reload(installed);
+    restored = StoreTimeline.restoredOf(installed);
     generation = generation(installed);
     // Last: a new member that finds itself in the table may read the store at once.
     members.reload(installed);

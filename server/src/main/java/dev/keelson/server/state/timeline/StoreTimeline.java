@@ -2,10 +2,12 @@ package dev.keelson.server.state.timeline;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.timeline.LogPoint;
+import dev.keelson.api.timeline.RestoredState;
 import dev.keelson.api.timeline.TimelineInfo;
 import dev.keelson.api.timeline.TimelineRecord;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.StoredNotes;
 import java.util.Optional;
@@ -30,6 +32,11 @@ public record StoreTimeline(TimelineRecord recorded, LogPosition applied, long s
 
   public static StoreTimeline of(StoreContent content) {
     return new StoreTimeline(read(content.notes()), content.applied(), content.contentHash());
+  }
+
+  /** Empty unless the cluster of this store was restored. */
+  public static RestoredState restoredOf(MvccStore store) {
+    return read(store.notes()).getRestored();
   }
 
   static TimelineRecord read(StoredNotes notes) {

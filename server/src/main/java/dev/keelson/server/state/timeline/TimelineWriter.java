@@ -116,19 +116,17 @@ public final class TimelineWriter {
   }
 
   /**
-   * Starts a timeline at the entry that was applied last, which is a forced recovery.
-   *
-   * @param revision of the store before that entry
+   * Starts a timeline at the entry that was applied last, which is a forced recovery. That counts
+   * entries as committed that the parent may have discarded, so only its backups show the fork.
    */
-  public void recovered(long revision) {
+  public void recovered() {
     var former = recorded.getOrigin();
     recorded
         .setOriginIndex(previous.index())
         .setOrigin(
             TimelineInfo.newBuilder()
                 .setCause(TimelineInfo.Cause.RECOVERY)
-                .setParent(former.getId())
-                .setForkRevision(revision));
+                .setParent(former.getId()));
     write(store, recorded);
   }
 
