@@ -77,7 +77,7 @@ final class TimeSearch implements SavedStream.PartConsumer {
   }
 
   private static boolean isOlder(PartHead head, PartHead last) {
-    return head.hasPoint() && last.hasPoint()
+    return (head.hasPoint() && last.hasPoint())
         ? STATES.compare(head, last) < 0
         : head.getRevision() < last.getRevision();
   }

@@ -130,7 +130,8 @@ class BackgroundTasksTest {
   }
 
   /** The head has a checksum of the header, and the header one of the head. */
-  private static void updateHead(ByteBuffer part, int end) {
+  private static void updateHead(byte[] bytes, int end) {
+    var part = ByteBuffer.wrap(bytes);
     int start = 6 * Integer.BYTES;
     var fields = ByteBuffer.allocate(3 * Integer.BYTES);
     IntStream.of(1, 3, 5).forEach(field -> fields.putInt(part.getInt(field * Integer.BYTES)));
@@ -142,7 +143,7 @@ class BackgroundTasksTest {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    part.putInt(4 * Integer.BYTES, crc(part.array(), start, end));
+    part.putInt(4 * Integer.BYTES, crc(bytes, start, end));
   }
 
   /** The checksums are right, so only a comparison with the history can find this. */
@@ -159,7 +160,7 @@ class BackgroundTasksTest {
             if (value > 0) {
               part[value] = 'x';
               header.putInt(5 * Integer.BYTES, crc(part, content, part.length));
-              updateHead(header, content);
+              updateHead(part, content);
             }
             return part;
           }
