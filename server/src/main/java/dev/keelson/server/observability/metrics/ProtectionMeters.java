@@ -70,7 +70,7 @@ record ProtectionMeters(ServerConfig config) {
     return settings;
   }
 
-  /** Metrics need no user, so they must not reveal the values. */
+  /** Metrics need no user, so they do not list the values. A guess can still be confirmed. */
   private static String fingerprint(List<String> values) {
     if (values.isEmpty()) {
       return OFF;
