@@ -5,6 +5,7 @@ import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.server.backup.ChangeStream.Outcome;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
@@ -292,6 +293,9 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** Whether this follower has the location to itself. Its history would have gaps otherwise. */
   private boolean isOnlyWriter() throws IOException {
     long headStart = LEADER_HEAD_START * place.pace().changesSeconds() * SECOND_NANOS;
+    if (sharing == Sharing.UNKNOWN && role.term != 0 && store.read(StoreTimeline::of).awaitsId()) {
+      roleSinceNanos = source.clock().nanoTime(); // the leader cannot write yet either
+    }
     if (role.term == 0
         || sharing == Sharing.SHARED
         || source.clock().nanoTime() - roleSinceNanos < headStart) {

@@ -107,7 +107,9 @@ public final class Coverage {
           problems.add(new Problem("", gap, true));
         }
         if (stream.backups().isEmpty()) {
-          problems.add(withoutBackup(stream, stream.end().revision() < history.end().revision()));
+          if (!isRepeated(stream, history)) {
+            problems.add(withoutBackup(stream, stream.end().revision() < history.end().revision()));
+          }
         } else {
           spans.addAll(survey(stream));
         }
@@ -124,6 +126,19 @@ public final class Coverage {
       String several = "there are different histories: a restore needs --timeline with one of ";
       problems.add(new Problem("", several + ids, true));
     }
+  }
+
+  /** Whether a stream with a backup has the same revisions. */
+  private static boolean isRepeated(SavedStream stream, Timeline timeline) throws IOException {
+    for (SavedStream other : timeline.streams()) {
+      if (!other.backups().isEmpty()
+          && other.begin().revision() <= stream.begin().revision()
+          && other.end().revision() >= stream.end().revision()
+          && other.endIndex() >= stream.endIndex()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static Instant lastTime(History history) {

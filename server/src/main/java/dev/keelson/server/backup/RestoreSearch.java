@@ -48,6 +48,13 @@ final class RestoreSearch {
     for (SavedStream orphan : timelines.orphans()) {
       search.warnings.add(Coverage.withoutBackup(orphan, true));
     }
+    if (request.history().isEmpty() && timelines.all().size() > 1) {
+      search.warnings.add(
+          new Problem(
+              "",
+              "restoring the only timeline that had begun by then, " + timeline.describe(),
+              true));
+    }
     return search.openWithAncestors(timelines, timeline);
   }
 
@@ -63,7 +70,18 @@ final class RestoreSearch {
       fork = Math.min(fork, timeline.info().getForkRevision());
       timeline = parent.get();
     }
-    var saved = openIn(timeline);
+    SavedStore saved;
+    try {
+      saved = openIn(timeline);
+    } catch (MissingException e) {
+      if (timelines.all().size() == 1) {
+        throw e;
+      }
+      throw new IOException(
+          "%s. That is timeline %s of these:\n  %s"
+              .formatted(e.getMessage(), timeline.id(), String.join("\n  ", timelines.tree())),
+          e);
+    }
     if (saved.revision() < fork) {
       return saved;
     }
@@ -158,7 +176,7 @@ final class RestoreSearch {
         : begin.revision() <= limit.revision() && limit.revision() <= end.revision();
   }
 
-  private IOException outside(List<SavedStream> streams) throws IOException {
+  private MissingException outside(List<SavedStream> streams) throws IOException {
     boolean byTime = request.wanted() instanceof Wanted.AtTime;
     Function<Moment, Object> text = moment -> byTime ? moment.time() : moment.revision();
     var ranges = new ArrayList<String>();

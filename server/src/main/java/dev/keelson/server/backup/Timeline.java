@@ -147,7 +147,8 @@ final class Timeline {
       case RESTORE -> "restored from revision " + fork;
       case TAKEOVER -> "taken over from etcd";
       case RECOVERY -> "forced recovery" + (fork > 0 ? " after revision " + fork : "");
-      case DISK_COPY -> "started from a disk copy" + (fork > 0 ? " after revision " + fork : "");
+      case DISK_COPY ->
+          "split from its parent by a disk copy" + (fork > 0 ? " after revision " + fork : "");
       case UNVERIFIED -> "may not continue its parent";
       case UNKNOWN, UNRECOGNIZED -> "started by an earlier release";
     };

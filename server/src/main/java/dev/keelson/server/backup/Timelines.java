@@ -121,7 +121,11 @@ record Timelines(BackupPlace place, List<Timeline> all, List<SavedStream> orphan
         meant.add(timeline);
       }
     }
-    if (meant.size() == 1) {
+    // The target may be in a parent whose backups were deleted.
+    boolean lacksParent =
+        all.stream()
+            .anyMatch(each -> !each.info().getParent().isEmpty() && parentOf(each).isEmpty());
+    if (meant.size() == 1 && (id.isPresent() || all.size() == 1 || !lacksParent)) {
       return meant.getFirst();
     }
     throw choose(

@@ -199,7 +199,12 @@ public final class StartupExecutor {
       var urls = updates.peerUrls().orElseThrow();
       var former = latest.get().members().find(id).orElseThrow().peerUrls();
       log.info("updating the peer URLs of the only member from={} to={}", former, urls);
-      OfflineChange.updatePeerUrls(storage.wal(), latest.get().configuration(), id, urls);
+      OfflineChange.updatePeerUrls(
+          storage.wal(),
+          latest.get().configuration(),
+          id,
+          urls,
+          config.membership().forceNewCluster());
     }
     if (updates.renames()) {
       log.info("renaming member from={} to={}", file.name(), config.identity().name());

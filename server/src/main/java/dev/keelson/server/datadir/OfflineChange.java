@@ -26,11 +26,20 @@ public final class OfflineChange {
    * Changes the peer URLs of a cluster's only member.
    *
    * @param last the last configuration in the WAL
+   * @param forks whether this is a forced recovery too, because the original may keep running
    */
-  public static void updatePeerUrls(Wal wal, Configuration last, long id, List<String> urls)
-      throws IOException {
+  public static void updatePeerUrls(
+      Wal wal, Configuration last, long id, List<String> urls, boolean forks) throws IOException {
+    if (forks) {
+      removeOthers(wal, wal.hardState().term() + 1, last, id, 0);
+    }
     var update = MemberUrls.newBuilder().setMemberId(id).addAllPeerUrls(urls);
-    append(wal, wal.hardState().term() + 1, last, id, MemberChange.newBuilder().setUpdate(update));
+    append(
+        wal,
+        wal.hardState().term() + 1,
+        forks ? alone(last, id) : last,
+        id,
+        MemberChange.newBuilder().setUpdate(update));
   }
 
   /**
@@ -45,17 +54,20 @@ public final class OfflineChange {
     append(wal, term, last, id, MemberChange.newBuilder().setRecovery(recovery));
   }
 
+  private static Configuration alone(Configuration last, long id) {
+    return new Configuration(last.version() + 1, List.of(id), List.of(), List.of(), List.of());
+  }
+
   private static void append(
       Wal wal, long term, Configuration last, long id, MemberChange.Builder change)
       throws IOException {
-    var alone = new Configuration(last.version() + 1, List.of(id), List.of(), List.of(), List.of());
     var note = Bytes.wrap(Command.newBuilder().setMemberChange(change).build().toByteArray());
     var entry =
         new Entry(
             term,
             wal.lastIndex() + 1,
             EntryType.CONFIGURATION,
-            ConfigurationCodec.encode(alone, note));
+            ConfigurationCodec.encode(alone(last, id), note));
     wal.append(List.of(entry), new HardState(term, id, wal.hardState().commit()));
     wal.sync();
   }

@@ -126,9 +126,50 @@ class BackupScenarioTest {
             child -> assertThat(child).startsWith("|-- "),
             child -> assertThat(child).startsWith("`-- "))
         .anyMatch(line -> line.contains("restored from revision 2"))
-        .anyMatch(line -> line.contains("started from a disk copy after revision 2"));
+        .anyMatch(line -> line.contains("by a disk copy after revision 2"));
     assertThatThrownBy(() -> SavedStore.open(place, new Wanted.Newest(), place))
         .hasMessageContaining("holds 3 different histories");
+
+    // The state at the time of the drill may have been that of its deleted parent.
+    var root =
+        SavedTimeline.list(place).stream()
+            .filter(each -> each.parent().isEmpty())
+            .findAny()
+            .orElseThrow();
+    var timelines = Timelines.read(place, _ -> {});
+    for (var stream : timelines.find(root.id()).orElseThrow().streams()) {
+      try (var files = Files.newDirectoryStream(backups, "*-" + stream.id() + "*")) {
+        for (Path file : files) {
+          Files.delete(file);
+        }
+      }
+    }
+    for (var timeline : timelines.all()) {
+      var begin = new Wanted.AtTime(timeline.begin().time());
+      assertThatThrownBy(() -> SavedStore.open(place, begin, place))
+          .hasMessageContaining("holds 2 different histories");
+    }
+  }
+
+  @Test
+  void aForcedCopyAtAnotherAddressLeavesTheTimelineToTheOriginal()
+      throws StartException, IOException {
+    Path backups = directory.resolve("backups");
+    var place = new BackupDirectory(new PosixDisk(), backups);
+    String flag = "--backup-dir=" + backups;
+    try (var real = new TestCluster(directory.resolve("real"), 1, flag).startAll();
+        var drill = new TestCluster(directory.resolve("drill"), 1, flag, "--force-new-cluster")) {
+      var _ = awaitSaved(backups, real.client(0).put("a", "old"));
+      real.stop(0);
+      Files.createDirectories(directory.resolve("drill"));
+      var _ = TestCluster.copy(real.dataDir(0), drill.dataDir(0));
+
+      drill.startAll().client(0).put("a", "drill");
+
+      await().until(() -> SavedTimeline.list(place).size() == 2);
+    }
+
+    assertThat(Coverage.of(place).tree().getLast()).contains("forced recovery after revision 2");
   }
 
   @Test

@@ -120,14 +120,13 @@ public final class TimelineWriter {
    * entries as committed that the parent may have discarded, so only its backups show the fork.
    */
   public void recovered() {
-    var former = recorded.getOrigin();
-    recorded
-        .setOriginIndex(previous.index())
-        .setOrigin(
-            TimelineInfo.newBuilder()
-                .setCause(TimelineInfo.Cause.RECOVERY)
-                .setParent(former.getId()));
-    write(store, recorded);
+    String former = recorded.getOrigin().getId();
+    // A timeline that has no command yet is still new.
+    if (!recorded.hasOrigin() || !former.isEmpty()) {
+      recorded.setOrigin(
+          TimelineInfo.newBuilder().setCause(TimelineInfo.Cause.RECOVERY).setParent(former));
+    }
+    write(store, recorded.setOriginIndex(previous.index()));
   }
 
   private static void write(MvccStore store, TimelineRecord.Builder recorded) {
