@@ -68,6 +68,8 @@ auth:
     privateKey:
       existingSecret: ""
       filename: jwt-token.pem
+      # The public key in the same Secret. The methods ES256, ES384, ES512 and EdDSA need it.
+      publicFilename: ""
     signMethod: RS256
     ttl: 10m
   client:
@@ -104,6 +106,8 @@ backup:
   retention: ""
   # Public age keys.
   encryptTo: []
+  # Allows unencrypted backups in a location that holds encrypted ones.
+  allowUnencrypted: false
   s3:
     endpoint: ""
     region: ""
@@ -118,7 +122,13 @@ restore:
   # An earlier state, by revision or by time (2026-12-24T10:00:00Z).
   revision: ""
   time: ""
+  # The ID of a timeline, if the chart cannot determine it. "history" is its earlier name.
+  timeline: ""
   history: ""
+  # Set it to the generation if the chart asks whether from, revision, time or timeline are left over.
+  confirm: 0
+  # Reads the backup before any member stops.
+  check: true
   # Added to the restored revision, so that clients reload their data. 0 keeps the revision.
   bumpRevision: 1000000000
   # A Secret whose key "identity" decrypts the backups.
@@ -182,7 +192,8 @@ serviceAccount:
   name: ""
   annotations: {}
 
-# Disable it where the platform assigns user IDs. The "restricted" profile is met either way.
+# On OpenShift, the chart omits these default IDs. Disable it on other platforms that assign user IDs.
+# The "restricted" profile is met either way.
 podSecurityContext:
   enabled: true
   runAsUser: 10001
@@ -212,3 +223,9 @@ readinessProbe:
 hooks:
   # How long an upgrade waits until all members serve. Keep it below Helm's --timeout.
   waitSeconds: 240
+  # For the pods of the Jobs and of helm test, for example to turn off a sidecar.
+  podLabels: {}
+  podAnnotations: {}
+  # The defaults are the members' node affinity and service account.
+  affinity: {}
+  serviceAccountName: ""

@@ -81,7 +81,11 @@ generation={{ include "keelson.generation" . }}
 {{- if ne (include "keelson.generation" .) "0" }}
 {{- with .Values.restore }}
 source={{ .from }}
-{{- range $flag, $value := pick . "revision" "time" "history" }}
+confirm={{ int .confirm }}
+check={{ ne (toString .check) "false" }}
+location={{ $.Values.backup.location }}
+root={{ include "keelson.hasRoot" $ }}
+{{- range $flag, $value := dict "revision" .revision "time" .time "history" (.timeline | default .history) }}
 {{- if $value }}
 restore-flag=--{{ $flag }}={{ include "keelson.text" $value }}
 {{- end }}
@@ -159,11 +163,27 @@ key: {{ and $rbac.existingSecret $rbac.existingSecretPasswordKey | default "etcd
 {{- end }}
 {{- end -}}
 
+{{- define "keelson.bucketEnv" -}}
+{{- range $variable, $value := dict "AWS_ENDPOINT_URL_S3" .Values.backup.s3.endpoint "AWS_REGION" .Values.backup.s3.region }}
+{{- if $value }}
+- name: {{ $variable }}
+  value: {{ include "keelson.literal" $value | toJson }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
 {{/* The part of a pod's spec that members, hooks and the test share. */}}
 {{- define "keelson.pod" -}}
 {{- $context := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") -}}
 {{- if .Values.podSecurityContext.enabled }}
 {{- $context = mergeOverwrite $context (omit .Values.podSecurityContext "enabled") }}
+{{- end }}
+{{- /* OpenShift assigns the IDs, and rejects others. IDs that differ from the defaults stay. */}}
+{{- $adapt := dig "compatibility" "openshift" "adaptSecurityContext" "auto" (.Values.global | default dict) }}
+{{- range $field := list "runAsUser" "runAsGroup" "fsGroup" }}
+{{- if or (eq $adapt "force") (and (eq $adapt "auto") ($.Capabilities.APIVersions.Has "security.openshift.io/v1") (eq (int (get $context $field)) 10001)) }}
+{{- $context = omit $context $field }}
+{{- end }}
 {{- end -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -229,13 +249,13 @@ securityContext: {{- toYaml $context | nindent 2 }}
 {{- end }}
 {{- with .Values.auth.token }}
 {{- if and .enabled (eq .type "jwt") .privateKey.existingSecret }}
---auth-token=jwt,priv-key=/etc/keelson/token/{{ .privateKey.filename }},sign-method={{ .signMethod }},ttl={{ .ttl }}
+--auth-token=jwt,priv-key=/etc/keelson/token/{{ .privateKey.filename }}{{ with .privateKey.publicFilename }},pub-key=/etc/keelson/token/{{ . }}{{ end }},sign-method={{ .signMethod }},ttl={{ .ttl }}
 {{- end }}
 {{- end }}
 {{- $optional := dict "auto-compaction-mode" .Values.autoCompactionMode "auto-compaction-retention" .Values.autoCompactionRetention "log-level" .Values.logLevel }}
 {{- with .Values.backup }}
 {{- if .location }}
-{{- $optional = merge $optional (dict "backup-dir" .location "backup-interval" .interval "backup-retention" .retention "backup-encrypt-to" (join "," .encryptTo)) }}
+{{- $optional = merge $optional (dict "backup-dir" .location "backup-interval" .interval "backup-retention" .retention "backup-encrypt-to" (join "," .encryptTo) "backup-allow-unencrypted" .allowUnencrypted) }}
 {{- end }}
 {{- end }}
 {{- range $flag, $value := $optional }}
@@ -251,10 +271,76 @@ securityContext: {{- toYaml $context | nindent 2 }}
 {{- merge $own (include "keelson.selector" . | fromYaml) .Values.commonLabels | toYaml -}}
 {{- end -}}
 
-{{/* The spec of a pod that runs "keelson reconcile". Arguments: root, phase, seconds to wait. */}}
+{{/* The labels and annotations of a hook's or the test's pod, as YAML. */}}
+{{- define "keelson.clientMetadata" -}}
+labels: {{- merge (include "keelson.clientLabels" . | fromYaml) (.Values.hooks.podLabels | default dict) | toYaml | nindent 2 }}
+annotations: {{ .Values.hooks.podAnnotations | default dict | toJson }}
+{{- end -}}
+
+{{/* Arguments: root, name, Helm's events, seconds to wait. */}}
+{{- define "keelson.job" -}}
+{{- $ := index . 0 -}}
+{{- $labels := include "keelson.clientLabels" $ | fromYaml -}}
+{{- $notes := dict "helm.sh/hook" (index . 2) "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" "helm.sh/hook-output-log-policy" "hook-failed" -}}
+apiVersion: batch/v1
+kind: Job
+metadata: {{- include "keelson.metadata" (dict "root" $ "name" (printf "-%s" (index . 1)) "labels" $labels "annotations" $notes) | nindent 2 }}
+spec:
+  backoffLimit: 0
+  # A pod that cannot start must not change the members long after Helm has given up.
+  activeDeadlineSeconds: {{ add (max (index . 3) (int $.Values.hooks.waitSeconds)) 180 }}
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata: {{- include "keelson.clientMetadata" $ | nindent 6 }}
+    spec: {{- include "keelson.reconcile" (list $ (index . 1) (index . 3)) | nindent 6 }}
+{{- end -}}
+
+{{/*
+What the hook needs to read the source of a restore as pod 0 does, as YAML. All of it is optional, because
+the upgrade may create it. Volumes that only one pod can use are left out.
+*/}}
+{{- define "keelson.sourceAccess" -}}
+{{- $env := concat (include "keelson.bucketEnv" . | fromYamlArray) (deepCopy .Values.extraEnvVars) }}
+{{- range $env }}
+{{- range pick (.valueFrom | default dict) "secretKeyRef" "configMapKeyRef" }}{{ $_ := set . "optional" true }}{{ end }}
+{{- end }}
+{{- $volumes := list }}
+{{- $mounts := list }}
+{{- with .Values.restore.identitySecret }}
+{{- $volumes = list (dict "name" "identity" "secret" (dict "secretName" . "optional" true)) }}
+{{- $mounts = list (dict "name" "identity" "mountPath" "/etc/keelson/identity" "readOnly" true) }}
+{{- end }}
+{{- range $volume := deepCopy .Values.extraVolumes }}
+{{- if pick $volume "secret" "configMap" "projected" }}
+{{- range pick $volume "secret" "configMap" }}{{ $_ := set . "optional" true }}{{ end }}
+{{- $volumes = append $volumes $volume }}
+{{- range $.Values.extraVolumeMounts }}
+{{- if eq .name $volume.name }}{{ $mounts = append $mounts . }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end -}}
+env: {{ toJson $env }}
+volumes: {{ toJson $volumes }}
+mounts: {{ toJson $mounts }}
+envFrom:
+  {{- range compact (list .Values.backup.s3.existingSecret .Values.extraEnvVarsSecret) }}
+  - secretRef: {name: {{ quote . }}, optional: true}
+  {{- end }}
+  {{- with .Values.extraEnvVarsCM }}
+  - configMapRef: {name: {{ quote . }}, optional: true}
+  {{- end }}
+{{- end -}}
+
+{{/* The spec of a pod that runs "keelson reconcile". Arguments: root, phase or "rollback", seconds to wait. */}}
 {{- define "keelson.reconcile" -}}
 {{- $ := index . 0 -}}
-{{- $phase := index . 1 -}}
+{{- $isRollback := eq (index . 1) "rollback" -}}
+{{- $phase := ternary "before" (index . 1) $isRollback -}}
+{{- $settings := printf "%s\nrollback=%t" (include "keelson.settings" $) $isRollback -}}
+{{- $source := dict -}}
+{{- if and (eq (index . 1) "before") (contains "\ncheck=true" $settings) }}
+{{- $source = include "keelson.sourceAccess" $ | fromYaml }}
+{{- end }}
 {{- $tls := include "keelson.tls" (list $ "client") | fromYaml -}}
 {{- $endpoints := list -}}
 {{- range until (int $.Values.replicaCount) }}
@@ -264,6 +350,20 @@ securityContext: {{- toYaml $context | nindent 2 }}
 {{- $endpoints = append $endpoints (include "keelson.serviceUrl" $) }}
 {{- end -}}
 {{ include "keelson.pod" $ }}
+{{- /* An account that this upgrade creates does not exist before it. */}}
+{{- $account := $.Values.serviceAccount.name }}
+{{- if $.Values.serviceAccount.create }}
+{{- $account = $account | default (include "keelson.fullname" $) }}
+{{- if and (eq $phase "before") (not (lookup "v1" "ServiceAccount" $.Release.Namespace $account)) }}
+{{- $account = "" }}
+{{- end }}
+{{- end }}
+{{- with $.Values.hooks.serviceAccountName | default $account }}
+serviceAccountName: {{ quote . }}
+{{- end }}
+{{- with $.Values.hooks.affinity | default (pick $.Values.affinity "nodeAffinity") }}
+affinity: {{ toJson . }}
+{{- end }}
 restartPolicy: Never
 containers:
   - name: reconcile
@@ -273,23 +373,32 @@ containers:
       - {{ $phase }}
       - --endpoints={{ join "," $endpoints }}
       - {{ printf "--peer-url=%s" (include "keelson.peerUrl" $) | quote }}
-      - {{ printf "--settings=%s" (include "keelson.literal" (include "keelson.settings" $)) | toJson }}
+      - {{ printf "--settings=%s" (include "keelson.literal" $settings) | toJson }}
       - --applied=/etc/keelson/settings/settings
       - --wait={{ index . 2 }}s
     {{- /* Before an upgrade, the Secrets that it will create do not exist yet. */}}
-    {{- with include "keelson.clientEnv" (list $ (eq $phase "before")) }}
-    env: {{- trim . | nindent 6 }}
+    {{- with concat (include "keelson.clientEnv" (list $ (eq $phase "before")) | fromYamlArray) ($source.env | default list) }}
+    env: {{- toYaml . | nindent 6 }}
+    {{- end }}
+    {{- with $source.envFrom }}
+    envFrom: {{ toJson . }}
     {{- end }}
     resources:
       requests: {cpu: 50m, memory: 128Mi}
-      limits: {memory: 256Mi}
+      limits: {memory: {{ ternary "256Mi" "512Mi" (empty $source) }}}
     volumeMounts:
       - {name: tmp, mountPath: /tmp}
       - {name: settings, mountPath: /etc/keelson/settings, readOnly: true}
       {{- if $tls }}
       - {name: client, mountPath: /etc/keelson/client, readOnly: true}
       {{- end }}
+      {{- range $source.mounts }}
+      - {{ toJson . }}
+      {{- end }}
 volumes:
+  {{- range $source.volumes }}
+  - {{ toJson . }}
+  {{- end }}
   - {name: tmp, emptyDir: {}}
   - name: settings
     configMap: {name: {{ include "keelson.fullname" $ }}-settings, optional: true}

@@ -18,7 +18,14 @@
 {{- end }}
 
 {{- if lt $count 1 }}
-{{- fail (printf "replicaCount=%d: a cluster needs at least one member. To stop the pods and keep the volumes, uninstall the release" $count) }}
+{{- $policy := $values.persistentVolumeClaimRetentionPolicy }}
+{{- $advice := "To stop the pods and keep the volumes, uninstall the release" }}
+{{- if not $values.persistence.enabled }}
+{{- $advice = "Without persistence, stopping the pods deletes all data" }}
+{{- else if and $policy.enabled (eq $policy.whenDeleted "Delete") }}
+{{- $advice = "Uninstalling would delete the volumes. To keep them, first upgrade with persistentVolumeClaimRetentionPolicy.whenDeleted=Retain" }}
+{{- end }}
+{{- fail (printf "replicaCount=%d: a cluster needs at least one member. %s" $count $advice) }}
 {{- else if eq $count 2 }}
 {{- fail "replicaCount=2: the cluster would lose its quorum whenever one pod restarts. Use 1 or 3" }}
 {{- else if gt $count 9 }}
@@ -104,19 +111,30 @@
 {{- if and (include "keelson.hasRoot" $) .token.enabled (eq .token.type "jwt") (not .token.privateKey.existingSecret) }}
 {{- fail "auth.token.type=jwt needs auth.token.privateKey.existingSecret, so that all members have the same key" }}
 {{- end }}
+{{- if and .token.enabled (eq .token.type "jwt") .token.privateKey.existingSecret (hasPrefix "E" .token.signMethod) (not .token.privateKey.publicFilename) }}
+{{- fail (printf "auth.token.signMethod=%s needs the public key. Add it to the Secret, and set auth.token.privateKey.publicFilename" .token.signMethod) }}
+{{- end }}
+{{- if and (eq (toString .rbac.allowNoneAuthentication) "false") (not (include "keelson.hasRoot" $)) }}
+{{- fail "auth.rbac.allowNoneAuthentication=false, but authentication would be disabled. Set auth.rbac.create=true" }}
+{{- end }}
 {{- /* The Bitnami chart enables authentication by default, so its users may have set only the password. */}}
 {{- if and (or .rbac.rootPassword .rbac.existingSecret) (not (include "keelson.hasRoot" $)) }}
 {{- fail "a root password is set, but authentication would be disabled. Set auth.rbac.create=true, or remove the password" }}
 {{- end }}
 {{- end }}
 
+{{- if and $values.backup.allowUnencrypted $values.backup.encryptTo }}
+{{- fail "backup.allowUnencrypted has no effect with backup.encryptTo, and would hide its accidental removal" }}
+{{- end }}
 {{- with $values.restore }}
 {{- if and .generation (not .from) (not $values.backup.location) }}
 {{- fail "restore.generation needs a source: set restore.from or backup.location" }}
 {{- else if and .revision .time }}
 {{- fail "set only one of restore.revision and restore.time" }}
-{{- else if and (or .revision .time .history) (not .generation) (not .from) }}
-{{- fail "restore.revision, restore.time and restore.history have no effect without restore.generation" }}
+{{- else if and .timeline .history }}
+{{- fail "set only one of restore.timeline and its earlier name, restore.history" }}
+{{- else if and (or .revision .time .timeline .history) (not .generation) (not .from) }}
+{{- fail "restore.revision, restore.time and restore.timeline have no effect without restore.generation" }}
 {{- end }}
 {{- end }}
 

@@ -27,4 +27,6 @@ spec:
   selector: {{- include "keelson.selector" . | nindent 4 }}
   ports:
     - {name: client, port: {{ int .Values.containerPorts.client }}, targetPort: client}
-    - {name: peer, port: 2380, targetPort: peer}
+    # A service mesh routes only declared ports. Waiting pods ask each other on the metrics port.
+    - {name: peer, port: 2380, targetPort: peer, appProtocol: tcp}
+    - {name: status, port: 2381, targetPort: metrics, appProtocol: tcp}

@@ -36,10 +36,10 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
     return Optional.ofNullable(password);
   }
 
-  int generation() {
+  Cluster cluster() {
     var request = MemberListRequest.newBuilder().setLinearizable(true).build();
     var response = await(client.raw().read(ClusterGrpc.getMemberListMethod(), request));
-    return pods.generationOf(response.getHeader().getClusterId());
+    return pods.cluster(response.getHeader().getClusterId());
   }
 
   /** The members whose pods do not exist at this size, highest ordinal first. */
@@ -81,8 +81,7 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
     }
     var user = AuthUserAddRequest.newBuilder().setName(ROOT).setPassword(password);
     if (!create(AuthGrpc.getUserAddMethod(), user.build(), EtcdError.USER_ALREADY_EXIST)) {
-      var change = AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(password);
-      change(AuthGrpc.getUserChangePasswordMethod(), change.build());
+      setRootPassword(password);
     }
     var role = AuthRoleAddRequest.newBuilder().setName(ROOT);
     create(AuthGrpc.getRoleAddMethod(), role.build(), EtcdError.ROLE_ALREADY_EXIST);
@@ -90,6 +89,11 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
     change(AuthGrpc.getUserGrantRoleMethod(), grant.build());
     change(AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance());
     log.accept("enabled authentication");
+  }
+
+  void setRootPassword(String password) {
+    var change = AuthUserChangePasswordRequest.newBuilder().setName(ROOT).setPassword(password);
+    change(AuthGrpc.getUserChangePasswordMethod(), change.build());
   }
 
   /** Returns false if it exists already. */

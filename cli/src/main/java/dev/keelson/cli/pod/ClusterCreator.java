@@ -1,110 +1,97 @@
 package dev.keelson.cli.pod;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.socket.SocketTransport;
 import dev.keelson.server.KeelsonServer;
 import dev.keelson.server.StartException;
-import dev.keelson.server.backup.BackupPlaces;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates a cluster on pod 0, empty or from a backup. The root user and the other members are added
- * on loopback, so that no client reaches the cluster before authentication is enabled. A failure
- * leaves the pod's earlier data unchanged.
+ * Prepares a cluster in the staging directory of pod 0, empty or from a backup. The root user and
+ * the other members are added on loopback, so that no client reaches the cluster before
+ * authentication is enabled. The pod's earlier data stays unchanged.
  *
  * @param command runs a client command and returns its exit code
  */
 record ClusterCreator(
     PodFlags flags, PodVolume volume, PodSettings settings, ToIntFunction<List<String>> command) {
+  static final String NEEDS_ROOT =
+      "the backup has authentication enabled. Set auth.rbac.create=true, with any password";
+
   private static final Logger log = LoggerFactory.getLogger(ClusterCreator.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  void run() throws IOException {
-    int generation = settings.generation();
-    if (hasBackups(generation)) {
-      throw new IOException(
-          ("no pod has current data, but %s holds backups. To restore them, set restore.generation"
-                  + " above %d. To start without them, change backup.location")
-              .formatted(flags.backupLocation(generation).orElseThrow(), generation));
-    }
+  void stage(Cluster replaced) throws IOException {
+    var backups = OwnBackups.read(flags.pods(), flags.backupLocation());
     volume.disk().deleteTree(volume.staging());
-    if (generation > 0) {
-      restore();
+    var identity = identity();
+    if (settings.generation() == 0) {
+      backups.requireNone();
+    } else {
+      restore(backups.source(settings, replaced), identity);
     }
+    Path key = Files.createTempFile("token", ".key");
     try {
-      prepare();
+      prepare(identity, key);
     } catch (ConfigException | StartException | KeelsonException e) {
-      throw new IOException(
-          "failed to prepare the new cluster: %s. If a restored backup has authentication enabled,"
-                  .formatted(e.getMessage())
-              + " auth.rbac must provide the root password of that backup",
-          e);
-    }
-    volume.commitStaging();
-    log.info("created the cluster generation={}", generation);
-  }
-
-  /** Fails if the location cannot be listed, because it may hold backups. */
-  private boolean hasBackups(int generation) throws IOException {
-    var backup = flags.config(generation).resources().backup();
-    if (backup.isEmpty()) {
-      return false;
-    }
-    try (var place = BackupPlaces.open(backup.get().location(), volume.disk())) {
-      return BackupPlaces.hasBackups(place);
+      throw new IOException("failed to prepare the new cluster: " + e.getMessage(), e);
+    } finally {
+      Files.delete(key);
     }
   }
 
-  private String source() throws IOException {
-    if (!settings.source().isEmpty()) {
-      return settings.source();
-    }
-    for (int earlier = settings.generation() - 1; earlier >= 0; earlier--) {
-      if (hasBackups(earlier)) {
-        return flags.backupLocation(earlier).orElseThrow();
-      }
-    }
-    throw new IOException("backup.location holds no backups to restore. Set restore.from");
-  }
-
-  private void restore() throws IOException {
-    String source = source();
-    log.info("restoring from {}", source);
+  private void restore(OwnBackups.Source source, List<String> identity) throws IOException {
+    log.info("restoring from {}", source.path());
     var words = new ArrayList<>(List.of("snapshot", "restore"));
     words.addAll(settings.restoreFlags());
-    words.addAll(identity());
-    words.addAll(List.of("--", source));
+    source.timeline().ifPresent(id -> words.add("--history=" + id));
+    words.addAll(identity);
+    words.addAll(List.of("--", source.path()));
     if (command.applyAsInt(words) != 0) {
       throw new IOException(
-          "failed to restore from " + source + ". Correct the restore values, or roll back");
+          "failed to restore from " + source.path() + ". Correct the restore values, or roll back");
     }
   }
 
   private List<String> identity() {
     String peerUrl = flags.pods().peerUrl(0);
+    var random = new SplittableRandom(new SecureRandom().nextLong());
     return List.of(
         "--name=" + flags.name(),
         "--data-dir=" + volume.staging(),
         "--initial-advertise-peer-urls=" + peerUrl,
         "--initial-cluster=" + flags.name() + "=" + peerUrl,
-        "--initial-cluster-token=" + Pods.token(settings.generation()));
+        "--initial-cluster-token=" + flags.pods().newToken(settings.generation(), random));
   }
 
-  private void prepare() throws IOException, ConfigException, StartException {
-    var own = flags.config(settings.generation());
+  private void prepare(List<String> identity, Path key)
+      throws IOException, ConfigException, StartException {
+    var own = flags.config();
     boolean peerTls = flags.pods().peerUrl(0).startsWith("https:");
-    var args = new ArrayList<>(identity());
+    var args = new ArrayList<>(identity);
     String endpoint;
     try (var clientPort = freePort();
         var peerPort = freePort()) {
@@ -118,18 +105,46 @@ record ClusterCreator(
     args.add("--peer-auto-tls=" + peerTls);
     args.add("--max-learners=" + Pods.MAX_PODS);
     args.add("--bcrypt-cost=" + own.auth().bcryptCost());
+    args.add("--auth-token=jwt,sign-method=HS256,priv-key=" + key);
     var password = ClusterAdmin.rootPassword();
     var builder =
         KeelsonClient.builder()
             .endpoints(List.of(endpoint))
             .callTimeout(TIMEOUT)
+            .token(rootToken(key))
             .transport(() -> new SocketTransport(TIMEOUT));
-    password.ifPresent(text -> builder.credentials(ClusterAdmin.ROOT, text));
     try (var _ = KeelsonServer.start(ServerConfig.of(args.toArray(String[]::new)));
         var client = builder.build()) {
       var admin = new ClusterAdmin(client, flags.pods(), log::info);
       admin.addMissing(settings.replicas());
-      password.ifPresent(admin::enableAuth);
+      if (admin.isAuthEnabled()) {
+        admin.setRootPassword(password.orElseThrow(() -> new IOException(NEEDS_ROOT)));
+        log.info("set the password of root to that of this release");
+      } else {
+        password.ifPresent(admin::enableAuth);
+      }
+    }
+  }
+
+  /**
+   * The password in a backup may have been lost with its namespace. Only the temporary member
+   * accepts this token, because its key is deleted afterwards.
+   */
+  private static String rootToken(Path key) throws IOException {
+    byte[] secret = new byte[32];
+    new SecureRandom().nextBytes(secret);
+    Files.write(key, secret);
+    var base64 = Base64.getUrlEncoder().withoutPadding();
+    String signed =
+        Stream.of("{\"alg\":\"HS256\"}", "{\"username\":\"root\",\"revision\":1e15,\"exp\":1e15}")
+            .map(json -> base64.encodeToString(json.getBytes(UTF_8)))
+            .collect(joining("."));
+    try {
+      var mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(secret, mac.getAlgorithm()));
+      return signed + "." + base64.encodeToString(mac.doFinal(signed.getBytes(UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IOException("failed to sign a token: " + e.getMessage(), e);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.keelson.cli.pod;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.net.Hosts;
 import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.admin.PeerMembers;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,12 +46,19 @@ public final class PodCommand {
   private final PodVolume volume;
   private final ToIntFunction<List<String>> command;
 
+  private final String template = System.getenv().getOrDefault("POD_TEMPLATE", "");
+
+  /** Orders a cancellation and the completion of a restore. */
+  private final Object volumeLock = new Object();
+
+  private volatile @Nullable StatusPort status;
+
   private record Ready(int generation, List<String> flags) {}
 
   private PodCommand(PodFlags flags, ToIntFunction<List<String>> command) throws IOException {
     this.flags = flags;
     this.command = command;
-    config = flags.config(0);
+    config = flags.config();
     volume = new PodVolume(new PosixDisk(), config.identity().dataDir(), flags.pods());
   }
 
@@ -87,31 +97,42 @@ public final class PodCommand {
         peers.isOn() ? Optional.of(TlsContexts.open(peers, List.of())) : Optional.empty();
     var metrics = config.listeners().listenMetricsUrls().getFirst();
     var address = new InetSocketAddress(Hosts.decodeZone(metrics.host()), metrics.port());
-    try (var status = new StatusPort(address, flags.pods().peerUrl(flags.ordinal()))) {
-      String logged = "";
-      while (true) {
-        var settings = PodSettings.read(flags.settings());
-        var own = volume.read();
-        if (settings.generation() > Math.max(0, Math.max(own.generation(), own.promised()))) {
-          volume.promise(settings.generation());
-        }
-        // Published before asking, so that of two pods at least one sees the other's new state.
-        status.publish(new PodState.Waiting(own.generation(), settings.generation()));
-        var states = askPods(tls, metrics.port());
-        switch (new PodPlan(flags.pods(), flags.ordinal(), settings, own, states).next()) {
-          case PodPlan.Step.Start(var members) -> {
-            volume.cleanUp();
-            return new Ready(
-                own.generation(), flags.member(own.generation(), settings.replicas(), members));
+    try (var port = new StatusPort(address, flags.pods().peerUrl(flags.ordinal()), this::cancel)) {
+      status = port;
+      return follow(port, tls, metrics.port());
+    }
+  }
+
+  private Ready follow(StatusPort port, Optional<TlsContexts> tls, int statusPort)
+      throws IOException, InterruptedException {
+    String logged = "";
+    while (true) {
+      // Published before asking, so that of two pods at least one sees the other's new state.
+      var plan = publish();
+      var settings = plan.settings();
+      var step = plan.next(askPods(tls, statusPort));
+      port.passProbes(step instanceof PodPlan.Step.Wait wait && wait.ready());
+      try {
+        switch (step) {
+          case PodPlan.Step.Start(var members, boolean unlessSuperseded) -> {
+            var cluster = plan.own().cluster();
+            if (unlessSuperseded) {
+              OwnBackups.read(flags.pods(), flags.backupLocation()).requireNotSuperseded(cluster);
+            }
+            volume.adopt(settings);
+            return new Ready(cluster.generation(), flags.member(settings.replicas(), members));
           }
-          case PodPlan.Step.Join(int generation, var members) -> {
+          case PodPlan.Step.Join(var cluster, var members) -> {
             volume.moveDataAside();
-            volume.cleanUp();
+            volume.adopt(settings);
             return new Ready(
-                generation, flags.member(generation, settings.replicas(), Optional.of(members)));
+                cluster.generation(), flags.member(settings.replicas(), Optional.of(members)));
           }
-          case PodPlan.Step.Create() -> create(settings);
-          case PodPlan.Step.Wait(String reason) -> {
+          case PodPlan.Step.Create(var replaced) -> {
+            new ClusterCreator(flags, volume, settings, command).stage(replaced);
+            commit(settings);
+          }
+          case PodPlan.Step.Wait(String reason, _) -> {
             if (!reason.equals(logged)) {
               log.info("waiting for {}", reason);
               logged = reason;
@@ -120,22 +141,65 @@ public final class PodCommand {
             Thread.sleep(POLL);
           }
         }
+      } catch (IOException e) {
+        awaitCorrection(settings, e);
+      }
+    }
+  }
+
+  private PodPlan publish() throws IOException {
+    synchronized (volumeLock) {
+      var settings = PodSettings.read(flags.settings());
+      volume.forgetCancellations(settings);
+      if (plan(settings).mustPromise()) {
+        volume.promise(settings.generation());
+      }
+      var plan = plan(settings);
+      requireNonNull(status).publish(plan.state());
+      return plan;
+    }
+  }
+
+  private PodPlan plan(PodSettings settings) throws IOException {
+    return new PodPlan(flags.pods(), flags.ordinal(), template, settings, volume.read());
+  }
+
+  /** A restore can take longer than the upgrade that requested it. */
+  private void commit(PodSettings staged) throws IOException {
+    synchronized (volumeLock) {
+      if (plan(PodSettings.read(flags.settings())).mayCommit(staged)) {
+        volume.commitStaging();
+        log.info("created the cluster generation={}", staged.generation());
+        var _ = publish();
+      } else {
+        log.info("discarded the prepared cluster, because the values have changed");
+      }
+    }
+  }
+
+  /** Settings reach a pod up to two minutes after a rollback, so its hook calls the pod first. */
+  private void cancel(String request) {
+    synchronized (volumeLock) {
+      try {
+        if (status != null && PodSettings.read(flags.settings()).request().equals(request)) {
+          volume.cancel(request);
+          var _ = publish();
+        }
+      } catch (IOException e) {
+        log.warn("failed to cancel the restore: {}", e.toString());
       }
     }
   }
 
   /** After a failure, corrected settings apply at once. Other corrections need a new container. */
-  private void create(PodSettings settings) throws IOException, InterruptedException {
-    try {
-      new ClusterCreator(flags, volume, settings, command).run();
-    } catch (IOException e) {
-      log.error("{}", e.getMessage());
-      for (int poll = 0; settings.equals(PodSettings.read(flags.settings())); poll++) {
-        if (poll == POLLS_AFTER_FAILURE) {
-          throw e;
-        }
-        Thread.sleep(POLL);
+  private void awaitCorrection(PodSettings settings, IOException failure)
+      throws IOException, InterruptedException {
+    log.error("{}", failure.getMessage());
+    for (int poll = 0; settings.equals(PodSettings.read(flags.settings())); poll++) {
+      if (poll == POLLS_AFTER_FAILURE) {
+        throw failure;
       }
+      Thread.sleep(POLL);
     }
   }
 
@@ -157,7 +221,7 @@ public final class PodCommand {
     }
     var pods = flags.pods();
     return PeerMembers.query(pods.peerUrl(ordinal), ASK, tls)
-        .<PodState>map(table -> new PodState.Running(pods.generationOf(table.clusterId()), table))
+        .<PodState>map(table -> new PodState.Running(pods.cluster(table.clusterId()), table))
         .orElseGet(() -> StatusPort.ask(pods, ordinal, statusPort));
   }
 

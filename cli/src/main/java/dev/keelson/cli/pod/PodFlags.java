@@ -53,15 +53,13 @@ record PodFlags(Path settings, Pods pods, String name, int ordinal, List<String>
         .findFirst();
   }
 
-  /** Each generation has its own location, so that a location never holds two histories. */
-  Optional<String> backupLocation(int generation) {
-    return find(others, BACKUP_DIR)
-        .map(
-            base -> generation == 0 ? base : base.replaceAll("/+$", "") + "/restore-" + generation);
+  /** Empty without backups. */
+  String backupLocation() {
+    return find(others, BACKUP_DIR).orElse("");
   }
 
   /** The member's flags. Its state is always "existing", so the member never bootstraps. */
-  List<String> member(int generation, int replicas, Optional<MemberTable> members) {
+  List<String> member(int replicas, Optional<MemberTable> members) {
     String own = pods.peerUrl(ordinal);
     List<List<String>> peers =
         members
@@ -83,12 +81,12 @@ record PodFlags(Path settings, Pods pods, String name, int ordinal, List<String>
     flags.add("--initial-cluster-state=existing");
     flags.add("--auto-promote");
     flags.add("--max-learners=" + Pods.MAX_PODS);
-    backupLocation(generation).ifPresent(location -> flags.add(BACKUP_DIR + location));
+
     return flags;
   }
 
-  ServerConfig config(int generation) throws IOException {
-    var flags = member(generation, 1, Optional.empty());
+  ServerConfig config() throws IOException {
+    var flags = member(1, Optional.empty());
     return switch (ServerCommand.readAsEtcd(flags, System.getenv(), ServerCommand.disk())) {
       case ServerCommand.Run run -> requireSafe(run.config());
       case ServerCommand.Refused refused -> throw new IOException(refused.line());

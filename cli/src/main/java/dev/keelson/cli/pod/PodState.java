@@ -4,24 +4,29 @@ import dev.keelson.server.cluster.MemberTable;
 
 /** What another pod reports. */
 sealed interface PodState {
-  /** The generation of its data, or {@link Pods#NONE}. */
-  int generation();
+  /** The cluster of its data. */
+  Cluster cluster();
 
   /** It runs a member. */
-  record Running(int generation, MemberTable members) implements PodState {}
+  record Running(Cluster cluster, MemberTable members) implements PodState {}
 
   /**
    * It runs no member.
    *
    * @param requested the generation in its settings
+   * @param former its data was last used by an earlier installation
+   * @param outdated Kubernetes has yet to replace it with the current pod template
+   * @param cancelled a hook has cancelled the restore in its settings
    */
-  record Waiting(int generation, int requested) implements PodState {}
+  record Waiting(
+      Cluster cluster, int requested, boolean former, boolean outdated, boolean cancelled)
+      implements PodState {}
 
   /** It does not respond, so it may hold any data. */
   record Unknown() implements PodState {
     @Override
-    public int generation() {
-      return Pods.NONE;
+    public Cluster cluster() {
+      return Cluster.NONE;
     }
   }
 }

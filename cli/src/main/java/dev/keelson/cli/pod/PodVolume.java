@@ -6,19 +6,25 @@ import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.DirectoryState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** A pod's data directory. Data that is no longer current is renamed, never deleted. */
 record PodVolume(Disk disk, Path dataDir, Pods pods) {
   private static final String PROMISE = "stopped-for-restore-";
+  private static final String CANCELLED = "cancelled-restore-";
+  private static final String INSTALLATION = "installation-";
+  private static final String ADDRESS = "address-";
 
   /**
    * What the volume holds.
    *
-   * @param generation of the data, or {@link Pods#NONE}
    * @param promised the newest restore that this pod has agreed to, or {@link Pods#NONE}
+   * @param installation the one that last started a member here
+   * @param cancelled the {@link PodSettings#request requests} that must not complete
    */
-  record Content(int generation, long memberId, int promised) {}
+  record Content(
+      Cluster cluster, long memberId, int promised, String installation, List<String> cancelled) {}
 
   Content read() throws IOException {
     var state = directory().inspect();
@@ -27,9 +33,9 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
           dataDir + " holds etcd's data. Install Keelson as a new release, and migrate the data");
     }
     int promised =
-        disk.list(dataDir).stream()
-            .filter(name -> name.matches(PROMISE + "[0-9]{1,9}"))
-            .mapToInt(name -> Integer.parseInt(name.substring(PROMISE.length())))
+        marks(PROMISE).stream()
+            .filter(number -> number.matches("[0-9]{1,9}"))
+            .mapToInt(Integer::parseInt)
             .max()
             .orElse(Pods.NONE);
     if (state instanceof DirectoryState.Unreadable(var cause)) {
@@ -41,16 +47,18 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
               .formatted(directory().home(), name));
     }
     if (!(state instanceof DirectoryState.MemberData member)) {
-      return new Content(Pods.NONE, 0, promised);
+      return new Content(Cluster.NONE, 0, promised, "", marks(CANCELLED));
     }
-    int generation = pods.generationOf(member.file().identity().clusterId());
-    if (generation == Pods.NONE) {
+    var identity = member.file().identity();
+    var cluster = pods.cluster(identity.clusterId());
+    if (!cluster.exists() || !marks(ADDRESS).stream().allMatch(address()::equals)) {
       throw new IOException(
           ("%s holds data of a cluster that was not created at %s. The release's name, namespace,"
                   + " cluster domain and peer TLS cannot change after the installation")
               .formatted(dataDir, pods.peerUrl(0)));
     }
-    return new Content(generation, member.file().identity().memberId(), promised);
+    String installation = String.join(",", marks(INSTALLATION));
+    return new Content(cluster, identity.memberId(), promised, installation, marks(CANCELLED));
   }
 
   /** Records durably that this pod agrees to a restore. */
@@ -58,14 +66,51 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
     DataDirectoryLock.createDurably(disk, dataDir.resolve(PROMISE + generation));
   }
 
-  /** Deletes the promises, and what an interrupted restore has left. */
-  void cleanUp() throws IOException {
-    for (String name : disk.list(dataDir)) {
-      if (name.startsWith(PROMISE)) {
-        disk.deleteTree(dataDir.resolve(name));
+  /** Records durably that this restore must not complete. */
+  void cancel(String request) throws IOException {
+    mark(CANCELLED, List.of(request));
+  }
+
+  /**
+   * A cancellation ends when the pod has other settings. The same restore may be requested again.
+   */
+  void forgetCancellations(PodSettings settings) throws IOException {
+    mark(CANCELLED, marks(CANCELLED).stream().filter(settings.request()::equals).toList());
+  }
+
+  /** Records that the data is current, and deletes what an interrupted restore has left. */
+  void adopt(PodSettings settings) throws IOException {
+    mark(ADDRESS, List.of(address()));
+    mark(INSTALLATION, List.of(settings.installation()));
+    mark(PROMISE, List.of());
+    mark(CANCELLED, List.of());
+    disk.deleteTree(staging());
+  }
+
+  private String address() {
+    return Long.toHexString(pods.fixedId(0));
+  }
+
+  private List<String> marks(String prefix) throws IOException {
+    return disk.list(dataDir).stream()
+        .filter(name -> name.startsWith(prefix))
+        .map(name -> name.substring(prefix.length()))
+        .toList();
+  }
+
+  /** Replaces the marks with this prefix. Each is an empty directory. */
+  private void mark(String prefix, List<String> values) throws IOException {
+    var present = marks(prefix);
+    for (String value : values) {
+      if (!present.contains(value)) {
+        DataDirectoryLock.createDurably(disk, dataDir.resolve(prefix + value));
       }
     }
-    disk.deleteTree(staging());
+    for (String value : present) {
+      if (!values.contains(value)) {
+        disk.deleteTree(dataDir.resolve(prefix + value));
+      }
+    }
   }
 
   /** The data directory in which a new cluster is prepared. */
@@ -84,6 +129,7 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
   /** Makes the prepared cluster current. Until the rename, no other pod knows of it. */
   void commitStaging() throws IOException {
     moveDataAside();
+    mark(ADDRESS, List.of(address()));
     disk.deleteTree(home()); // at most a lock file
     disk.rename(staging().resolve(DataDirectory.HOME), home());
     disk.syncDirectory(dataDir);

@@ -29,6 +29,7 @@ public final class ReconcileCommand implements CtlCommand {
       Flag.text("applied", "", "the file with the pods' current settings, if it exists");
   private static final Flag WAIT = Flag.duration("wait", "1m", "how long to retry");
   private static final Duration PAUSE = Duration.ofSeconds(1);
+  private static final int STATUS_PORT = 2381;
 
   /** An upgrade that keeps the size may be the repair of a cluster that is down. */
   private static final Duration WAIT_AT_SAME_SIZE = Duration.ofSeconds(15);
@@ -88,19 +89,19 @@ public final class ReconcileCommand implements CtlCommand {
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     String phase = String.join(" ", arguments.words());
-    var pods = new Pods(arguments.text(PEER_URL.name()));
-    if (!List.of("before", "after", "check").contains(phase) || !pods.template().contains("{}")) {
+    String template = arguments.text(PEER_URL.name());
+    if (!List.of("before", "after", "check").contains(phase) || !template.contains("{}")) {
       throw CtlException.badArgs(
           "reconcile requires one of before, after and check, and a --peer-url that contains {}");
     }
     try {
       var wanted = PodSettings.parse(arguments.text(SETTINGS.name()).lines().toList());
-      var run = new Run(session, pods, wanted, arguments.duration(WAIT.name()));
+      var run = new Run(session, new Pods(template), wanted, arguments.duration(WAIT.name()));
       var applied = Path.of(arguments.text(APPLIED.name()));
       if (!phase.equals("before")) {
         run.verify(phase.equals("after"));
       } else if (Files.isRegularFile(applied)) {
-        run.resize(PodSettings.read(applied));
+        run.prepare(PodSettings.read(applied));
       } else {
         session.terminal().say("the release is not installed yet");
       }
@@ -112,14 +113,104 @@ public final class ReconcileCommand implements CtlCommand {
 
   private record Run(Session session, Pods pods, PodSettings wanted, Duration limit) {
     /** Runs before the StatefulSet changes. Only a change that could do harm fails. */
-    void resize(PodSettings applied) throws CtlException {
-      boolean brief =
-          wanted.replicas() == applied.replicas() && limit.compareTo(WAIT_AT_SAME_SIZE) > 0;
-      Duration wait = brief ? WAIT_AT_SAME_SIZE : limit;
-      if (wanted.generation() >= Math.max(1, applied.generation())
-          && !wanted.requestsSameRestore(applied)) {
-        requireNewGeneration();
+    void prepare(PodSettings applied) throws CtlException {
+      var gate = new RestoreGate(wanted, applied);
+      try {
+        if (wanted.generation() > 0 && !wanted.requestsSameRestore(applied)) {
+          var current = currentCluster();
+          if (gate.startsRestore(current.orElse(Cluster.NONE))) {
+            checkRestore(current);
+          }
+        }
+        resize(applied);
+        // Last, so that a refused change leaves the restore running.
+        if (gate.withdrawsRestore()) {
+          withdraw(gate);
+        }
+      } catch (IOException e) {
+        // The message may list timelines, one on each line.
+        var lines = String.valueOf(e.getMessage()).lines().toList();
+        lines.stream().skip(1).forEach(this::say);
+        throw CtlException.failed(lines.getFirst());
       }
+    }
+
+    private void checkRestore(Optional<Cluster> current) throws IOException {
+      try {
+        say(new RestoreCheck(pods, wanted).run(current));
+      } catch (IOException e) {
+        throw new IOException("refusing to stop the members for a restore: " + e.getMessage(), e);
+      }
+    }
+
+    /** Ends when the applied restore is either complete or can no longer complete. */
+    private void withdraw(RestoreGate gate) throws IOException {
+      int generation = gate.applied().generation();
+      Duration wait = wanted.generation() > generation ? brief() : limit;
+      for (long begun = System.nanoTime(); ; LockSupport.parkNanos(PAUSE.toNanos())) {
+        var first = StatusPort.cancel(pods, statusPort(), gate.applied().request());
+        if (first instanceof PodState.Waiting waiting
+            && waiting.cancelled()
+            && waiting.cluster().generation() < generation) {
+          say("cancelled restore " + generation);
+          return;
+        }
+        var current = servingCluster().orElse(first.cluster());
+        if (current.generation() >= generation) {
+          gate.requireAcceptable(current, haveAllJoined());
+          say("restore %d is complete, and its data stays".formatted(current.generation()));
+          return;
+        }
+        if (System.nanoTime() - begun >= wait.toNanos()) {
+          if (first instanceof PodState.Waiting || current.exists()) {
+            throw new IOException(
+                "failed to cancel restore %d, because pod 0 has not received it yet. Try again"
+                    .formatted(generation));
+          }
+          say(
+              "Warning: pod 0 does not respond, so restore %d may be complete"
+                  .formatted(generation));
+          return;
+        }
+      }
+    }
+
+    private boolean haveAllJoined() {
+      try (var fresh = session.with(session.settings())) {
+        return fresh.client().cluster().members().stream().noneMatch(ClusterMember::learner);
+      } catch (CtlException | KeelsonException e) {
+        return false;
+      }
+    }
+
+    /** Empty if unknown. A restore must be possible while the cluster is down. */
+    private Optional<Cluster> currentCluster() {
+      return servingCluster()
+          .or(
+              () ->
+                  Optional.of(StatusPort.ask(pods, 0, statusPort()).cluster())
+                      .filter(Cluster::exists));
+    }
+
+    private Optional<Cluster> servingCluster() {
+      try (var fresh = session.with(session.settings())) {
+        return Optional.of(new ClusterAdmin(fresh.client(), pods, this::say).cluster());
+      } catch (CtlException | KeelsonException e) {
+        return Optional.empty();
+      }
+    }
+
+    private int statusPort() {
+      String port = wanted.text("status-port");
+      return port.matches("[0-9]{1,5}") ? Integer.parseInt(port) : STATUS_PORT;
+    }
+
+    private Duration brief() {
+      return limit.compareTo(WAIT_AT_SAME_SIZE) > 0 ? WAIT_AT_SAME_SIZE : limit;
+    }
+
+    private void resize(PodSettings applied) throws CtlException {
+      Duration wait = wanted.replicas() == applied.replicas() ? brief() : limit;
       var problem = retry(wait, this::changeMembers);
       if (problem.filter(NO_PASSWORD::equals).isPresent()) {
         // The upgrade would delete the Secret, and then fail.
@@ -134,24 +225,8 @@ public final class ReconcileCommand implements CtlCommand {
       problem.ifPresent(line -> say("Warning: failed to update the members: " + line));
     }
 
-    /** The pods would ignore a restore whose number is used up, and nobody would notice. */
-    private void requireNewGeneration() throws CtlException {
-      int current;
-      try {
-        current = new ClusterAdmin(session.client(), pods, this::say).generation();
-      } catch (CtlException | KeelsonException e) {
-        return; // a restore must be possible while the cluster is down
-      }
-      if (current >= wanted.generation()) {
-        throw CtlException.failed(
-            ("restore %d is complete and never runs again. To restore again, set"
-                    + " restore.generation=%d. Otherwise, remove all restore values")
-                .formatted(current, current + 1));
-      }
-    }
-
     private void changeMembers(ClusterAdmin admin) throws CtlException {
-      if (admin.generation() == Pods.NONE) {
+      if (!admin.cluster().exists()) {
         throw CtlException.failed("the cluster was not created at " + pods.peerUrl(0));
       }
       for (ClusterMember member : admin.surplus(wanted.replicas())) {
@@ -176,7 +251,7 @@ public final class ReconcileCommand implements CtlCommand {
 
     private void verifyOnce(ClusterAdmin admin, Optional<String> password, boolean mayEnableAuth)
         throws CtlException {
-      if (admin.generation() < wanted.generation()) {
+      if (admin.cluster().generation() < wanted.generation()) {
         throw CtlException.failed(
             "restore %d has not run; see the log of pod 0".formatted(wanted.generation()));
       }

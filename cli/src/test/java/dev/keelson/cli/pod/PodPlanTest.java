@@ -6,38 +6,49 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.cli.pod.PodPlan.Step;
 import dev.keelson.cli.pod.PodState.Running;
 import dev.keelson.cli.pod.PodState.Unknown;
-import dev.keelson.cli.pod.PodState.Waiting;
 import dev.keelson.cli.pod.PodVolume.Content;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PodPlanTest {
   private static final Pods PODS = new Pods("http://store-{}.store-headless:2380");
-  private static final Content EMPTY = new Content(NONE, 0, NONE);
+  private static final Content EMPTY = new Content(Cluster.NONE, 0, NONE, "", List.of());
   private static final PodState SILENT = new Unknown();
 
-  private static PodSettings settings(int generation) {
-    return new PodSettings(3, generation, true, "", List.of());
+  static PodSettings settings(int generation, String... more) {
+    var lines = new ArrayList<>(List.of(more));
+    lines.add("bootstrap=true");
+    String replicas = new PodSettings(0, 0, lines).text("replicas");
+    return new PodSettings(replicas.isEmpty() ? 3 : Integer.parseInt(replicas), generation, lines);
+  }
+
+  private static Cluster cluster(int generation) {
+    return generation == NONE ? Cluster.NONE : PODS.cluster(PODS.fixedId(generation));
+  }
+
+  private static PodState waiting(int generation, int requested) {
+    return new PodState.Waiting(cluster(generation), requested, false, false, false);
   }
 
   private static Content data(int generation, int ordinal) {
-    return new Content(generation, ordinal + 1, NONE);
+    return new Content(cluster(generation), ordinal + 1, NONE, "", List.of());
   }
 
   private static MemberTable table(int generation, int size) {
     return new MemberTable(
-        PODS.clusterId(generation),
+        cluster(generation).id(),
         IntStream.range(0, size)
             .mapToObj(i -> new Member(i + 1, "", List.of(PODS.peerUrl(i)), List.of(), false))
             .toList());
   }
 
   private static PodState running(int generation) {
-    return new Running(generation, table(generation, 3));
+    return new Running(cluster(generation), table(generation, 3));
   }
 
   private static Step next(int ordinal, PodSettings settings, Content own, PodState... first) {
@@ -45,13 +56,13 @@ class PodPlanTest {
     while (states.size() < Pods.MAX_PODS) {
       states.add(SILENT);
     }
-    return new PodPlan(PODS, ordinal, settings, own, states).next();
+    return new PodPlan(PODS, ordinal, "", settings, own).next(states);
   }
 
   @Test
   void emptyClusterIsCreatedOnlyByPodZeroAndOnlyIfAllPodsReportEmptyVolumes() {
-    var empty = new Waiting(NONE, 0);
-    var states = List.of(SILENT, empty, new Waiting(0, 0), running(0), running(1), running(NONE));
+    var empty = waiting(NONE, 0);
+    var states = List.of(SILENT, empty, waiting(0, 0), running(0), running(1), running(NONE));
     for (var one : states) {
       for (var two : states) {
         for (var surplus : states) {
@@ -68,8 +79,45 @@ class PodPlanTest {
   }
 
   @Test
+  void clusterIdsAreUniqueAndRecordTheirGeneration() {
+    var random = new SplittableRandom(1);
+    var first = PODS.cluster(PODS.idOf(PODS.newToken(7, random)));
+    var second = PODS.cluster(PODS.idOf(PODS.newToken(7, random)));
+    assertThat(List.of(first.generation(), second.generation())).containsOnly(7);
+    assertThat(first).isNotEqualTo(second);
+    assertThat(PODS.cluster(PODS.idOf("generation-3")).generation()).isEqualTo(3);
+    assertThat(new Pods("https://store-{}.store-headless:2380").cluster(first.id()))
+        .isEqualTo(Cluster.NONE);
+  }
+
+  @Test
+  void dataOfAFormerClusterGivesWayToTheClusterThatAddedThePod() {
+    var fresh = new Running(new Cluster(42, 0), table(0, 3));
+    for (int former : List.of(0, 2)) {
+      assertThat(next(1, settings(0), data(former, 1), fresh, SILENT, waiting(former, 0)))
+          .isEqualTo(new Step.Join(fresh.cluster(), fresh.members()));
+    }
+    assertThat(next(1, settings(0, "installation=new"), data(0, 1)).toString())
+        .contains("pod 0 to respond");
+  }
+
+  @Test
+  void podsPassTheirProbesUntilPodZeroHasTheTemplateOfTheRestore() {
+    var agreed = waiting(0, 1);
+    var outdated = new PodState.Waiting(cluster(0), 1, false, true, false);
+    for (var step :
+        List.of(
+            next(0, settings(1, "template=new"), data(0, 0), SILENT, agreed, agreed),
+            next(2, settings(1), data(0, 2), outdated, agreed))) {
+      assertThat(step instanceof Step.Wait wait && wait.ready()).as("%s", step).isTrue();
+    }
+    assertThat(next(2, settings(1), data(0, 2), agreed, agreed))
+        .isEqualTo(new Step.Wait("pod 0 to perform restore 1", false));
+  }
+
+  @Test
   void waitingPodReportsThatAnotherDoesNotRespond() {
-    var empty = new Waiting(NONE, 0);
+    var empty = waiting(NONE, 0);
     assertThat(next(1, settings(0), EMPTY, SILENT).toString()).contains("pod 0 to respond");
     assertThat(next(1, settings(0), EMPTY, empty).toString()).contains("pod 0 to create");
     assertThat(next(0, settings(0), EMPTY, SILENT, empty).toString()).contains("pod 2 to respond");
@@ -77,8 +125,7 @@ class PodPlanTest {
 
   @Test
   void existingStateForbidsAnEmptyCluster() {
-    assertThat(next(0, new PodSettings(1, 0, false, "", List.of()), EMPTY))
-        .isInstanceOf(Step.Wait.class);
+    assertThat(next(0, new PodSettings(1, 0, List.of()), EMPTY)).isInstanceOf(Step.Wait.class);
   }
 
   @Test
@@ -89,19 +136,19 @@ class PodPlanTest {
   @Test
   void removedPodKeepsItsDataUntilItIsAddedAgain() {
     var shrunk = table(0, 4).without(4);
-    assertThat(next(3, settings(0), data(0, 3), new Running(0, shrunk)))
+    assertThat(next(3, settings(0), data(0, 3), new Running(cluster(0), shrunk)))
         .isInstanceOf(Step.Wait.class);
     var grown = shrunk.with(new Member(77, "", List.of(PODS.peerUrl(3)), List.of(), true));
-    assertThat(next(3, settings(0), data(0, 3), new Running(0, grown)))
-        .isEqualTo(new Step.Join(0, grown));
+    assertThat(next(3, settings(0), data(0, 3), new Running(cluster(0), grown)))
+        .isEqualTo(new Step.Join(cluster(0), grown));
   }
 
   @Test
   void restoreStartsOnlyAfterAllPodsHaveStoppedForIt() {
-    var agreed = new Waiting(0, 1);
+    var agreed = waiting(0, 1);
     assertThat(next(0, settings(1), data(0, 0), SILENT, agreed, agreed))
         .isInstanceOf(Step.Create.class);
-    for (var other : List.of(SILENT, running(0), new Waiting(0, 0), new Waiting(1, 1))) {
+    for (var other : List.of(SILENT, running(0), waiting(0, 0), waiting(1, 1))) {
       assertThat(next(0, settings(1), data(0, 0), SILENT, agreed, other))
           .isInstanceOf(Step.Wait.class);
     }
@@ -110,24 +157,24 @@ class PodPlanTest {
   @Test
   void completedRestoreNeverRunsAgain() {
     for (int requested = 0; requested <= 2; requested++) {
-      var stopped = new Waiting(2, requested);
+      var stopped = waiting(2, requested);
       assertThat(next(0, settings(requested), data(2, 0), SILENT, stopped, stopped))
           .isInstanceOf(Step.Start.class);
       assertThat(next(0, settings(requested), EMPTY, SILENT, stopped, stopped))
           .isInstanceOf(Step.Wait.class);
       assertThat(next(0, settings(requested), EMPTY, SILENT, running(2), stopped))
-          .isEqualTo(new Step.Join(2, table(2, 3)));
+          .isEqualTo(new Step.Join(cluster(2), table(2, 3)));
     }
   }
 
   @Test
   void afterARollbackOldDataStartsOnlyIfPodZeroHasNotRestored() {
-    var promised = new Content(0, 2, 1);
-    for (var first : List.of(SILENT, new Waiting(0, 1), new Waiting(1, 0))) {
+    var promised = new Content(cluster(0), 2, 1, "", List.of());
+    for (var first : List.of(SILENT, waiting(0, 1), waiting(1, 0))) {
       assertThat(next(1, settings(0), promised, first)).isInstanceOf(Step.Wait.class);
     }
     assertThat(next(1, settings(0), promised, running(1))).isInstanceOf(Step.Join.class);
-    for (var first : List.of(new Waiting(0, 0), running(0))) {
+    for (var first : List.of(waiting(0, 0), running(0))) {
       assertThat(next(1, settings(0), promised, first)).isInstanceOf(Step.Start.class);
     }
   }

@@ -117,8 +117,15 @@ class PodProcessTest {
       set.deleteVolume(ordinal);
     }
     set.start(0, 1, 2);
-    set.pod(0).awaitLine("restore-1 holds backups");
+    set.pod(0).awaitLine("set restore.generation=2, and remove restore.from");
+    assertThat(set.hook("before", settings(3, 2, "source=" + snapshot), "0s", 1))
+        .contains("left over from an earlier restore");
+
+    // The password in the backups is lost too.
+    set.stop(0, 1, 2);
+    set.usePassword("another");
     set.apply(settings(3, 2));
+    set.start(0, 1, 2);
     set.awaitHealthy(settings(3, 2));
     assertThat(set.keys()).containsExactly("first", "newer");
   }

@@ -1,0 +1,185 @@
+package dev.keelson.cli.pod;
+
+import static java.util.stream.Collectors.joining;
+
+import dev.keelson.machine.disk.PosixDisk;
+import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.BackupPlaces;
+import dev.keelson.server.backup.SavedTimeline;
+import dev.keelson.server.config.BackupLocation;
+import dev.keelson.server.support.age.Identities;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides what the timelines in the release's own backup location permit. It has no side effects.
+ * Each refusal is an {@link IOException} with a message for the operator.
+ *
+ * @param location empty if the release has no backups
+ */
+record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
+  private static final String FOLDER = "restore-";
+
+  /**
+   * What to restore.
+   *
+   * @param timeline empty leaves the choice to {@code snapshot restore}, which refuses to guess
+   */
+  record Source(String path, Optional<String> timeline) {}
+
+  /** Fails if the location cannot be read, because it may hold backups. */
+  static OwnBackups read(Pods pods, String location) throws IOException {
+    if (location.isEmpty()) {
+      return new OwnBackups(pods, location, List.of());
+    }
+    try (var place = open(location, Identities.NONE)) {
+      return new OwnBackups(pods, location, SavedTimeline.list(place));
+    }
+  }
+
+  static BackupPlace open(String location, Identities identities) throws IOException {
+    BackupLocation parsed =
+        BackupLocation.Bucket.isMeant(location)
+            ? BackupLocation.Bucket.parse(location)
+                .orElseThrow(() -> new IOException(location + ": must be s3://BUCKET/PREFIX"))
+            : new BackupLocation.Directory(Path.of(location));
+    return BackupPlaces.open(parsed, new PosixDisk(), identities);
+  }
+
+  /** An empty cluster must not take the place of one that has backups. */
+  void requireNone() throws IOException {
+    if (!timelines.isEmpty()) {
+      throw noCurrentData();
+    }
+  }
+
+  /** Fails if a cluster was created after this one. */
+  void requireNotSuperseded(Cluster cluster) throws IOException {
+    if (isSuperseded(cluster)) {
+      throw noCurrentData();
+    }
+  }
+
+  private IOException noCurrentData() {
+    return new IOException(
+        ("no pod has current data, but %s holds backups. To restore them, set"
+                + " restore.generation=%d, and remove restore.from, restore.revision, restore.time"
+                + " and restore.timeline. To start without them, change backup.location")
+            .formatted(location, Math.max(0, newestGeneration()) + 1));
+  }
+
+  /**
+   * Chooses the source of the requested restore.
+   *
+   * @param replaced the cluster whose data the pods hold
+   */
+  Source source(PodSettings settings, Cluster replaced) throws IOException {
+    if (settings.generation() <= newestGeneration()) {
+      throw replaced.exists()
+          ? new IOException(
+              "%s holds backups of restore %d. Set restore.generation=%d"
+                  .formatted(location, newestGeneration(), newestGeneration() + 1))
+          : noCurrentData();
+    }
+    boolean isOwn = isOwn(settings.source());
+    // After the loss of all volumes, nothing shows whether these values have acted before.
+    if (!replaced.exists()
+        && timelines.size() > (isOwn ? 1 : 0)
+        && (!isOwn || settings.selection().size() > (settings.source().isEmpty() ? 0 : 1))
+        && !settings.isConfirmed()) {
+      throw new IOException(leftOver(settings));
+    }
+    var chosen = settings.restoreFlag("history");
+    if (!isOwn) {
+      return new Source(settings.source(), chosen);
+    }
+    if (timelines.isEmpty()) {
+      throw new IOException("backup.location holds no backups to restore. Set restore.from");
+    }
+    return new Source(location, chosen.isPresent() ? chosen : choose(replaced, settings));
+  }
+
+  static String leftOver(PodSettings settings) {
+    return ("%s may be left over from an earlier restore. To restore the newest backups of this"
+            + " release, remove that. To use it, set restore.confirm=%d")
+        .formatted(String.join(", ", settings.selection()), settings.generation());
+  }
+
+  private boolean isOwn(String source) {
+    return source.isEmpty() || source.replaceAll("/+$", "").equals(location.replaceAll("/+$", ""));
+  }
+
+  private Optional<String> choose(Cluster replaced, PodSettings settings) throws IOException {
+    var candidates =
+        timelines.stream()
+            .filter(
+                timeline ->
+                    replaced.exists()
+                        ? clusterOf(timeline).equals(replaced) && !isSuperseded(replaced)
+                        : timelines.stream().allMatch(other -> follows(timeline, other)))
+            .toList();
+    // A cluster that was upgraded has backups without its ID, and later ones with it.
+    var withId = candidates.stream().filter(timeline -> timeline.clusterId() != 0).toList();
+    var newest = withId.isEmpty() ? candidates : withId;
+    if (newest.size() == 1) {
+      return Optional.of(newest.getFirst().id());
+    }
+    throw new IOException(
+        timelines.stream()
+            .map(SavedTimeline::description)
+            .collect(
+                joining(
+                    "\n  ",
+                    ("failed to determine the timeline of this release in %s. Set restore.timeline"
+                            + " to one of those listed, and restore.confirm=%d\n  ")
+                        .formatted(location, settings.generation()),
+                    "")));
+  }
+
+  /** Whether the records show that one timeline is the other, or has replaced it. */
+  private boolean follows(SavedTimeline timeline, SavedTimeline other) {
+    if (timeline.equals(other)) {
+      return true;
+    }
+    int generation = clusterOf(timeline).generation();
+    if (other.clusterId() == 0) {
+      return generation > clusterOf(other).generation()
+          || (timeline.clusterId() != 0 && clusterOf(timeline).equals(clusterOf(other)));
+    }
+    // A cluster at another address may be a copy that ran while the original continued.
+    return clusterOf(other).exists()
+        && generation > clusterOf(other).generation()
+        && timelines.stream()
+            .filter(parent -> timeline.parent().equals(Optional.of(parent.id())))
+            .filter(parent -> clusterOf(parent).generation() < generation)
+            .anyMatch(parent -> follows(parent, other));
+  }
+
+  private boolean isSuperseded(Cluster cluster) {
+    return timelines.stream()
+        .map(this::clusterOf)
+        .anyMatch(other -> !other.equals(cluster) && other.generation() >= cluster.generation());
+  }
+
+  private int newestGeneration() {
+    return timelines.stream()
+        .mapToInt(timeline -> clusterOf(timeline).generation())
+        .max()
+        .orElse(Pods.NONE);
+  }
+
+  /** Version 0.1.0 recorded no cluster ID, but wrote each generation to its own folder. */
+  private Cluster clusterOf(SavedTimeline timeline) {
+    if (timeline.clusterId() != 0) {
+      return pods.cluster(timeline.clusterId());
+    }
+    String folder = timeline.folder();
+    int generation =
+        folder.matches(FOLDER + "[0-9]{1,3}")
+            ? Integer.parseInt(folder.substring(FOLDER.length()))
+            : 0;
+    return new Cluster(pods.fixedId(generation), generation);
+  }
+}
