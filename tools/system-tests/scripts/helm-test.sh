@@ -72,6 +72,30 @@ expect() {
   grep -qF -- "$1" "$state/out" || fail "${*:2}: expected \"$1\", but got: $(tail -n 20 "$state/out")"
 }
 
+# lacks TEXT COMMAND...
+lacks() {
+  quietly "${@:2}"
+  ! grep -F -- "$1" "$state/out" || fail "${*:2}: did not expect \"$1\""
+}
+
+platforms() {
+  local render=(helm template store "$chart") file text
+  expect 'runAsUser: 10001' "${render[@]}"
+  lacks 10001 "${render[@]}" -a security.openshift.io/v1
+  expect 'runAsUser: 7' "${render[@]}" -a security.openshift.io/v1 --set podSecurityContext.runAsUser=7
+  for file in hooks.yaml rollback.yaml tests/check.yaml; do
+    for text in 'mesh: a' unmeshed 'serviceAccountName: "puller"' nodeAffinity; do
+      expect "$text" "${render[@]}" -s "templates/$file" --set hooks.podLabels.mesh=a,hooks.podAnnotations.b=unmeshed \
+        --set serviceAccount.name=puller --set-json 'affinity={"nodeAffinity":{"a":"b"}}'
+    done
+  done
+  expect 'port: 2381' "${render[@]}" -s templates/services.yaml
+  expect pub-key=/etc/keelson/token/public.pem "${render[@]}" --set auth.token.type=jwt,auth.token.signMethod=ES256 \
+    --set auth.token.privateKey.existingSecret=jwt,auth.token.privateKey.publicFilename=public.pem
+  expect restore-flag=--history=ab "${render[@]}" --set restore.from=/a,restore.history=ab
+  expect restore-flag=--history=ab "${render[@]}" --set restore.from=/a,restore.timeline=ab
+}
+
 check() {
   local version line
   cmp -s deploy/prometheus/alerts.yml "$chart/files/alerts.yml" ||
@@ -93,6 +117,7 @@ check() {
   grep -v ' replicas: ' "$state/out" >"$state/before"
   quietly helm template store "$chart" -s templates/statefulset.yaml --set replicaCount=5,restore.from=/a
   grep -v ' replicas: ' "$state/out" | diff "$state/before" - || fail 'replicaCount or restore changes the pods'
+  platforms
   say "Helm $older and $newest accept the chart, and it refuses $(wc -l <"$inputs/refusals.txt") unsafe values"
 }
 
@@ -146,17 +171,24 @@ variants() {
     "$(grep -c -- '- alert:' "$chart/files/alerts.yml")" ] || fail 'an alert rule is missing, or not limited to its release'
 }
 
+installation() { field configmap/operators-keelson-settings '{.data.settings}' | grep '^installation=.'; }
+
 upgrades() {
-  local password upgrade=(helm upgrade operators "$chart" -f "$inputs/variants/operators.yaml" --no-hooks)
+  local password id upgrade=(helm upgrade operators "$chart" -f "$inputs/variants/operators.yaml" --no-hooks)
   password=$(field secret/operators-keelson '{.data.etcd-root-password}')
+  id=$(installation) || fail 'the installation has no ID'
   quietly "${upgrade[@]}" --set replicaCount=5,commonLabels.new=label
   expect "$password" field secret/operators-keelson '{.data.etcd-root-password}'
+  expect "$id" installation
   refused 'peer URLs would change' "${upgrade[@]}" --set auth.peer.secureTransport=false
   refused 'peer URLs would change' "${upgrade[@]}" --set fullnameOverride=other
   refused 'cannot change its volumes' "${upgrade[@]}" --set persistence.enabled=false
   # Without lookup, as in Argo CD, a new random password must not replace the one in use.
   helm template operators "$chart" --set auth.rbac.create=true -s templates/secret.yaml >"$state/secret.yaml"
   refused immutable kube replace -f "$state/secret.yaml"
+  quietly helm uninstall operators
+  quietly helm install operators "$chart" -f "$inputs/variants/operators.yaml"
+  lacks "$id" installation
 }
 
 parent() {

@@ -2,6 +2,7 @@
 # The step "helm": the chart's pods on one node, with CoreDNS, MinIO and local volumes.
 
 helm_version=${HELM_VERSION:-4.2.0}
+namespace=charts
 domain=charts.svc.cluster.local
 # The node's address in the pods' network.
 gateway=198.18.10.1
@@ -15,7 +16,7 @@ helm_programs() {
   [ -x "$place/bin/coredns" ] ||
     micromamba create -y -q -p "$place" --override-channels -c conda-forge coredns=1.8.4 >"$place.log" 2>&1 ||
     skip "failed to install CoreDNS with micromamba: $(tail -n 1 "$place.log")"
-  cp -r deploy/helm/keelson tools/system-tests/helm/{pods.yaml,writer} "$state/"
+  cp -r deploy/helm/keelson tools/system-tests/helm/{pods.yaml,restores.yaml,writer} "$state/"
 }
 
 # certificate NAME EXTENSION: signed by the test's CA.
@@ -25,15 +26,15 @@ certificate() {
     -addext basicConstraints=CA:FALSE -addext "$2"
 }
 
-charts() { kube --namespace charts "$@"; }
+charts() { kube --namespace "$namespace" "$@"; }
 
 helm() {
-  on 21 "/programs/helm-$helm_version/bin/helm" --kubeconfig /etc/kubernetes/admin.conf --namespace charts "$@" </dev/null
+  on 21 "/programs/helm-$helm_version/bin/helm" --kubeconfig /etc/kubernetes/admin.conf --namespace "$namespace" "$@" </dev/null
 }
 
 volumes() {
   local number
-  for number in 1 2 3 4 5 6; do
+  for number in $(seq "$1"); do
     on 21 mkdir -p "/var/lib/volumes/$number" </dev/null
     cat <<TXT
 ---
@@ -51,6 +52,7 @@ TXT
   done
 }
 
+# helm_node VOLUMES
 helm_node() {
   node 21 "$newest"
   on 21 mkdir -p /etc/kubernetes/patches /var/lib/minio/backups
@@ -63,9 +65,9 @@ helm_node() {
   printf '%s\n' '.:53 {' 'kubernetes cluster.local {' 'kubeconfig /etc/kubernetes/admin.conf' '}' '}' >"$state/Corefile"
   docker exec -d "$name-21" /programs/coredns/bin/coredns -conf /shared/Corefile
   docker exec -d -e MINIO_ROOT_USER=tester -e MINIO_ROOT_PASSWORD=test-secret -e MINIO_UPDATE=off -e MINIO_BROWSER=off \
-    "$name-21" /shared/minio server /var/lib/minio
+    "$name-21" sh -c 'echo $$ >/run/minio.pid && exec /shared/minio server /var/lib/minio'
   echo 'nameserver 127.0.0.1' | on 21 tee /etc/resolv.conf >/dev/null
-  volumes >"$state/volumes.yaml"
+  volumes "$1" >"$state/volumes.yaml"
   quietly kube create -f /shared/volumes.yaml
   quietly kube create namespace charts
   quietly kube label namespace charts pod-security.kubernetes.io/enforce=restricted
@@ -172,7 +174,7 @@ helm_chart() {
   local first next acknowledged=0
   { read -r first && read -r next; } < <(tags) || fail "$page does not name two builds of the image"
   helm_programs
-  helm_node
+  helm_node 6
   release install "$first"
   quietly helm test store --timeout 10m
   start_writer first

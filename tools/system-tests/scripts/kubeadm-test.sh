@@ -13,8 +13,10 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
   stacked   install three nodes with one member each: init, join, kill the leader, upgrade, reset
   helm      run the Helm chart on one node: install, scale, delete pods and volumes, upgrade, restore
             (HELM_VERSION=3.19.0 selects Helm 3)
+  restores  restore with the chart after lost volumes, namespaces and rollbacks, and upgrade the released chart
+            (CASES selects cases of kubeadm-restores.sh; the image is built from source, as in the guide)
 
-The default steps take about 15 minutes, and helm about 6.
+The default steps take about 15 minutes, helm about 6, and restores about 20.
 Requires Docker (deploy/compose.sh install daemon) and micromamba.
 Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
 Set KEEP=1 to keep the containers for inspection. The next run removes them.
@@ -294,6 +296,8 @@ stacked() {
 
 # shellcheck source=tools/system-tests/scripts/kubeadm-helm.sh
 . tools/system-tests/scripts/kubeadm-helm.sh
+# shellcheck source=tools/system-tests/scripts/kubeadm-restores.sh
+. tools/system-tests/scripts/kubeadm-restores.sh
 
 # --- The whole
 
@@ -322,7 +326,7 @@ remove_all() {
 releases=("$newest")
 for step in "$@"; do
   case $step in
-    external | helm) ;;
+    external | helm | restores) ;;
     stacked) releases=("$older" "$newest") ;;
     -h | --help | help) usage && exit ;;
     *) usage >&2 && fail "unknown step $step" ;;
@@ -337,6 +341,11 @@ remove_all
 [ -n "${KEEP:-}" ] || trap remove_all EXIT
 trap 'exit 130' INT TERM
 mkdir -p "$state"
+if [ -z "${IMAGE:-}" ] && [ "$*" = restores ]; then
+  quietly deploy/compose.sh base
+  source_image
+  IMAGE=keelson:source
+fi
 images
 docker network create --internal --subnet "$subnet.0/24" "$name" >/dev/null
 for step in "$@"; do
