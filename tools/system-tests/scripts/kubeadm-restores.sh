@@ -2,7 +2,7 @@
 # The step "restores": the chart never serves older or empty data. It uses the node of kubeadm-helm.sh.
 
 released=bd29d172
-cases=(own_location other_location lost_password former_volumes encrypted released_chart)
+cases=(two_timelines lost_password former_volumes encrypted released_chart)
 
 # The guide's "docker build", with a local image in place of Maven's. The build needs no network.
 source_image() {
@@ -82,7 +82,8 @@ refused() {
   quietly has_logged job/store-keelson-before "$1"
 }
 
-own_location() {
+two_timelines() {
+  local timeline
   enter own
   quietly store install '' --wait
   save a
@@ -92,14 +93,15 @@ own_location() {
   quietly helm rollback store --timeout 10m
   holds 'a b'
   say 'a rollback to the values of a completed restore left the data unchanged'
+  timeline=$(in_pod 0 snapshot status s3://backups/own -w json | grep -Eo '"history": ?"[0-9a-f]+", ?"parent": ?"[0-9a-f]' |
+    cut -d'"' -f4 | tail -n 1) || fail 'the backups have no timeline with a parent'
   leave
-}
-
-other_location() {
   enter other
-  quietly store install restore.from=s3://backups/own --wait
+  quietly store install restore.from=s3://backups/own
+  within 300 has_logged store-keelson-0 'set restore.timeline'
+  quietly store upgrade restore.from=s3://backups/own --set-string "restore.timeline=$timeline"
   holds 'a b'
-  say 'a restore from the location of another release included the writes after its restore'
+  say 'a restore from a location with two timelines asked for one, and included its writes'
   save c
   quietly store upgrade ''
   lose_volumes

@@ -72,7 +72,9 @@ record ClusterCreator(
     words.addAll(List.of("--", source.path()));
     if (command.applyAsInt(words) != 0) {
       throw new IOException(
-          "failed to restore from " + source.path() + ". Correct the restore values, or roll back");
+          ("failed to restore from %s. Correct the restore values, or roll back. If timelines are"
+                  + " listed above, set restore.timeline to one of them")
+              .formatted(source.path()));
     }
   }
 

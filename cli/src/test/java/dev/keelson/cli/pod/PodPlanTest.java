@@ -116,6 +116,15 @@ class PodPlanTest {
   }
 
   @Test
+  void preparedClusterIsDiscardedIfItsRequestOrSizeHasChanged() {
+    var staged = settings(1, "source=/a");
+    assertThat(new PodPlan(PODS, 0, "", staged, EMPTY).mayCommit(staged)).isTrue();
+    for (var now : List.of(settings(0), settings(1), settings(1, "source=/a", "replicas=5"))) {
+      assertThat(new PodPlan(PODS, 0, "", now, EMPTY).mayCommit(staged)).as("%s", now).isFalse();
+    }
+  }
+
+  @Test
   void waitingPodReportsThatAnotherDoesNotRespond() {
     var empty = waiting(NONE, 0);
     assertThat(next(1, settings(0), EMPTY, SILENT).toString()).contains("pod 0 to respond");
