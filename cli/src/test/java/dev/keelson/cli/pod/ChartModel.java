@@ -401,7 +401,7 @@ final class ChartModel {
         .as("Helm's record requests this restore")
         .isTrue();
     if (hasBackups || holdsNewest(staged.settings.replicas())) {
-      assertThat(restored.add(values.generation) || !hasBackups && isAboveNewest(values))
+      assertThat(restored.add(values.generation) || (!hasBackups && isAboveNewest(values)))
           .as("a restore runs once")
           .isTrue();
     }

@@ -11,6 +11,7 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -99,6 +100,19 @@ class PodPlanTest {
     }
     assertThat(next(1, settings(0, "installation=new"), data(0, 1)).toString())
         .contains("pod 0 to respond");
+  }
+
+  @Test
+  void dataOfAFormerInstallationNeverTakesPrecedence() {
+    var former = new PodState.Waiting(cluster(2), 0, true, false, false);
+    assertThat(next(0, settings(0), data(0, 0), SILENT, former, former))
+        .isInstanceOf(Step.Start.class);
+    var installed = settings(0, "installation=new");
+    var empty = waiting(NONE, 0);
+    assertThat(next(2, installed, data(0, 2), empty, SILENT).toString())
+        .contains("pod 1 to respond");
+    assertThat(next(2, installed, data(0, 2), empty, empty))
+        .isEqualTo(new Step.Start(Optional.empty(), true));
   }
 
   @Test

@@ -1,0 +1,73 @@
+package dev.keelson.cli.pod;
+
+import static dev.keelson.cli.pod.PodPlanTest.settings;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.keelson.server.backup.SavedTimeline;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class RestoreRulesTest {
+  private static final Pods PODS = new Pods("http://store-{}.store-headless:2380");
+  private static final String LOCATION = "s3://bucket/store";
+  private static final String OTHER = "source=s3://bucket/other";
+
+  private static Cluster cluster(int generation) {
+    return PODS.cluster(PODS.fixedId(generation));
+  }
+
+  private static SavedTimeline timeline(String id, String parent, long clusterId, String folder) {
+    return new SavedTimeline(
+        id, Optional.of(parent).filter(text -> !text.isEmpty()), clusterId, folder, "line " + id);
+  }
+
+  private static OwnBackups backups(SavedTimeline... timelines) {
+    return new OwnBackups(PODS, LOCATION, List.of(timelines));
+  }
+
+  @Test
+  void anotherSourceNeedsConfirmationAfterAllVolumesWereLost() throws IOException {
+    var backups = backups(timeline("a", "", cluster(1).id(), ""));
+    assertThatThrownBy(() -> backups.source(settings(2, OTHER), Cluster.NONE))
+        .hasMessageContaining("left over");
+    assertThat(backups.source(settings(2, OTHER, "confirm=2"), Cluster.NONE).path())
+        .isEqualTo("s3://bucket/other");
+    assertThat(backups.source(settings(2), Cluster.NONE).timeline()).contains("a");
+  }
+
+  @Test
+  void newestFolderOfTheReleasedChartIsRestored() throws IOException {
+    var backups = backups(timeline("b", "", 0, "restore-2"), timeline("a", "", 0, ""));
+    assertThatThrownBy(backups::requireNone).hasMessageContaining("restore.generation=3");
+    assertThat(backups.source(settings(3), Cluster.NONE).timeline()).contains("b");
+  }
+
+  @Test
+  void timelinesThatTheRecordsDoNotOrderAreListed() {
+    var first = timeline("a", "", cluster(0).id(), "");
+    long elsewhere = new Pods("http://copy-{}:2380").fixedId(1);
+    for (long id : List.of(cluster(0).id(), elsewhere)) {
+      var backups = backups(first, timeline("b", "a", id, ""));
+      assertThatThrownBy(() -> backups.source(settings(2), Cluster.NONE))
+          .hasMessageContainingAll("restore.timeline", "line a", "line b");
+    }
+  }
+
+  @Test
+  void rollbackNeverStartsARestore() throws IOException {
+    var gate = new RestoreGate(settings(1, OTHER, "rollback=true"), settings(0));
+    assertThatThrownBy(() -> gate.startsRestore(cluster(0))).hasMessageContaining("has not run");
+    assertThat(gate.startsRestore(cluster(1))).isFalse();
+  }
+
+  @Test
+  void rollbackFailsWhileThePodsJoinTheRestoredCluster() throws IOException {
+    var gate = new RestoreGate(settings(0, "rollback=true"), settings(1));
+    assertThatThrownBy(() -> gate.requireAcceptable(cluster(1), false))
+        .hasMessageContaining("already replaced the data");
+    gate.requireAcceptable(cluster(1), true);
+  }
+}
