@@ -14,13 +14,14 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
   helm      run the Helm chart on one node: install, scale, delete pods and volumes, upgrade, restore
             (HELM_VERSION=3.19.0 selects Helm 3)
   restores  restore with the chart after lost volumes, namespaces and rollbacks, and upgrade the released chart
-            (CASES selects cases of kubeadm-restores.sh; the image is built from source, as in the guide)
+            (CASES selects cases of kubeadm-restores.sh)
 
 The default steps take about 15 minutes, helm about 6, and restores about 20.
 Requires Docker (deploy/compose.sh install daemon) and micromamba.
 Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
 Set KEEP=1 to keep the containers for inspection. The next run removes them.
 Set IMAGE=NAME to test an existing image instead of building keelson:local.
+Set IMAGE=source to build the image with Maven inside Docker, as the Helm guide does.
 TXT
 }
 
@@ -341,7 +342,7 @@ remove_all
 [ -n "${KEEP:-}" ] || trap remove_all EXIT
 trap 'exit 130' INT TERM
 mkdir -p "$state"
-if [ -z "${IMAGE:-}" ] && [ "$*" = restores ]; then
+if [ "${IMAGE:-}" = source ]; then
   quietly deploy/compose.sh base
   source_image
   IMAGE=keelson:source
