@@ -63,11 +63,18 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
   }
 
   private IOException noCurrentData() {
+    int next = Math.max(0, newestGeneration()) + 1;
     return new IOException(
-        ("no pod has current data, but %s holds backups. To restore them, set"
-                + " restore.generation=%d, and remove restore.from, restore.revision, restore.time"
-                + " and restore.timeline. To start without them, change backup.location")
-            .formatted(location, Math.max(0, newestGeneration()) + 1));
+        ("no pod has current data, but %s holds backups. To start without them, change"
+                + " backup.location. To restore them, set restore.generation=%d, and remove"
+                + " restore.from, restore.revision and restore.time%s")
+            .formatted(location, next, timelineOf(Cluster.NONE).isPresent() ? "" : choices(next)));
+  }
+
+  private String choices(int generation) {
+    return ". Set restore.timeline to one of the listed timelines, and restore.confirm="
+        + generation
+        + timelines.stream().map(timeline -> "\n  " + timeline.description()).collect(joining());
   }
 
   /**
@@ -98,7 +105,14 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
     if (timelines.isEmpty()) {
       throw new IOException("backup.location holds no backups to restore. Set restore.from");
     }
-    return new Source(location, chosen.isPresent() ? chosen : choose(replaced, settings));
+    var timeline = chosen.or(() -> timelineOf(replaced));
+    if (timeline.isEmpty()) {
+      throw new IOException(
+          "failed to determine the timeline of this release in "
+              + location
+              + choices(settings.generation()));
+    }
+    return new Source(location, timeline);
   }
 
   static String leftOver(PodSettings settings) {
@@ -111,7 +125,8 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
     return source.isEmpty() || source.replaceAll("/+$", "").equals(location.replaceAll("/+$", ""));
   }
 
-  private Optional<String> choose(Cluster replaced, PodSettings settings) throws IOException {
+  /** Empty if several can be meant. Without volumes, a later timeline may be that of a drill. */
+  private Optional<String> timelineOf(Cluster replaced) {
     var candidates =
         timelines.stream()
             .filter(
@@ -123,38 +138,16 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
     // A cluster that was upgraded has backups without its ID, and later ones with it.
     var withId = candidates.stream().filter(timeline -> timeline.clusterId() != 0).toList();
     var newest = withId.isEmpty() ? candidates : withId;
-    if (newest.size() == 1) {
-      return Optional.of(newest.getFirst().id());
-    }
-    throw new IOException(
-        timelines.stream()
-            .map(SavedTimeline::description)
-            .collect(
-                joining(
-                    "\n  ",
-                    ("failed to determine the timeline of this release in %s. Set restore.timeline"
-                            + " to one of those listed, and restore.confirm=%d\n  ")
-                        .formatted(location, settings.generation()),
-                    "")));
+    return newest.size() == 1 ? Optional.of(newest.getFirst().id()) : Optional.empty();
   }
 
-  /** Whether the records show that one timeline is the other, or has replaced it. */
+  /** Version 0.1.0 restored its highest folder, and the clusters that it created still do. */
   private boolean follows(SavedTimeline timeline, SavedTimeline other) {
-    if (timeline.equals(other)) {
-      return true;
-    }
-    int generation = clusterOf(timeline).generation();
-    if (other.clusterId() == 0) {
-      return generation > clusterOf(other).generation()
-          || (timeline.clusterId() != 0 && clusterOf(timeline).equals(clusterOf(other)));
-    }
-    // A cluster at another address may be a copy that ran while the original continued.
-    return clusterOf(other).exists()
-        && generation > clusterOf(other).generation()
-        && timelines.stream()
-            .filter(parent -> timeline.parent().equals(Optional.of(parent.id())))
-            .filter(parent -> clusterOf(parent).generation() < generation)
-            .anyMatch(parent -> follows(parent, other));
+    var cluster = clusterOf(timeline);
+    return timeline.equals(other)
+        || (other.clusterId() == 0
+            && cluster.generation() >= clusterOf(other).generation()
+            && cluster.id() == pods.fixedId(cluster.generation()));
   }
 
   private boolean isSuperseded(Cluster cluster) {

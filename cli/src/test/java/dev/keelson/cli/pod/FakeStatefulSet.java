@@ -168,7 +168,11 @@ final class FakeStatefulSet implements AutoCloseable {
   }
 
   private String peerUrl() {
-    return "--peer-url=http://" + HOST + "{}:" + peerPort.number();
+    return "--peer-url=" + peerTemplate();
+  }
+
+  String peerTemplate() {
+    return "http://" + HOST + "{}:" + peerPort.number();
   }
 
   private String endpoints(int count) {

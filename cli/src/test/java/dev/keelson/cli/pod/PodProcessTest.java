@@ -124,9 +124,19 @@ class PodProcessTest {
     // The password in the backups is lost too.
     set.stop(0, 1, 2);
     set.usePassword("another");
-    set.apply(settings(3, 2));
+    String chosen = settings(3, 2, "confirm=2", "restore-flag=--history=" + restoredTimeline());
+    set.apply(chosen);
     set.start(0, 1, 2);
-    set.awaitHealthy(settings(3, 2));
+    set.awaitHealthy(chosen);
     assertThat(set.keys()).containsExactly("first", "newer");
+  }
+
+  private String restoredTimeline() throws IOException {
+    var pods = new Pods(set.peerTemplate());
+    return OwnBackups.read(pods, directory.resolve("backups").toString()).timelines().stream()
+        .filter(timeline -> pods.cluster(timeline.clusterId()).generation() == 1)
+        .findFirst()
+        .orElseThrow()
+        .id();
   }
 }

@@ -46,13 +46,14 @@ class RestoreRulesTest {
   }
 
   @Test
-  void timelinesThatTheRecordsDoNotOrderAreListed() {
+  void timelineThatMayBeADrillIsNotChosenAfterAllVolumesWereLost() {
     var first = timeline("a", "", cluster(0).id(), "");
     long elsewhere = new Pods("http://copy-{}:2380").fixedId(1);
-    for (long id : List.of(cluster(0).id(), elsewhere)) {
+    for (long id : List.of(cluster(0).id(), cluster(1).id(), elsewhere)) {
       var backups = backups(first, timeline("b", "a", id, ""));
       assertThatThrownBy(() -> backups.source(settings(2), Cluster.NONE))
           .hasMessageContainingAll("restore.timeline", "line a", "line b");
+      assertThatThrownBy(backups::requireNone).hasMessageContainingAll("line a", "line b");
     }
   }
 
