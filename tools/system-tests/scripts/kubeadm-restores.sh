@@ -93,8 +93,9 @@ two_timelines() {
   quietly helm rollback store --timeout 10m
   holds 'a b'
   say 'a rollback to the values of a completed restore left the data unchanged'
-  timeline=$(in_pod 0 snapshot status s3://backups/own -w json | grep -Eo '"history": ?"[0-9a-f]+", ?"parent": ?"[0-9a-f]' |
-    cut -d'"' -f4 | tail -n 1) || fail 'the backups have no timeline with a parent'
+  timeline=$(in_pod 0 snapshot status s3://backups/own -w json 2>/dev/null |
+    grep -Eo '"history": ?"[0-9a-f]+", ?"parent": ?"[0-9a-f]' | cut -d'"' -f4 | tail -n 1) ||
+    fail 'the backups have no timeline with a parent'
   leave
   enter other
   quietly store install restore.from=s3://backups/own
@@ -165,6 +166,8 @@ slow_restore() {
   quietly grep 'has been rolled back' "$state/upgrade"
 }
 
+has_encrypted_backup() { on 21 find /var/lib/minio/backups/encrypted -name 'keelson-*.db.age' </dev/null | grep .; }
+
 encrypted() {
   local values key
   enter encrypted
@@ -175,7 +178,8 @@ encrypted() {
   values="replicaCount=3,backup.encryptTo={$(age-keygen -y "$state/right.key")}"
   quietly store install "$values" --wait
   put a
-  save b
+  put b
+  within 180 has_encrypted_backup
   key=$(pod_ids)
   refused 'refusing to stop the members' "$values,restore.generation=1,restore.identitySecret=wrong"
   [ "$(pod_ids)" = "$key" ] || fail 'a restore with the wrong key stopped a member'
@@ -183,7 +187,7 @@ encrypted() {
   quietly store upgrade "$values,restore.generation=1" --wait
   holds 'a b' 0 1 2
   say 'a wrong key stopped no member, and the right one was mounted during the restore'
-  save c
+  put c
   slow_restore "$values"
   quietly helm test store --timeout 10m
   holds 'a b c' 0 1 2
