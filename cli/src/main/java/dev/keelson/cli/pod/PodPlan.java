@@ -53,6 +53,7 @@ record PodPlan(
     return new PodState.Waiting(
         own.cluster(),
         settings.generation(),
+        settings.replicas(),
         ordinal > 0
             && own.cluster().exists()
             && !own.installation().equals(settings.installation()),
@@ -127,6 +128,12 @@ record PodPlan(
   }
 
   private Step start(List<PodState> states, Optional<MemberTable> members) {
+    // With a smaller size in its settings, pod 0 may be creating a cluster without asking this pod.
+    if (members.isEmpty()
+        && states.getFirst() instanceof PodState.Waiting first
+        && first.replicas() <= ordinal) {
+      return waitFor(states, 0, "receive the new replicaCount");
+    }
     if (members.isPresent() || states.getFirst().cluster().equals(own.cluster())) {
       return new Step.Start(members, false);
     }

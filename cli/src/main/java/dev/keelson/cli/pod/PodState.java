@@ -14,12 +14,18 @@ sealed interface PodState {
    * It runs no member.
    *
    * @param requested the generation in its settings
+   * @param replicas the size in its settings
    * @param former its data was last used by an earlier installation
    * @param outdated Kubernetes has yet to replace it with the current pod template
    * @param cancelled a hook has cancelled the restore in its settings
    */
   record Waiting(
-      Cluster cluster, int requested, boolean former, boolean outdated, boolean cancelled)
+      Cluster cluster,
+      int requested,
+      int replicas,
+      boolean former,
+      boolean outdated,
+      boolean cancelled)
       implements PodState {}
 
   /** It does not respond, so it may hold any data. */

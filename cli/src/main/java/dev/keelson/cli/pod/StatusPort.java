@@ -26,7 +26,7 @@ final class StatusPort implements AutoCloseable {
   private static final Pattern STATE =
       Pattern.compile(
           "waiting (\\S+) data=(-1|[0-9]{1,3}) requested=([0-9]{1,9})"
-              + "(?: cluster=([0-9a-f]{1,16})([ a-z]*))?\n");
+              + "(?: cluster=([0-9a-f]{1,16}) replicas=([1-9])([ a-z]*))?\n");
 
   private final ServerSocket listener;
   private final String peerUrl;
@@ -49,12 +49,13 @@ final class StatusPort implements AutoCloseable {
 
   void publish(PodState.Waiting state) {
     body =
-        "waiting %s data=%d requested=%d cluster=%x%s%s%s\n"
+        "waiting %s data=%d requested=%d cluster=%x replicas=%d%s%s%s\n"
             .formatted(
                 peerUrl,
                 state.cluster().generation(),
                 state.requested(),
                 state.cluster().id(),
+                state.replicas(),
                 state.former() ? " former" : "",
                 state.outdated() ? " outdated" : "",
                 state.cancelled() ? " cancelled" : "");
@@ -105,12 +106,13 @@ final class StatusPort implements AutoCloseable {
     int requested = Integer.parseInt(found.group(3));
     if (found.group(4) == null) {
       var cluster = generation < 0 ? Cluster.NONE : pods.cluster(pods.fixedId(generation));
-      return new PodState.Waiting(cluster, requested, false, true, false);
+      return new PodState.Waiting(cluster, requested, Pods.MAX_PODS, false, true, false);
     }
-    String marks = found.group(5);
+    String marks = found.group(6);
     return new PodState.Waiting(
         pods.cluster(Long.parseUnsignedLong(found.group(4), 16)),
         requested,
+        Integer.parseInt(found.group(5)),
         marks.contains("former"),
         marks.contains("outdated"),
         marks.contains("cancelled"));

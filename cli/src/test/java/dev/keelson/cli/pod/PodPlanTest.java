@@ -33,7 +33,7 @@ class PodPlanTest {
   }
 
   private static PodState waiting(int generation, int requested) {
-    return new PodState.Waiting(cluster(generation), requested, false, false, false);
+    return new PodState.Waiting(cluster(generation), requested, 3, false, false, false);
   }
 
   private static Content data(int generation, int ordinal) {
@@ -104,7 +104,7 @@ class PodPlanTest {
 
   @Test
   void dataOfAFormerInstallationNeverTakesPrecedence() {
-    var former = new PodState.Waiting(cluster(2), 0, true, false, false);
+    var former = new PodState.Waiting(cluster(2), 0, 3, true, false, false);
     assertThat(next(0, settings(0), data(0, 0), SILENT, former, former))
         .isInstanceOf(Step.Start.class);
     var installed = settings(0, "installation=new");
@@ -116,9 +116,15 @@ class PodPlanTest {
   }
 
   @Test
+  void addedPodDoesNotStartOldDataWhilePodZeroHasTheEarlierSize() {
+    var alone = new PodState.Waiting(Cluster.NONE, 0, 1, false, false, false);
+    assertThat(next(1, settings(0), data(0, 1), alone).toString()).contains("new replicaCount");
+  }
+
+  @Test
   void podsPassTheirProbesUntilPodZeroHasTheTemplateOfTheRestore() {
     var agreed = waiting(0, 1);
-    var outdated = new PodState.Waiting(cluster(0), 1, false, true, false);
+    var outdated = new PodState.Waiting(cluster(0), 1, 3, false, true, false);
     for (var step :
         List.of(
             next(0, settings(1, "template=new"), data(0, 0), SILENT, agreed, agreed),
