@@ -11,7 +11,7 @@ mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}"
   seq -f 'extended-%g' "${extended_shards:?}"
   printf '%s\n' console-extended newest-etcd older-java libraries containers packages debian-12 debian-13 helm \
-    native-build native-commands native-members native-deployments
+    helm-restores helm-source native-build native-commands native-members native-deployments
 )
 
 shard() {
@@ -52,6 +52,10 @@ shard() {
     debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
     debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
     helm) step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm ;;
+    helm-restores) step 'Helm chart: restores with real pods' with_docker "$scripts/kubeadm-test.sh" restores ;;
+    helm-source)
+      step 'Helm chart: image built from source' with_docker env IMAGE=source CASES=former_volumes "$scripts/kubeadm-test.sh" restores
+      ;;
     native-build) step 'native package' require_native_program ;;
     native-commands) step 'native program: commands' native_tests features commands installers console ;;
     native-members) step 'native program: members' native_tests members backups chaos ;;
