@@ -226,6 +226,7 @@ hooks:
   # For the pods of the Jobs and of helm test, for example to turn off a sidecar.
   podLabels: {}
   podAnnotations: {}
-  # The defaults are the members' node affinity and service account.
+  # The defaults are the members' node affinity and service account. The Job before an upgrade or a
+  # rollback uses that account only to check a restore.
   affinity: {}
   serviceAccountName: ""

@@ -78,6 +78,21 @@ lacks() {
   ! grep -F -- "$1" "$state/out" || fail "${*:2}: did not expect \"$1\""
 }
 
+# first_job OPTION...: the Job that runs before an upgrade.
+first_job() { helm template store "$chart" -s templates/hooks.yaml "$@" | awk '/^kind: Job/ { jobs++ } jobs == 1'; }
+
+# Without lookup, as in Argo CD, the first Job may run before the members' account exists.
+accounts() {
+  local create values
+  for create in true false; do
+    values=serviceAccount.create=$create,serviceAccount.name=members
+    expect 'serviceAccountName: "members"' first_job --set "$values,restore.from=/a"
+    lacks serviceAccountName first_job --set "$values"
+    lacks serviceAccountName first_job --set "$values,restore.from=/a,restore.check=false"
+    expect 'serviceAccountName: "members"' helm template store "$chart" -s templates/hooks.yaml --set "$values"
+  done
+}
+
 platforms() {
   local render=(helm template store "$chart") file text
   expect 'runAsUser: 10001' "${render[@]}"
@@ -86,9 +101,10 @@ platforms() {
   for file in hooks.yaml rollback.yaml tests/check.yaml; do
     for text in 'mesh: a' unmeshed 'serviceAccountName: "puller"' nodeAffinity; do
       expect "$text" "${render[@]}" -s "templates/$file" --set hooks.podLabels.mesh=a,hooks.podAnnotations.b=unmeshed \
-        --set serviceAccount.name=puller --set-json 'affinity={"nodeAffinity":{"a":"b"}}'
+        --set hooks.serviceAccountName=puller --set-json 'affinity={"nodeAffinity":{"a":"b"}}'
     done
   done
+  accounts
   expect 'port: 2381' "${render[@]}" -s templates/services.yaml
   expect pub-key=/etc/keelson/token/public.pem "${render[@]}" --set auth.token.type=jwt,auth.token.signMethod=ES256 \
     --set auth.token.privateKey.existingSecret=jwt,auth.token.privateKey.publicFilename=public.pem

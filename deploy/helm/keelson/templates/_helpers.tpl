@@ -350,12 +350,16 @@ envFrom:
 {{- $endpoints = append $endpoints (include "keelson.serviceUrl" $) }}
 {{- end -}}
 {{ include "keelson.pod" $ }}
-{{- /* An account that this upgrade creates does not exist before it. */}}
-{{- $account := $.Values.serviceAccount.name }}
+{{- /* The upgrade may create the account, so the first Job uses it only to read the source of a restore. */}}
+{{- $account := "" }}
+{{- if or (ne $phase "before") $source }}
+{{- $account = $.Values.serviceAccount.name }}
 {{- if $.Values.serviceAccount.create }}
 {{- $account = $account | default (include "keelson.fullname" $) }}
-{{- if and (eq $phase "before") (not (lookup "v1" "ServiceAccount" $.Release.Namespace $account)) }}
+{{- /* A missing account counts only where "lookup" works, which the settings show. */}}
+{{- if and $source (lookup "v1" "ConfigMap" $.Release.Namespace (printf "%s-settings" (include "keelson.fullname" $))) (not (lookup "v1" "ServiceAccount" $.Release.Namespace $account)) }}
 {{- $account = "" }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- with $.Values.hooks.serviceAccountName | default $account }}

@@ -37,7 +37,12 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
   }
 
   Cluster cluster() {
-    var request = MemberListRequest.newBuilder().setLinearizable(true).build();
+    return cluster(true);
+  }
+
+  /** Unless the read is linearizable, a member without a quorum responds too. */
+  Cluster cluster(boolean linearizable) {
+    var request = MemberListRequest.newBuilder().setLinearizable(linearizable).build();
     var response = await(client.raw().read(ClusterGrpc.getMemberListMethod(), request));
     return pods.cluster(response.getHeader().getClusterId());
   }
@@ -48,6 +53,12 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
         .filter(member -> ordinal(member) >= replicas)
         .sorted(Comparator.comparingInt(this::ordinal).reversed())
         .toList();
+  }
+
+  /** Learners beyond this size are left from an attempt to scale, and have no pod. */
+  boolean haveAllJoined(int replicas) {
+    return client.cluster().members().stream()
+        .noneMatch(member -> member.learner() && ordinal(member) < replicas);
   }
 
   void remove(ClusterMember member) {

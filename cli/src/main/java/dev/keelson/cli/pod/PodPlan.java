@@ -86,6 +86,14 @@ record PodPlan(
       return ordinal == 0 ? create(states, current) : waitFor(states, 0, creation());
     }
     var members = members(states, current);
+    // Pod 0 creates every cluster, so a higher generation elsewhere does not prove a later restore.
+    var ofPodZero = states.getFirst().cluster();
+    if (ofPodZero.exists() && !ofPodZero.equals(current)) {
+      return new Step.Wait(
+          ("you to delete the volumes with outdated data, because the pods hold different clusters:"
+                  + " %x on pod 0, and %x on others, which may be left from a former installation")
+              .formatted(ofPodZero.id(), current.id()));
+    }
     if (own.promised() > current.generation() && !isRestoreCancelled(states.getFirst())) {
       return new Step.Wait("pod 0 to confirm that restore " + own.promised() + " was cancelled");
     }
@@ -123,7 +131,7 @@ record PodPlan(
     return member.peerUrls().contains(pods.peerUrl(ordinal)) && !member.hasRun();
   }
 
-  private static boolean isFormer(PodState state) {
+  static boolean isFormer(PodState state) {
     return state instanceof PodState.Waiting waiting && waiting.former();
   }
 
@@ -143,7 +151,9 @@ record PodPlan(
         return waitFor(states, other, "respond");
       }
     }
-    return new Step.Start(members, former || own.promised() > own.cluster().generation());
+    // Without an installation ID, any data may be that of a former installation.
+    boolean mayBeFormer = former || settings.installation().isEmpty();
+    return new Step.Start(members, mayBeFormer || own.promised() > own.cluster().generation());
   }
 
   /** Silence is no evidence: every pod must report that it has stopped, and has no newer data. */

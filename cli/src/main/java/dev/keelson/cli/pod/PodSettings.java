@@ -80,7 +80,10 @@ record PodSettings(int replicas, int generation, List<String> lines) {
         && restoreFlags().equals(other.restoreFlags());
   }
 
-  /** Identifies the restore. Computing it takes the installation's ID, which is not public. */
+  /**
+   * Identifies the restore, and lets its holder cancel it. It can be guessed if the installation's
+   * ID is empty.
+   */
   String request() {
     String text = List.of(installation(), generation, source(), restoreFlags()).toString();
     return UUID.nameUUIDFromBytes(text.getBytes(UTF_8)).toString();

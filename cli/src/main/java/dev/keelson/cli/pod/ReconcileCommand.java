@@ -13,11 +13,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** {@code keelson reconcile}: the hooks and the test of the Helm chart. */
 public final class ReconcileCommand implements CtlCommand {
@@ -116,16 +119,29 @@ public final class ReconcileCommand implements CtlCommand {
     void prepare(PodSettings applied) throws CtlException {
       var gate = new RestoreGate(wanted, applied);
       try {
+        boolean startsRestore = false;
         if (wanted.generation() > 0 && !wanted.requestsSameRestore(applied)) {
-          var current = currentCluster();
-          if (gate.startsRestore(current.orElse(Cluster.NONE))) {
+          var current = gate.isRollback() ? awaitAnyCluster(applied) : currentCluster();
+          startsRestore = gate.startsRestore(current.orElse(Cluster.NONE));
+          if (startsRestore) {
             checkRestore(current);
           }
         }
-        resize(applied);
+        int replicas = gate.replicas(startsRestore);
+        if (gate.withdrawsRestore()
+            && replicas < applied.replicas()
+            && gate.mayShrinkAfterCancelling(askPods(applied))) {
+          if (withdraw(gate)) {
+            say("Warning: no member is removed, because the cluster has stopped for the restore");
+          } else {
+            resize(applied, replicas);
+          }
+          return;
+        }
+        resize(applied, replicas);
         // Last, so that a refused change leaves the restore running.
         if (gate.withdrawsRestore()) {
-          withdraw(gate);
+          var _ = withdraw(gate);
         }
       } catch (IOException e) {
         // The message may list timelines, one on each line.
@@ -143,8 +159,8 @@ public final class ReconcileCommand implements CtlCommand {
       }
     }
 
-    /** Ends when the applied restore is either complete or can no longer complete. */
-    private void withdraw(RestoreGate gate) throws IOException {
+    /** Returns true if the applied restore is cancelled, and false if it is or may be complete. */
+    private boolean withdraw(RestoreGate gate) throws IOException {
       int generation = gate.applied().generation();
       Duration wait = wanted.generation() > generation ? brief() : limit;
       for (long begun = System.nanoTime(); ; LockSupport.parkNanos(PAUSE.toNanos())) {
@@ -153,13 +169,15 @@ public final class ReconcileCommand implements CtlCommand {
             && waiting.cancelled()
             && waiting.cluster().generation() < generation) {
           say("cancelled restore " + generation);
-          return;
+          return true;
         }
         var current = servingCluster().orElse(first.cluster());
         if (current.generation() >= generation) {
-          gate.requireAcceptable(current, haveAllJoined());
+          int replicas = gate.applied().replicas();
+          gate.requireAcceptable(
+              current, ask(admin -> admin.haveAllJoined(replicas)).orElse(false));
           say("restore %d is complete, and its data stays".formatted(current.generation()));
-          return;
+          return false;
         }
         if (System.nanoTime() - begun >= wait.toNanos()) {
           if (first instanceof PodState.Waiting || current.exists()) {
@@ -170,17 +188,34 @@ public final class ReconcileCommand implements CtlCommand {
           say(
               "Warning: pod 0 does not respond, so restore %d may be complete"
                   .formatted(generation));
-          return;
+          return false;
         }
       }
     }
 
-    private boolean haveAllJoined() {
-      try (var fresh = session.with(session.settings())) {
-        return fresh.client().cluster().members().stream().noneMatch(ClusterMember::learner);
-      } catch (CtlException | KeelsonException e) {
-        return false;
+    /** A rollback needs evidence that its restore has run, and pods restart during a restore. */
+    private Optional<Cluster> awaitAnyCluster(PodSettings applied) {
+      for (long begun = System.nanoTime(); ; LockSupport.parkNanos(PAUSE.toNanos())) {
+        var found =
+            currentCluster()
+                .or(() -> ask(admin -> admin.cluster(false)))
+                .or(
+                    () ->
+                        askPods(applied).stream()
+                            .filter(state -> !PodPlan.isFormer(state))
+                            .map(PodState::cluster)
+                            .max(Comparator.comparingInt(Cluster::generation)))
+                .filter(Cluster::exists);
+        if (found.isPresent() || System.nanoTime() - begun >= limit.toNanos()) {
+          return found;
+        }
       }
+    }
+
+    private List<PodState> askPods(PodSettings applied) {
+      return IntStream.range(0, applied.replicas())
+          .mapToObj(ordinal -> StatusPort.ask(pods, ordinal, statusPort()))
+          .toList();
     }
 
     /** Empty if unknown. A restore must be possible while the cluster is down. */
@@ -193,8 +228,13 @@ public final class ReconcileCommand implements CtlCommand {
     }
 
     private Optional<Cluster> servingCluster() {
+      return ask(ClusterAdmin::cluster);
+    }
+
+    /** Empty if no member responds. */
+    private <T> Optional<T> ask(Function<ClusterAdmin, T> question) {
       try (var fresh = session.with(session.settings())) {
-        return Optional.of(new ClusterAdmin(fresh.client(), pods, this::say).cluster());
+        return Optional.of(question.apply(new ClusterAdmin(fresh.client(), pods, this::say)));
       } catch (CtlException | KeelsonException e) {
         return Optional.empty();
       }
@@ -209,9 +249,9 @@ public final class ReconcileCommand implements CtlCommand {
       return limit.compareTo(WAIT_AT_SAME_SIZE) > 0 ? WAIT_AT_SAME_SIZE : limit;
     }
 
-    private void resize(PodSettings applied) throws CtlException {
-      Duration wait = wanted.replicas() == applied.replicas() ? brief() : limit;
-      var problem = retry(wait, this::changeMembers);
+    private void resize(PodSettings applied, int replicas) throws CtlException {
+      Duration wait = replicas == applied.replicas() ? brief() : limit;
+      var problem = retry(wait, admin -> changeMembers(admin, replicas));
       if (problem.filter(NO_PASSWORD::equals).isPresent()) {
         // The upgrade would delete the Secret, and then fail.
         throw CtlException.failed(NO_PASSWORD);
@@ -225,17 +265,17 @@ public final class ReconcileCommand implements CtlCommand {
       problem.ifPresent(line -> say("Warning: failed to update the members: " + line));
     }
 
-    private void changeMembers(ClusterAdmin admin) throws CtlException {
+    private void changeMembers(ClusterAdmin admin, int replicas) throws CtlException {
       if (!admin.cluster().exists()) {
         throw CtlException.failed("the cluster was not created at " + pods.peerUrl(0));
       }
-      for (ClusterMember member : admin.surplus(wanted.replicas())) {
+      for (ClusterMember member : admin.surplus(replicas)) {
         if (!member.learner()) {
           requireServing();
         }
         admin.remove(member);
       }
-      admin.addMissing(wanted.replicas());
+      admin.addMissing(replicas);
     }
 
     /** Never changes members, so a job that outlives its upgrade cannot undo the next one. */

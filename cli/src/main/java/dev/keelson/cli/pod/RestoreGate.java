@@ -1,6 +1,8 @@
 package dev.keelson.cli.pod;
 
 import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * Decides whether an upgrade or a rollback may change the restore values. Each refusal is an {@link
@@ -9,7 +11,7 @@ import java.io.IOException;
  * @param applied the settings that the pods have now
  */
 record RestoreGate(PodSettings wanted, PodSettings applied) {
-  private boolean isRollback() {
+  boolean isRollback() {
     return wanted.text("rollback").equals("true");
   }
 
@@ -24,7 +26,13 @@ record RestoreGate(PodSettings wanted, PodSettings applied) {
       return false;
     }
     if (isRollback()) {
-      if (current.exists() && current.generation() < generation) {
+      if (!current.exists()) {
+        throw new IOException(
+            ("this revision requests restore %d, and no pod confirms that it has run. It could"
+                    + " replace all data. Use helm upgrade without the restore values instead")
+                .formatted(generation));
+      }
+      if (current.generation() < generation) {
         throw new IOException(
             ("this revision requests restore %d, which has not run and would replace all data."
                     + " Roll back to another revision, or restore with helm upgrade")
@@ -43,8 +51,7 @@ record RestoreGate(PodSettings wanted, PodSettings applied) {
               .formatted(current.generation(), current.generation() + 1));
     }
     if (generation > applied.generation()
-        && !wanted.selection().isEmpty()
-        && applied.selection().containsAll(wanted.selection())
+        && !Collections.disjoint(applied.selection(), wanted.selection())
         && !wanted.isConfirmed()) {
       throw new IOException(OwnBackups.leftOver(wanted));
     }
@@ -54,6 +61,32 @@ record RestoreGate(PodSettings wanted, PodSettings applied) {
   /** Whether the pods may be performing a restore that the new values do not request. */
   boolean withdrawsRestore() {
     return applied.generation() > 0 && !wanted.requestsSameRestore(applied);
+  }
+
+  /**
+   * The size that the current cluster gets. A restore adds the new pods to its own cluster, so a
+   * rollback finds the old one without their learners.
+   */
+  int replicas(boolean startsRestore) {
+    return startsRestore ? Math.min(wanted.replicas(), applied.replicas()) : wanted.replicas();
+  }
+
+  /**
+   * Whether pods may be deleted without removing their members, once the restore is cancelled. A
+   * cluster that has stopped for a restore cannot remove any.
+   *
+   * @param states those of the current pods by ordinal, which are more than the wanted ones
+   */
+  boolean mayShrinkAfterCancelling(List<PodState> states) {
+    int size = wanted.replicas();
+    if (!(states.getFirst() instanceof PodState.Waiting first)
+        || !first.cluster().exists()
+        || first.cluster().generation() >= applied.generation()) {
+      return false;
+    }
+    var hasData = states.stream().map(state -> state.cluster().equals(first.cluster())).toList();
+    return !hasData.subList(size, hasData.size()).contains(true)
+        || 2 * Collections.frequency(hasData.subList(0, size), true) > applied.replicas();
   }
 
   /**

@@ -9,6 +9,7 @@ import dev.keelson.server.cluster.MemberTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +58,7 @@ final class ChartModel {
 
   private final SplittableRandom random;
   private final boolean hasBackups;
+  private final boolean hasLookup;
   private final Pod[] pods = new Pod[5];
   private final Map<Cluster, MemberTable> tables = new HashMap<>();
   private final List<SavedTimeline> timelines = new ArrayList<>();
@@ -69,9 +71,16 @@ final class ChartModel {
   private boolean isReadable = true;
   private long lastId;
 
+  /** The documented limit: neither an installation ID, the backups nor pod 0 exposed old data. */
+  private boolean hasStartedFormerData;
+
+  /** Whether a rollback, rather than an upgrade, has put the current restore values in place. */
+  private boolean isRequestedByRollback;
+
   ChartModel(long seed) {
     random = new SplittableRandom(seed);
     hasBackups = random.nextInt(3) > 0;
+    hasLookup = random.nextInt(3) > 0;
     Arrays.setAll(pods, _ -> new Pod());
     if (random.nextInt(4) == 0) {
       startFromReleasedInstallation();
@@ -135,14 +144,16 @@ final class ChartModel {
     switch (random.nextInt(13)) {
       case 0, 1 -> change(now.with(size, now.template), false);
       case 2 -> change(now.with(now.replicas, template), false);
-      case 3, 4 ->
-          change(
-              new Values(now.replicas, next, selection, next, random.nextBoolean(), template),
-              false);
+      case 3, 4 -> {
+        int replicas = random.nextInt(3) == 0 ? size : now.replicas;
+        change(new Values(replicas, next, selection, next, random.nextBoolean(), template), false);
+      }
       case 5 -> {
-        // Only the generation is raised, so an earlier selection is not meant.
+        // An earlier selection is kept by mistake, sometimes next to a new value.
         int raised = now.generation + 1;
-        change(new Values(now.replicas, raised, now.selection, 0, false, template), false);
+        boolean adds = now.selection.equals(SELECTIONS.get(2)) && random.nextBoolean();
+        String kept = now.selection + (adds ? "\n" + SELECTIONS.get(3) : "");
+        change(new Values(now.replicas, raised, kept, 0, false, template), false);
       }
       case 6 -> change(new Values(now.replicas, 0, "", 0, false, now.template), false);
       case 7 -> change(revisions.get(Math.max(0, revisions.size() - 2 - random.nextInt(2))), true);
@@ -164,7 +175,8 @@ final class ChartModel {
 
   private void install(Values values) {
     trace.add("install " + values);
-    installation = "installation" + ++lastId;
+    installation = hasLookup ? "installation" + ++lastId : "";
+    isRequestedByRollback = false;
     restored.clear();
     revisions.add(values);
   }
@@ -176,6 +188,8 @@ final class ChartModel {
   }
 
   private void lose(int ordinal) {
+    // Without its data and its backups, a completed restore runs again.
+    isRequestedByRollback &= hasBackups;
     trace.add("lose volume " + ordinal);
     pods[ordinal] = new Pod();
   }
@@ -195,14 +209,13 @@ final class ChartModel {
   }
 
   private PodSettings settings(Values values, boolean isRollback) {
-    return PodPlanTest.settings(
-        values.generation,
-        "replicas=" + values.replicas,
-        values.selection,
-        "confirm=" + (values.confirm ? values.generation : 0),
-        "installation=" + installation,
-        "template=" + values.template,
-        "rollback=" + isRollback);
+    var lines = new ArrayList<>(values.selection.lines().toList());
+    lines.add("replicas=" + values.replicas);
+    lines.add("confirm=" + (values.confirm ? values.generation : 0));
+    lines.add("installation=" + installation);
+    lines.add("template=" + values.template);
+    lines.add("rollback=" + isRollback);
+    return PodPlanTest.settings(values.generation, lines.toArray(String[]::new));
   }
 
   private PodSettings applied() {
@@ -217,6 +230,9 @@ final class ChartModel {
       refused(e);
       return;
     }
+    if (!applied().requestsSameRestore(settings(values, isRollback))) {
+      isRequestedByRollback = isRollback;
+    }
     revisions.add(values);
     IntStream.range(values.replicas, pods.length).forEach(this::delete);
   }
@@ -226,16 +242,25 @@ final class ChartModel {
     var wanted = gate.wanted();
     var serving = serving();
     var current = serving.exists() ? serving : pods[0].published.cluster();
-    if (gate.startsRestore(current) && current.exists()) {
+    boolean startsRestore = gate.startsRestore(gate.isRollback() ? anyCluster(current) : current);
+    if (startsRestore && current.exists()) {
       var _ = backups().source(wanted, current);
     }
-    resize(serving, wanted.replicas());
+    var states = Arrays.stream(pods, 0, applied().replicas()).map(pod -> pod.published).toList();
+    if (gate.withdrawsRestore()
+        && wanted.replicas() < applied().replicas()
+        && gate.mayShrinkAfterCancelling(states)) {
+      covered.add("shrunk while stopped");
+    } else {
+      resize(serving, gate.replicas(startsRestore));
+    }
     if (!gate.withdrawsRestore()) {
       return;
     }
     var first = pods[0];
     if (current.generation() >= gate.applied().generation()) {
-      gate.requireAcceptable(current, serving.exists() && table(serving).learners().isEmpty());
+      gate.requireAcceptable(
+          current, IntStream.range(0, applied().replicas()).noneMatch(i -> joins(i, serving)));
     } else if (first.published instanceof PodState.Waiting || serving.exists()) {
       if (first.isRunning || !first.settings.request().equals(gate.applied().request())) {
         throw new IOException("pod 0 has not received the restore");
@@ -246,6 +271,24 @@ final class ChartModel {
       // The hook waits for longer than settings take to arrive.
       stop(0);
     }
+  }
+
+  private Cluster anyCluster(Cluster current) {
+    return current.exists()
+        ? current
+        : IntStream.range(0, applied().replicas())
+            .mapToObj(this::state)
+            .filter(state -> !PodPlan.isFormer(state))
+            .map(PodState::cluster)
+            .max(Comparator.comparingInt(Cluster::generation))
+            .orElseThrow();
+  }
+
+  private boolean joins(int ordinal, Cluster serving) {
+    return !serving.exists()
+        || memberOf(table(serving), ordinal)
+            .filter(table(serving).learners()::contains)
+            .isPresent();
   }
 
   private void resize(Cluster serving, int replicas) throws IOException {
@@ -328,10 +371,14 @@ final class ChartModel {
         if (unlessSuperseded) {
           backups().requireNotSuperseded(pod.data);
         }
+        hasStartedFormerData |=
+            !hasLookup && !hasBackups && !pod.data.equals(newest) && !state(0).cluster().exists();
         start(ordinal, pod);
       }
       case PodPlan.Step.Join(var cluster, var table) -> {
-        assertThat(pod.data.equals(newest) && !cluster.equals(newest) && serves(cluster))
+        boolean leaves = pod.data.exists() && !pod.data.equals(cluster);
+        assertThat(ordinal == 0 && leaves).as("pod 0 gives up its data").isFalse();
+        assertThat(leaves && pod.data.equals(newest) && serves(cluster) && !hasStartedFormerData)
             .as("pod %d gives up the newest data", ordinal)
             .isFalse();
         pod.data = Cluster.NONE;
@@ -373,7 +420,9 @@ final class ChartModel {
     }
     int generation = staged.settings.generation();
     trace.add("pod 0 creates generation " + generation + " from " + staged.source);
-    checkCreation(staged);
+    if (!hasStartedFormerData) {
+      checkCreation(staged);
+    }
     newest = new Cluster(PODS.fixedId(0) + (++lastId << 16) + generation, generation);
     var founder = member(0).published("pod", List.of()).asVoter();
     var table = new MemberTable(newest.id(), List.of(founder));
@@ -400,6 +449,7 @@ final class ChartModel {
     assertThat(applied().requestsSameRestore(staged.settings))
         .as("Helm's record requests this restore")
         .isTrue();
+    assertThat(isRequestedByRollback).as("a rollback has started this restore").isFalse();
     if (hasBackups || holdsNewest(staged.settings.replicas())) {
       assertThat(restored.add(values.generation) || (!hasBackups && isAboveNewest(values)))
           .as("a restore runs once")
@@ -423,7 +473,7 @@ final class ChartModel {
   /** Older data may serve only if nothing is left of the newest cluster. */
   private void check() {
     for (var pod : pods) {
-      if (pod.isRunning && !pod.data.equals(newest) && serves(pod.data)) {
+      if (pod.isRunning && !pod.data.equals(newest) && serves(pod.data) && !hasStartedFormerData) {
         assertThat(hasBackups || holdsNewest(applied().replicas()))
             .as("%s serves, but %s is newer", pod.data, newest)
             .isFalse();

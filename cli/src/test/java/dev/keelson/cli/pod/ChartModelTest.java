@@ -31,7 +31,8 @@ class ChartModelTest {
               "cancelled while restoring",
               "discarded",
               "restored a selection",
-              "restored own backups");
+              "restored own backups",
+              "shrunk while stopped");
     }
   }
 }

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 
 /** Runs the chart's commands as processes, each pod on its own loopback address. */
 final class FakeStatefulSet implements AutoCloseable {
-  private static final String PASSWORD = "pa$(ss):word";
+  static final String PASSWORD = "pa$(ss):word";
   private static final String HOST = "127.0.3.1";
 
   private final Path directory;
@@ -103,7 +103,7 @@ final class FakeStatefulSet implements AutoCloseable {
       phase,
       endpoints(replicas(settings)),
       peerUrl(),
-      "--settings=" + settings,
+      "--settings=" + settings + "\nstatus-port=" + metricsPort.number(),
       "--applied=settings",
       "--wait=" + wait
     };

@@ -116,6 +116,21 @@ class PodPlanTest {
   }
 
   @Test
+  void withoutAnInstallationIdTheBackupsAreCheckedIfPodZeroIsSilent() {
+    assertThat(next(1, settings(0), data(0, 1))).isEqualTo(new Step.Start(Optional.empty(), true));
+    assertThat(next(1, settings(0), data(0, 1), waiting(0, 0)))
+        .isEqualTo(new Step.Start(Optional.empty(), false));
+  }
+
+  @Test
+  void higherGenerationNeverReplacesTheDataOfPodZero() {
+    assertThat(next(0, settings(0), data(0, 0), SILENT, running(2), running(2)).toString())
+        .contains("different clusters");
+    assertThat(next(1, settings(0), data(2, 1), waiting(0, 0), SILENT, waiting(2, 0)).toString())
+        .contains("different clusters");
+  }
+
+  @Test
   void addedPodDoesNotStartOldDataWhilePodZeroHasTheEarlierSize() {
     var alone = new PodState.Waiting(Cluster.NONE, 0, 1, false, false, false);
     assertThat(next(1, settings(0), data(0, 1), alone).toString()).contains("new replicaCount");

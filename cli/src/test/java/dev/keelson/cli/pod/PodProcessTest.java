@@ -72,9 +72,18 @@ class PodProcessTest {
   void survivorOfALostMajorityIsRestoredAndAnUpgradeEnablesAuthentication() throws IOException {
     set.disableAuth();
     assertThat(set.hook("check", THREE, "0s", 1)).contains("authentication is disabled");
+
+    // A member without a quorum still shows that a rollback would start a restore.
+    set.stop(1, 2);
+    set.usePassword("");
+    String rollback = settings(3, 1, "rollback=true");
+    assertThat(set.hook("before", rollback, "0s", 1)).contains("which has not run");
+    set.usePassword(FakeStatefulSet.PASSWORD);
+    set.start(1, 2);
     set.hook("after", THREE, "2m", 0);
 
     set.stop(0, 1, 2);
+    assertThat(set.hook("before", rollback, "0s", 1)).contains("no pod confirms");
     set.deleteVolume(1);
     set.deleteVolume(2);
     String restored = settings(3, 1, "source=" + directory.resolve("volume-0"));
@@ -90,9 +99,15 @@ class PodProcessTest {
     set.saveSnapshot(snapshot);
     set.put("mistake");
 
-    set.apply(settings(3, 1, "source=" + directory.resolve("missing.db")));
+    String failing = settings(5, 1, "source=" + directory.resolve("missing.db"));
+    set.hook("before", failing, "1m", 0);
+    set.apply(failing);
+    set.start(3, 4);
     set.restartAfterExit(0, 1, 2);
     set.pod(0).awaitLine("failed to restore from");
+    assertThat(set.hook("before", settings(3, 0, "rollback=true"), "1m", 0))
+        .contains("cancelled restore 1");
+    set.stop(3, 4);
     set.apply(THREE);
     set.awaitHealthy(THREE);
     assertThat(set.keys()).containsExactly("first", "mistake");
@@ -103,6 +118,13 @@ class PodProcessTest {
     set.restartAfterExit(0, 1, 2);
     set.awaitHealthy(restored);
     set.put("newer");
+
+    // The second attempt finds the learners that the first has added.
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThat(set.hook("before", settings(5, 0, "rollback=true"), "1m", 0))
+          .contains("its data stays");
+    }
+    set.hook("before", restored, "1m", 0);
 
     set.stop(0, 1, 2);
     set.deleteVolume(0);

@@ -65,6 +65,53 @@ class RestoreRulesTest {
   }
 
   @Test
+  void rollbackToOtherRestoreValuesFailsIfTheClusterIsUnknown() throws IOException {
+    for (int applied = 0; applied <= 2; applied++) {
+      var gate = new RestoreGate(settings(1, OTHER, "rollback=true"), settings(applied));
+      assertThatThrownBy(() -> gate.startsRestore(Cluster.NONE)).hasMessageContaining("no pod");
+    }
+    var same = new RestoreGate(settings(1, OTHER, "rollback=true"), settings(1, OTHER));
+    assertThat(same.startsRestore(Cluster.NONE)).isFalse();
+  }
+
+  @Test
+  void keptSourceNeedsConfirmationNextToANewValue() throws IOException {
+    String time = "restore-flag=--time=2026-01-01T00:00:00Z";
+    var applied = settings(1, OTHER);
+    assertThatThrownBy(
+            () -> new RestoreGate(settings(2, OTHER, time), applied).startsRestore(cluster(1)))
+        .hasMessageContaining("left over");
+    for (var wanted : List.of(settings(2, time), settings(2, OTHER, time, "confirm=2"))) {
+      assertThat(new RestoreGate(wanted, applied).startsRestore(cluster(1))).isTrue();
+    }
+    var backups = backups(timeline("a", "", cluster(1).id(), ""));
+    assertThatThrownBy(() -> backups.source(settings(2, OTHER, time), Cluster.NONE))
+        .hasMessageContaining("left over");
+  }
+
+  @Test
+  void stoppedClusterShrinksOnlyIfItKeepsItsDataOrAMajority() {
+    PodState old = new PodState.Waiting(cluster(0), 1, 5, false, false, false);
+    PodState empty = new PodState.Waiting(Cluster.NONE, 1, 5, false, false, false);
+    PodState restored = new PodState.Waiting(cluster(1), 1, 5, false, false, false);
+    PodState silent = new PodState.Unknown();
+    var gate = new RestoreGate(settings(0, "rollback=true"), settings(1, "replicas=5"));
+    assertThat(gate.mayShrinkAfterCancelling(List.of(old, old, silent, empty, silent))).isTrue();
+    assertThat(gate.mayShrinkAfterCancelling(List.of(old, old, old, old, old))).isTrue();
+    assertThat(gate.mayShrinkAfterCancelling(List.of(old, old, empty, old, old))).isFalse();
+    for (var first : List.of(empty, restored, silent)) {
+      assertThat(gate.mayShrinkAfterCancelling(List.of(first, old, old, empty, empty))).isFalse();
+    }
+  }
+
+  @Test
+  void restoreAddsNoLearnersToTheClusterThatItReplaces() {
+    var gate = new RestoreGate(settings(1, "replicas=5"), settings(0));
+    assertThat(gate.replicas(true)).isEqualTo(3);
+    assertThat(gate.replicas(false)).isEqualTo(5);
+  }
+
+  @Test
   void rollbackFailsWhileThePodsJoinTheRestoredCluster() throws IOException {
     var gate = new RestoreGate(settings(0, "rollback=true"), settings(1));
     assertThatThrownBy(() -> gate.requireAcceptable(cluster(1), false))
