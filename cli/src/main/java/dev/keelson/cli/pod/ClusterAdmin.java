@@ -43,7 +43,10 @@ record ClusterAdmin(KeelsonClient client, Pods pods, Consumer<String> log) {
   /** Unless the read is linearizable, a member without a quorum responds too. */
   Cluster cluster(boolean linearizable) {
     var request = MemberListRequest.newBuilder().setLinearizable(linearizable).build();
-    var response = await(client.raw().read(ClusterGrpc.getMemberListMethod(), request));
+    var method = ClusterGrpc.getMemberListMethod();
+    var raw = client.raw();
+    var response =
+        await(linearizable ? raw.read(method, request) : raw.readLocally(method, request));
     return pods.cluster(response.getHeader().getClusterId());
   }
 
