@@ -106,9 +106,9 @@ class ScrubScenarioTest {
       fill(cluster);
       cluster.stop(VICTIM);
       Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
+      flip(table, 100); // before any reader can cache the block
       cluster.start(VICTIM);
       var stop = stopOf(cluster.server(VICTIM));
-      flip(table, 100);
 
       assertThatThrownBy(() -> readAll(cluster.client(VICTIM))).isNotNull();
 
