@@ -1,19 +1,17 @@
 package dev.keelson.cli.undo;
 
+import dev.keelson.etcd.bolt.OpenFile;
+import dev.keelson.machine.disk.UnlinkedFile;
 import dev.keelson.server.backup.Scratch;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -91,13 +89,8 @@ final class SortedSpool<T extends SortedSpool.Item> implements Iterable<T>, Auto
   private void spill() throws IOException {
     FileChannel channel = file;
     if (channel == null) {
-      Path path = Files.createTempFile(space.directory(), "keelson-undo", null);
-      try {
-        channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        file = channel;
-      } finally {
-        Files.delete(path);
-      }
+      channel = UnlinkedFile.create(space.directory(), "keelson-undo");
+      file = channel;
     }
     held.sort(order);
     runs.add(new Run(channel.position(), held.size()));
@@ -147,7 +140,7 @@ final class SortedSpool<T extends SortedSpool.Item> implements Iterable<T>, Auto
   private Iterator<T> read(FileChannel channel, Run run) {
     var in =
         new DataInputStream(
-            new BufferedInputStream(new Section(channel, run.position()), BUFFER_BYTES));
+            new BufferedInputStream(OpenFile.content(channel, run.position()), BUFFER_BYTES));
     return new Iterator<>() {
       private int left = run.count();
 
@@ -180,30 +173,6 @@ final class SortedSpool<T extends SortedSpool.Item> implements Iterable<T>, Auto
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-    }
-  }
-
-  /** Reads a file from a position of its own. */
-  private static final class Section extends InputStream {
-    private final FileChannel channel;
-    private long position;
-
-    Section(FileChannel channel, long position) {
-      this.channel = channel;
-      this.position = position;
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
-    }
-
-    @Override
-    public int read(byte[] target, int from, int length) throws IOException {
-      int count = channel.read(ByteBuffer.wrap(target, from, length), position);
-      position += Math.max(count, 0);
-      return count;
     }
   }
 }

@@ -230,7 +230,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     try {
       long nanos = step();
       retrySeconds = 1;
-      if (backupRetryEpochSeconds == 0 && health.recovered()) {
+      // Nothing has been written yet while the choice of a stream is open.
+      if (backupRetryEpochSeconds == 0 && choice.isEmpty() && health.recovered()) {
         log.info("backups have recovered place={}", place);
       }
       return nanos;

@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.etcd.bolt.OpenFile;
+import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,7 @@ public final class PlainSnapshot {
     try (var encrypted = Files.newInputStream(file)) {
       var plain = identities.decrypt(file.toString(), encrypted);
       try {
-        return TemporaryCopy.of(file, plain, Scratch.path());
+        return TemporaryCopy.of(file, plain, new PosixDisk(), Scratch.path());
       } catch (IOException e) {
         throw new IOException("failed to decrypt " + file + ": " + e.getMessage(), e);
       }

@@ -1,13 +1,13 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.etcd.bolt.OpenFile;
+import dev.keelson.machine.disk.Disk;
+import dev.keelson.machine.disk.UnlinkedFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * Copies a downloaded or decrypted backup to a private file. The file is unlinked before the first
@@ -26,8 +26,8 @@ final class TemporaryCopy {
    * @throws IOException only if the content cannot be read
    * @throws Scratch.UnusableException if the copy cannot be written
    */
-  static OpenFile of(Path name, InputStream content, Path directory) throws IOException {
-    FileChannel copy = create(directory);
+  static OpenFile of(Path name, InputStream content, Disk disk, Path directory) throws IOException {
+    FileChannel copy = create(disk, directory);
     try {
       var chunk = new byte[CHUNK_BYTES];
       int length;
@@ -41,17 +41,12 @@ final class TemporaryCopy {
     }
   }
 
-  private static FileChannel create(Path directory) {
+  private static FileChannel create(Disk disk, Path directory) {
     try {
-      if (!Files.exists(directory)) {
-        Files.createDirectories(directory);
+      if (!disk.exists(directory)) {
+        disk.createDirectories(directory);
       }
-      Path path = Files.createTempFile(directory, "keelson-backup", null);
-      try {
-        return FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
-      } finally {
-        Files.delete(path);
-      }
+      return UnlinkedFile.create(directory, "keelson-backup");
     } catch (IOException e) {
       throw new Scratch.UnusableException(directory, e);
     }

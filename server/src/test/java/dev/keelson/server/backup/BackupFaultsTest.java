@@ -286,6 +286,19 @@ class BackupFaultsTest {
   }
 
   @Test
+  void aFailureLastsWhileTheMemberWaitsToChooseItsTimeline() {
+    new BackupMember(21, directory, clock).runAfter(0);
+    fail("append");
+    member.runAfter(1);
+    long since = member.backups().failingSinceEpochSeconds();
+
+    member.hasCaughtUp = false;
+    member.runAfter(60);
+
+    assertThat(member.backups().failingSinceEpochSeconds()).isPositive().isEqualTo(since);
+  }
+
+  @Test
   void aFollowerWithoutALeaderWritesNothing() throws IOException {
     member.leadsInTerm = 0;
 

@@ -40,6 +40,7 @@ final class BackupMember {
   long leadsInTerm = 1;
   long followsInTerm;
   long clockError;
+  boolean hasCaughtUp = true;
   Interceptor beforeCall = _ -> {};
 
   private final long disk;
@@ -75,7 +76,7 @@ final class BackupMember {
             this::openView,
             () -> leadsInTerm,
             () -> followsInTerm,
-            () -> () -> true,
+            () -> () -> hasCaughtUp,
             1,
             new BackupWriters(disk, other -> other / 10 == disk / 10),
             new ReadRate(0, clock),

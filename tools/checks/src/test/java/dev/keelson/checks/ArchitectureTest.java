@@ -248,9 +248,7 @@ class ArchitectureTest {
                         BASE + "raft..", BASE + "lease..", BASE + "storage..", BASE + "server..")
                     .and(not(UNPACKS_ROCKSDB))
                     // A Unix socket holds no data.
-                    .and(not(HasName.Predicates.nameEndingWith(".support.SocketFiles")))
-                    // It must be private from its creation, and has no name when it is written.
-                    .and(not(HasName.Predicates.nameEndingWith(".backup.TemporaryCopy"))))
+                    .and(not(HasName.Predicates.nameEndingWith(".support.SocketFiles"))))
             .should()
             .accessTargetWhere(
                 calls(Files.class, "(move|copy|delete|create|write|new(Out|Byte|.*Writer)).*"))

@@ -24,8 +24,13 @@ public record OpenFile(Path name, FileChannel channel) implements Closeable {
 
   /** Reads from the start, independently of other readers. The stream need not be closed. */
   public InputStream content() {
+    return content(channel, 0);
+  }
+
+  /** The same for any channel, from an offset. */
+  public static InputStream content(FileChannel channel, long offset) {
     return new InputStream() {
-      private long position;
+      private long position = offset;
 
       @Override
       public int read() throws IOException {
