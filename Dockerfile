@@ -9,7 +9,7 @@ ARG DISTRIBUTION=source
 WORKDIR /source
 COPY . .
 RUN case $DISTRIBUTION in \
-    source) mvn -B -q -ntp package -pl cli -am -DskipTests -Dformat.skip -Dcheckstyle.skip -Daot.skip=true ;; \
+    source) mvn -B -q -ntp package -pl cli -am -Dquick -Dproduct -Daot.skip=true ;; \
     built) test -e cli/target/dist/complete -a -e cli/target/dist/bin/keelson \
       || { echo 'the distribution is not built: run ./dev build' >&2; exit 1; } ;; \
     *) echo "DISTRIBUTION=$DISTRIBUTION: must be source or built" >&2; exit 1 ;; \
