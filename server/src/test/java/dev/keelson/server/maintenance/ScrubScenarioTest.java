@@ -17,9 +17,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +43,7 @@ class ScrubScenarioTest {
   @Test
   void aSoundMemberIsReadAgainAndAgainAndServes() throws StartException {
     try (var cluster = new TestCluster(directory, 1, OFTEN).startAll()) {
-      fill(cluster);
+      fill(cluster, 1);
       cluster.stop(0);
       cluster.start(0); // with what it had in memory in files
 
@@ -59,8 +61,8 @@ class ScrubScenarioTest {
   @Test
   void aMemberWhoseLogIsDamagedStopsAndItsNextStartNamesThePlace() throws Exception {
     try (var cluster = new TestCluster(directory, 3, OFTEN).startAll()) {
-      fill(cluster);
-      assertThat(cluster.client(VICTIM).get("key-99")).as("it has all of it").isNotEmpty();
+      fill(cluster, 3);
+
       var stop = stopOf(cluster.server(VICTIM));
       Path segment = first(cluster.home(VICTIM).resolve("wal"), ".wal");
 
@@ -80,21 +82,32 @@ class ScrubScenarioTest {
   @Test
   void aMemberWhoseStoreIsDamagedStopsAndDoesNotStartOnItAgain() throws Exception {
     try (var cluster = new TestCluster(directory, 3, OFTEN).startAll()) {
-      fill(cluster);
+      fill(cluster, 3);
       cluster.stop(VICTIM);
-      Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
       cluster.start(VICTIM);
       var stop = stopOf(cluster.server(VICTIM));
 
-      flip(table, 100);
+      // RocksDB rewrites the table soon after a start, so its successor may need the damage too.
+      var damaged = new HashSet<String>();
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .ignoreExceptions()
+          .until(
+              () -> {
+                Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
+                if (damaged.add(table.getFileName().toString())) {
+                  flip(table, 100);
+                }
+                return stop.isDone();
+              });
 
-      assertThat(stop.get(60, TimeUnit.SECONDS).exitCode()).isEqualTo(DAMAGED);
+      assertThat(stop.get().exitCode()).isEqualTo(DAMAGED);
       othersServe(cluster);
       cluster.stop(VICTIM);
       assertThatThrownBy(() -> cluster.start(VICTIM))
           .isInstanceOfSatisfying(
               StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
-          .hasMessageContaining(table.getFileName().toString())
+          .satisfies(refused -> assertThat(damaged).anyMatch(refused.getMessage()::contains))
           .hasMessageContaining("remove this member from the cluster and add it again");
     }
   }
@@ -103,7 +116,7 @@ class ScrubScenarioTest {
   @Test
   void damageThatIsReadBeforeItIsLookedForStopsTheMemberToo() throws Exception {
     try (var cluster = new TestCluster(directory, 3).startAll()) {
-      fill(cluster);
+      fill(cluster, 3);
       cluster.stop(VICTIM);
       Path table = largestTableOfValues(cluster.home(VICTIM).resolve("state"));
       flip(table, 100); // before any reader can cache the block
@@ -121,9 +134,12 @@ class ScrubScenarioTest {
     }
   }
 
-  private static void fill(TestCluster cluster) {
+  private static void fill(TestCluster cluster, int members) {
     for (int i = 0; i < 100; i++) {
       cluster.client(0).put("key-" + i, "value".repeat(100) + i);
+    }
+    for (int member = 0; member < members; member++) {
+      assertThat(cluster.client(member).get("key-99")).as("applied by %d", member).isNotEmpty();
     }
   }
 
@@ -160,10 +176,7 @@ class ScrubScenarioTest {
     }
   }
 
-  /**
-   * Call it while the member is stopped. RocksDB may replace the tables of the indexes right after
-   * a start, so this picks one whose properties name the column family of the values.
-   */
+  /** The properties of a table name its column family. */
   private static Path largestTableOfValues(Path state) throws IOException {
     var tables = new ArrayList<Path>();
     try (var files = Files.walk(state)) {
