@@ -76,7 +76,8 @@ public final class Checkpoint implements SnapshotSource {
       Function<MvccStore, Configuration> configuration)
       throws IOException {
     // The store went on meanwhile: only the copy itself knows where it stands.
-    try (var copy = MvccStore.open(engines.openReadOnly(directory), MvccConfig.defaults())) {
+    try (var copy =
+        MvccStore.open(engines.openReadOnly(directory), MvccConfig.defaults().withCacheBytes(0))) {
       if (copy.isUnfinished()) { // a member of an earlier release could not open it
         throw new SnapshotException("a large write started during the checkpoint");
       }
