@@ -19,9 +19,11 @@ shard() {
   case $1 in
     quick)
       rm -f cli/target/dist/complete
-      step 'shell scripts' lint_scripts
-      step 'console: lint and types' common/console/check.sh
-      step 'static checks and quick tier' testing_all_modules ./dev test --checks -Dkeelson.tier=full -Dkeelson.strict=true
+      # The first modules compile on one core, so the linters use the other.
+      start_in_background linters
+      step 'compiler checks and quick tier' testing_all_modules ./dev test --checks -Dformat.skip -Dcheckstyle.skip \
+        -Dkeelson.tier=full -Dkeelson.strict=true
+      await_background
       built=yes
       ;;
     full-libraries)
@@ -114,6 +116,12 @@ await_background() {
   rm "$background_log"
 }
 
+linters() {
+  step 'Java format and Checkstyle' maven -q -N validate
+  step 'shell scripts' lint_scripts
+  step 'console: lint and types' common/console/check.sh
+}
+
 released_programs() {
   step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
   step 'API compatibility' "$scripts/api-compatibility.sh"
@@ -122,7 +130,7 @@ released_programs() {
 require_build() {
   if [ -z "${built:-}" ]; then
     rm -f cli/target/dist/complete
-    step build maven -q package -T 2 -DskipTests
+    step build maven -q package -T 2 -DskipTests -Dformat.skip -Dcheckstyle.skip
     built=yes
   fi
   [ -e cli/target/dist/complete ] || fail 'the build failed, so no further tests can run'
@@ -165,10 +173,10 @@ newest_etcd() {
     "-Dkeelson.etcd=$place/etcd" "-Dkeelson.etcdctl=$place/etcdctl" "-Dkeelson.etcdutl=$place/etcdutl"
 }
 
-# Debian's Maven package installs the default JVM, which is older than 25.
+# Debian's default JVM is older than 25.
 older_java() {
   local java=/usr/lib/jvm/default-java/bin/java
-  [ -x "$java" ] || { echo "skipped: $java does not exist" && return 77; }
+  (require default-jre-headless) || return
   testing_all_modules maven test -Dbuilt -pl client -am '-Dtest.groups=none() & any()' "-Dolder.java=$java"
 }
 

@@ -34,6 +34,7 @@ is_there() {
   case $1 in
     jdk) is_jdk25 "$(find_jdk25)" ;;
     zlib) [ -e /usr/include/zlib.h ] ;;
+    default-jre-headless) [ -x /usr/lib/jvm/default-java/bin/java ] ;;
     python3-etcd3) [ -d /usr/lib/python3/dist-packages/etcd3 ] ;;
     *) command -v "$1" >/dev/null ;;
   esac
