@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Chooses test classes and shards. Sourced by .ci/run, which sets $since to a commit or to nothing.
 
-extended_shards=12
+extended_shards=30
 
 # These need containers or a bare system, and run in shards of their own instead of the rotating ones.
 container_tests=(ComposeTest GuideTest KeelsonContainerTest ServiceConnectionTest)
@@ -23,7 +23,7 @@ every_nth() {
 
 # The classes that do more in the extended tier, directly or through the contract that they extend.
 extended_classes() {
-  local more='Tag\("extended"\)|Seeds\.of\(|Tier\.' contracts separate
+  local more='Tag\("extended"\)|Seeds\.of\(|\.sample\(|Tier\.' contracts separate
   contracts=$(git grep -lE "$more" -- '*Contract.java' | sed 's,.*/,,; s,\.java,,' | paste -sd'|')
   separate=$(IFS='|' && echo "${container_tests[*]}|${package_tests[*]}")
   test_classes | xargs grep -lE "$more|extends ($contracts)\b" | grep -vE "/($separate)\.java"

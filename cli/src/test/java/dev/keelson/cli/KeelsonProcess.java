@@ -1,6 +1,6 @@
 package dev.keelson.cli;
 
-import dev.keelson.member.testing.Program;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ public final class KeelsonProcess {
 
   /** The command that runs {@code keelson} with these arguments. */
   public static List<String> command(String... args) {
-    var command = new ArrayList<>(Program.Keelson.ofThisClassPath("-Xmx256m").java());
+    var command = new ArrayList<>(Members.ofThisBuild("-Xmx256m").java());
     command.addAll(List.of(args));
     return command;
   }

@@ -20,7 +20,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Keys and certificates for a test, made by the JDK's keytool. */
+/**
+ * Keys and certificates for a test, made by keytool. JKS avoids the slow key derivation of PKCS12.
+ */
 final class Certificates {
   private static final char[] PASSWORD = "changeit".toCharArray();
   private static final String AUTHORITY = "authority";
@@ -84,13 +86,13 @@ final class Certificates {
 
   <T> T withManagers(String alias, BiFunction<KeyManager[], TrustManager[], T> use) {
     try {
-      var own = KeyStore.getInstance("PKCS12");
+      var own = KeyStore.getInstance("JKS");
       own.load(null, PASSWORD);
       own.setKeyEntry(
           alias, store().getKey(alias, PASSWORD), PASSWORD, store().getCertificateChain(alias));
       var keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
       keys.init(own, PASSWORD);
-      var trusted = KeyStore.getInstance("PKCS12");
+      var trusted = KeyStore.getInstance("JKS");
       trusted.load(null, PASSWORD);
       trusted.setCertificateEntry(AUTHORITY, store().getCertificate(AUTHORITY));
       var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
@@ -102,8 +104,8 @@ final class Certificates {
   }
 
   private KeyStore store() {
-    try (var content = Files.newInputStream(directory.resolve("all.p12"))) {
-      var store = KeyStore.getInstance("PKCS12");
+    try (var content = Files.newInputStream(directory.resolve("all.jks"))) {
+      var store = KeyStore.getInstance("JKS");
       store.load(content, PASSWORD);
       return store;
     } catch (GeneralSecurityException | IOException e) {
@@ -139,9 +141,11 @@ final class Certificates {
                 "-validity",
                 "30",
                 "-keystore",
-                directory.resolve("all.p12").toString(),
+                directory.resolve("all.jks").toString(),
                 "-storetype",
-                "PKCS12",
+                "JKS",
+                "-keypass",
+                new String(PASSWORD),
                 "-storepass",
                 new String(PASSWORD)));
     command.addAll(Arrays.asList(more));

@@ -34,7 +34,8 @@ final class BackupMember {
 
   final MvccStore store =
       MvccStore.open(
-          MemoryEngine.open(new SimulatedDisk(1), Path.of("/state")), MvccConfig.defaults());
+          MemoryEngine.open(new SimulatedDisk(1), Path.of("/state")),
+          MvccConfig.defaults().withCacheBytes(1 << 20));
   final AtomicInteger openViews = new AtomicInteger();
   final Path directory;
   long leadsInTerm = 1;

@@ -18,7 +18,7 @@ class OperatorModelTest {
   @TempDir private Path folder;
 
   static LongStream seeds() {
-    return Seeds.of(OperatorModelTest.class, 12);
+    return Seeds.of(OperatorModelTest.class, 6, 60);
   }
 
   @ParameterizedTest(name = "seed {0}")

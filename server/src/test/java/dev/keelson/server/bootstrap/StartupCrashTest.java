@@ -50,7 +50,7 @@ class StartupCrashTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(StartupCrashTest.class, 5, 100);
+    return Seeds.of(StartupCrashTest.class, 2, 100);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -61,7 +61,8 @@ final class FaultRun {
     var disk = new SimulatedDisk(index);
     var state = StateDirectory.open(disk, Path.of("/leader"));
     var engines = new MemoryEngines(disk);
-    var store = MvccStore.open(engines.open(state.live()), MvccConfig.defaults());
+    var store =
+        MvccStore.open(engines.open(state.live()), MvccConfig.defaults().withCacheBytes(1 << 20));
     for (long next = 1; next <= index; next++) {
       StoredMember.apply(store, StoredMember.entry(next));
       if (next % 8 == 0) {

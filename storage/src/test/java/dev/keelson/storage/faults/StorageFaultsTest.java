@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("DU-vote")
 @Tag("JV-files")
 @Tag("full")
+@Tag("safety")
 class StorageFaultsTest {
   private final FaultRun run = new FaultRun(StoredMember::new);
 

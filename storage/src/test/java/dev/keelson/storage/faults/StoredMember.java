@@ -84,7 +84,8 @@ class StoredMember {
 
   private MvccStore openStore() {
     return MvccStore.open(
-        engine(new MemoryEngines(disk).open(state.live())), MvccConfig.defaults());
+        engine(new MemoryEngines(disk).open(state.live())),
+        MvccConfig.defaults().withCacheBytes(1 << 20));
   }
 
   /** The engine that the store uses. */

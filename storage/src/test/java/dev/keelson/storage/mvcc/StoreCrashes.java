@@ -58,7 +58,7 @@ record StoreCrashes(UnaryOperator<KvEngine> engines) {
 
   private static long flushedIndex(SimulatedDisk disk) {
     var engine = new MemoryEngines(disk).openReadOnly(TestEngines.SIMULATED);
-    try (var store = MvccStore.open(engine, MvccConfig.defaults())) {
+    try (var store = MvccStore.open(engine, MvccConfig.defaults().withCacheBytes(1 << 20))) {
       try (var view = store.openView()) {
         view.content()
             .forEachChange(

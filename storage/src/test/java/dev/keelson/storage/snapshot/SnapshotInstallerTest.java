@@ -44,7 +44,8 @@ class SnapshotInstallerTest {
     var disk = new SimulatedDisk(7);
     var state = StateDirectory.open(disk, ROOT);
     var engines = new MemoryEngines(disk);
-    var leader = MvccStore.open(engines.open(state.live()), MvccConfig.defaults());
+    var leader =
+        MvccStore.open(engines.open(state.live()), MvccConfig.defaults().withCacheBytes(1 << 20));
     put(leader, "leader", NEW_INDEX);
     this.source = Checkpoint.take(leader, disk, state.newCheckpoint(), engines, _ -> MEMBERS);
   }
@@ -75,7 +76,8 @@ class SnapshotInstallerTest {
     var disk = new SimulatedDisk(1);
     var state = StateDirectory.open(disk, ROOT);
     var engines = new MemoryEngines(disk);
-    try (var store = MvccStore.open(engines.open(state.live()), MvccConfig.defaults())) {
+    try (var store =
+        MvccStore.open(engines.open(state.live()), MvccConfig.defaults().withCacheBytes(1 << 20))) {
       put(store, "key", 1);
       var directory = state.newCheckpoint();
 
@@ -92,7 +94,8 @@ class SnapshotInstallerTest {
     var disk = new SimulatedDisk(1);
     var state = StateDirectory.open(disk, ROOT);
     var engines = new MemoryEngines(disk);
-    try (var store = MvccStore.open(engines.open(state.live()), MvccConfig.defaults())) {
+    try (var store =
+        MvccStore.open(engines.open(state.live()), MvccConfig.defaults().withCacheBytes(1 << 20))) {
       put(store, "key", 1);
       var directory = state.newCheckpoint();
       var checkpoint = Checkpoint.take(store, disk, directory, engines, _ -> MEMBERS);
@@ -165,7 +168,10 @@ class SnapshotInstallerTest {
 
   private static void oldStore(SimulatedDisk disk) throws IOException {
     var state = StateDirectory.open(disk, ROOT);
-    var store = MvccStore.open(new MemoryEngines(disk).open(state.live()), MvccConfig.defaults());
+    var store =
+        MvccStore.open(
+            new MemoryEngines(disk).open(state.live()),
+            MvccConfig.defaults().withCacheBytes(1 << 20));
     put(store, "old", OLD_INDEX);
     store.close();
   }
@@ -222,7 +228,9 @@ class SnapshotInstallerTest {
   private static void checkOldOrNew(SimulatedDisk disk) throws IOException {
     var state = StateDirectory.open(disk, ROOT);
     try (var store =
-            MvccStore.open(new MemoryEngines(disk).open(state.live()), MvccConfig.defaults());
+            MvccStore.open(
+                new MemoryEngines(disk).open(state.live()),
+                MvccConfig.defaults().withCacheBytes(1 << 20));
         var view = store.openView()) {
       boolean installed = store.applied().index() == NEW_INDEX;
       assertThat(store.applied().index()).isIn(OLD_INDEX, NEW_INDEX);
@@ -237,7 +245,7 @@ class SnapshotInstallerTest {
   private static long appliedIndex(SimulatedDisk disk) throws IOException {
     var state = StateDirectory.open(disk, ROOT);
     var engine = new MemoryEngines(disk).open(state.live());
-    try (var store = MvccStore.open(engine, MvccConfig.defaults())) {
+    try (var store = MvccStore.open(engine, MvccConfig.defaults().withCacheBytes(1 << 20))) {
       return store.applied().index();
     }
   }

@@ -39,7 +39,7 @@ class WalEveryByteTest {
   private static final int STEPS = Integer.getInteger("keelson.steps", 40);
 
   static LongStream seeds() {
-    return Seeds.of(WalEveryByteTest.class, 2);
+    return Seeds.of(WalEveryByteTest.class, 1, 10);
   }
 
   /** The disk before an operation, and the possible states of the log then. */

@@ -63,7 +63,7 @@ class TestTiersTest {
             names(
                 source ->
                     source.name().matches(".*(Test|Contract)")
-                        && source.has("Seeds\\.(of|one)\\(")
+                        && source.has("Seeds\\.(of|one|sample)\\(")
                         && !source.isTagged("safety")))
         .as("add the tag safety")
         .isEmpty();

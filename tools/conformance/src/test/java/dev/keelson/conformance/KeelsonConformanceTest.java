@@ -85,12 +85,15 @@ class KeelsonConformanceTest {
     return run(environment, Catalogue.all().stream().filter(one -> !one.is(CLUSTER)));
   }
 
-  /** Uses the last member, so that most writes and reads are forwarded to the leader. */
+  /**
+   * Uses the last member, so that most writes and reads are forwarded to the leader. A sample is
+   * enough for each commit, because {@link SecureConformanceTest} uses three members too.
+   */
   @TestFactory
   Stream<DynamicTest> everyCaseHoldsOnThreeMembers() {
     return run(
         Environment.own(clusters.getLast().endpoints().reversed()),
-        Catalogue.all().stream().filter(one -> !one.is(FRESH_MEMBER)));
+        SideBySide.sample(getClass(), one -> one.is(CLUSTER)).filter(one -> !one.is(FRESH_MEMBER)));
   }
 
   private static Stream<DynamicTest> run(Environment environment, Stream<Case> chosen) {

@@ -1,5 +1,6 @@
 package dev.keelson.conformance;
 
+import static dev.keelson.conformance.Tag.FRESH_MEMBER;
 import static dev.keelson.conformance.Tag.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -85,7 +86,10 @@ class SecureConformanceTest {
     return SideBySide.tests(
         Environment.own(cluster.endpoints()).with(factory).over(root),
         "secure",
-        Catalogue.all().stream().filter(chosen).toList(),
+        // Cases that start members of their own are slow, and also run without TLS.
+        SideBySide.sample(getClass(), one -> !one.is(FRESH_MEMBER) || one.is(USERS))
+            .filter(chosen)
+            .toList(),
         (one, outcome) -> assertThat(outcome).as(one.toString()).isEqualTo(new Outcome.Passed()));
   }
 

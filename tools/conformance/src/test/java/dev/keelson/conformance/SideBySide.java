@@ -2,6 +2,8 @@ package dev.keelson.conformance;
 
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import dev.keelson.testing.Seeds;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +12,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 
@@ -59,6 +63,18 @@ final class SideBySide implements AutoCloseable {
     return Stream.concat(
             flags.stream(), Stream.of("--heartbeat-interval=500", "--election-timeout=6000"))
         .toList();
+  }
+
+  /**
+   * All cases in the extended tier. Otherwise the required ones, and a quarter of the others that
+   * changes with the commit.
+   */
+  static Stream<Case> sample(Class<?> test, Predicate<Case> required) {
+    List<Case> all = Catalogue.all();
+    long[] drawn = Seeds.sample(test, all.size(), 4);
+    return IntStream.range(0, all.size())
+        .filter(i -> required.test(all.get(i)) || Arrays.binarySearch(drawn, i) >= 0)
+        .mapToObj(all::get);
   }
 
   private static Outcome runAlone(Environment environment, String name, Case one) {

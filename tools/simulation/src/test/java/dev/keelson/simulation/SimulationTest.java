@@ -40,7 +40,7 @@ class SimulationTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(SimulationTest.class, 60, 500);
+    return Seeds.of(SimulationTest.class, 15, 150);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -11,6 +11,7 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -241,7 +242,7 @@ class TxnValidatorTest {
     TxnRequest tree = then(leaf.subList(0, 40).toArray(RequestOp[]::new));
     for (int level = 0; level < 3; level++) {
       var children = new ArrayList<RequestOp>();
-      for (int i = 0; i < 20; i++) {
+      for (int i = 0; i < Tier.choose(12, 20); i++) {
         children.add(nested(renamed(tree, "s" + i)));
       }
       tree = then(children.toArray(RequestOp[]::new));
@@ -254,7 +255,7 @@ class TxnValidatorTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(TxnValidatorTest.class, 300);
+    return Seeds.of(TxnValidatorTest.class, 100, 1_500);
   }
 
   /** Against the rule written down as plainly as can be: every pair of operations is looked at. */

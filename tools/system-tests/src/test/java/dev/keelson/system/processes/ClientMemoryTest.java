@@ -13,6 +13,7 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.member.testing.TestProcess;
@@ -46,7 +47,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("full")
 class ClientMemoryTest {
   private static final Program SMALLEST =
-      Program.Keelson.ofThisClassPath(
+      Members.ofThisBuild(
           "-Xmx180m", "-Xmn32m", "-XX:MaxDirectMemorySize=240m", "-XX:+ExitOnOutOfMemoryError");
 
   /** What the connection that reads the metrics is charged itself. */

@@ -21,6 +21,7 @@ import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Tier;
@@ -56,7 +57,7 @@ class GreedyRequestsTest {
 
   private static Program with(String... heap) {
     // With all compilers: these members have much to do.
-    return Program.Keelson.ofThisClassPath(
+    return Members.ofThisBuild(
         Stream.concat(Stream.of(heap), Stream.of("-XX:TieredStopAtLevel=4"))
             .toArray(String[]::new));
   }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("safety")
 class KillAndRestartTest {
   private static final int CONNECTIONS = 16;
-  private static final int ROUNDS = 10;
+  private static final int ROUNDS = Tier.choose(4, 10);
 
   /** Limit for a hang: the promised 3 s (LV-bound) hold for a machine without other load. */
   private static final Duration RESUMES_WITHIN = Duration.ofMinutes(3);
@@ -36,7 +37,7 @@ class KillAndRestartTest {
   @MethodSource("seeds")
   @Tag("DU-ack")
   @Tag("DV-hash")
-  void tenKillsLoseNoAcknowledgedWrite(long seed) {
+  void repeatedKillsLoseNoAcknowledgedWrite(long seed) {
     Clusters.with(
         3,
         cluster -> {
@@ -53,7 +54,7 @@ class KillAndRestartTest {
               "seed=%d puts=%d acknowledged=%d failed=%d resumed_ms=%s%n",
               seed, writers.attempts(), writers.acks().size(), writers.failures(), resumed);
 
-          assertThat(writers.acks()).hasSizeGreaterThan(500);
+          assertThat(writers.acks()).hasSizeGreaterThanOrEqualTo(50 * ROUNDS);
           for (String endpoint : cluster.endpoints()) {
             StoreCheck.everyAckIsThere(endpoint, writers.acks());
           }

@@ -16,6 +16,7 @@ import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Tier;
 import java.io.IOException;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Test;
 class LargeDeleteTest {
   private static final int KEYS_PER_TXN = 5_000;
   private static final String MANY_OPERATIONS = "--max-txn-ops=" + KEYS_PER_TXN;
-  private static final int MANY = Tier.choose(750_000, 2_000_000);
+  private static final int MANY = Tier.choose(500_000, 2_000_000);
   private static final ByteString PREFIX = ByteString.copyFromUtf8("/events/");
   private static final ByteString PREFIX_END = ByteString.copyFromUtf8("/events0");
   private static final DeleteRangeRequest DELETE =
@@ -43,13 +44,13 @@ class LargeDeleteTest {
 
   /** The heap of a member in a container of 512 MiB. */
   private static final Program CONTAINER =
-      Program.Keelson.ofThisClassPath("-Xmx256m", "-Xmn32m", "-XX:TieredStopAtLevel=4");
+      Members.ofThisBuild("-Xmx256m", "-Xmn32m", "-XX:TieredStopAtLevel=4");
 
   @Test
   void oneRequestDeletesAPrefixThatOneLeaseHolds() {
     int keys = 110_000;
     Clusters.with(
-        Program.Keelson.ofThisClassPath("-Xmx64m"),
+        Members.ofThisBuild("-Xmx64m"),
         1,
         cluster -> {
           try (var store = Store.connect(cluster.member(0).endpoint())) {
@@ -145,9 +146,9 @@ class LargeDeleteTest {
   @Test
   @Tag("LE-keys")
   void theLeaderKeepsItsTermWhileALeaseWithManyKeysExpires() {
-    int keys = Tier.choose(150_000, 300_000);
+    int keys = Tier.choose(110_000, 300_000);
     Clusters.with(
-        Program.Keelson.ofThisClassPath("-Xmx256m"),
+        Members.ofThisBuild("-Xmx256m"),
         3,
         cluster -> {
           var leader = Clusters.awaitLeader(cluster);

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Seeds;
 import dev.keelson.testing.Tier;
@@ -33,7 +34,7 @@ class LargeRequestTest {
   private static final int KEYS = 2;
 
   private static Program withHeap(String size) {
-    return Program.Keelson.ofThisClassPath("-Xmx" + size, "-Xmn32m", "-XX:+ExitOnOutOfMemoryError");
+    return Members.ofThisBuild("-Xmx" + size, "-Xmn32m", "-XX:+ExitOnOutOfMemoryError");
   }
 
   @Test
@@ -140,7 +141,7 @@ class LargeRequestTest {
     var value = Misbehavior.zeros(valueBytes);
     Clusters.with(
         // The generations of the distribution's member.jvm.
-        Program.Keelson.ofThisClassPath(
+        Members.ofThisBuild(
             "-Xmx" + heapMib + "m",
             "-Xmn40m",
             "-XX:SurvivorRatio=2",

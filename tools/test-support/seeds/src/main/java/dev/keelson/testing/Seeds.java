@@ -55,6 +55,16 @@ public final class Seeds {
     return issue(test, LongStream.of(seed)).findFirst().orElseThrow();
   }
 
+  /**
+   * Returns the numbers below {@code count} in the extended tier. Otherwise returns every {@code
+   * step}th of them, from an offset that the seed chooses, so that successive commits cover all.
+   */
+  public static long[] sample(Class<?> test, long count, int step) {
+    int stride = Tier.choose(step, 1);
+    return LongStream.iterate(Math.floorMod(one(test), stride), i -> i < count, i -> i + stride)
+        .toArray();
+  }
+
   /** Whether the user has asked for one particular seed. */
   public static boolean isPinned() {
     return Long.getLong("keelson.seed") != null;

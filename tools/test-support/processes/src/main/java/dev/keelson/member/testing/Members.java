@@ -22,18 +22,22 @@ public final class Members {
     return Program.Keelson.nativeProgram().orElse(ROOT.resolve("keelson"));
   }
 
-  /** The distribution, which starts faster, unless classes were compiled after it. */
-  public static Program ofThisBuild() {
+  /**
+   * The distribution, which starts faster, unless classes were compiled after it.
+   *
+   * @param jvm further arguments of the members' JVMs
+   */
+  public static Program.Keelson ofThisBuild(String... jvm) {
     if (Program.Keelson.nativeProgram().isPresent()) {
-      return Program.Keelson.ofThisClassPath();
+      return Program.Keelson.ofThisClassPath(jvm);
     }
     Path home = ROOT.resolve("cli/target/dist");
     Path complete = home.resolve("complete");
     try {
       if (Files.exists(complete) && isNewest(home, Files.getLastModifiedTime(complete))) {
-        return Program.Keelson.installed(home);
+        return Program.Keelson.installed(home, jvm);
       }
-      return Program.Keelson.ofThisClassPath();
+      return Program.Keelson.ofThisClassPath(jvm);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

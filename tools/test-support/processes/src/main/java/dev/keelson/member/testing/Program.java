@@ -55,8 +55,9 @@ public sealed interface Program {
      * A distribution, which starts in half the time.
      *
      * @param home its directory
+     * @param jvm further arguments of the members' JVMs
      */
-    public static Keelson installed(Path home) throws IOException {
+    public static Keelson installed(Path home, String... jvm) throws IOException {
       var java = smallJvm();
       java.add("-Dkeelson.home=" + home);
       java.add("-Djava.library.path=" + home.resolve("natives"));
@@ -68,6 +69,7 @@ public sealed interface Program {
           Files.readAllLines(home.resolve("class-path")).stream()
               .map(jar -> home.resolve("lib").resolve(jar).toString())
               .collect(Collectors.joining(File.pathSeparator));
+      java.addAll(List.of(jvm));
       java.addAll(List.of("-cp", jars, MAIN));
       return new Keelson(java);
     }
