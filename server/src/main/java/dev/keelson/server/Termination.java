@@ -113,8 +113,8 @@ final class Termination implements MemberEvents {
       case MemberStop.OtherData(var detail) -> log.error("stopping member: {}", detail);
       case MemberStop.Removed unused ->
           log.warn(
-              "stopping member: it was permanently removed from the cluster; delete its data"
-                  + " directory {} before you add it again",
+              "stopping member: it was permanently removed from the cluster; move its data"
+                  + " directory {} aside before you add it again",
               identity.dataDir());
       case MemberStop.Closed unused -> {}
       case MemberStop.Failed unused -> {}

@@ -64,8 +64,8 @@ public final class TestCluster implements AutoCloseable {
     return this;
   }
 
-  public void start(int member) throws StartException {
-    running.put(member, KeelsonServer.start(config(member)));
+  public void start(int member, String... moreFlags) throws StartException {
+    running.put(member, KeelsonServer.start(config(member, moreFlags)));
   }
 
   public void start(int member, Machine machine) throws StartException {
@@ -128,8 +128,8 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
-  public ServerConfig config(int member) {
-    var flags = new ArrayList<String>();
+  public ServerConfig config(int member, String... moreFlags) {
+    var flags = new ArrayList<>(List.of(moreFlags));
     flags.addAll(List.of("--name", "m" + member));
     flags.addAll(List.of("--data-dir", dataDir(member).toString()));
     flags.addAll(List.of("--listen-client-urls", clientUrl(member)));

@@ -122,7 +122,32 @@ public final class ExclusionHandler implements MemberFailure {
       startedWithoutItsData(theirs.peerUrls());
     } else if (successor.isPresent()) {
       replacedBy(successor.get(), theirs);
+    } else if (isMajorityRemoved(theirs)) {
+      outlivedByRecovery(theirs);
     } else if (record(removal())) {
+      context.events().memberExpelled(new MemberStop.Removed());
+    }
+  }
+
+  /** A forced recovery removes members without their votes, and without their newest entries. */
+  private boolean isMajorityRemoved(MemberTable theirs) {
+    var voters = table().voters();
+    return 2 * voters.stream().filter(one -> theirs.isRemoved(one.id())).count() > voters.size();
+  }
+
+  /** The member stops all the same, because two clusters must not serve under one ID. */
+  private void outlivedByRecovery(MemberTable theirs) {
+    String reason =
+        ("member %s (%x) and a majority of its cluster were removed by %s, probably in a forced"
+                + " recovery. Its data directory, at revision %d, may hold acknowledged writes"
+                + " that the cluster lacks: keep a copy, and compare it with keelson recover")
+            .formatted(
+                name(),
+                self(),
+                String.join(",", theirs.peerUrls()),
+                storage.store().current().revision());
+    if (record(new Exclusion(State.REMOVED, reason, List.of()))) {
+      log.error("{}", reason);
       context.events().memberExpelled(new MemberStop.Removed());
     }
   }

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.MemberUpdateRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.Machine;
+import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.admin.StoppedMember;
@@ -205,6 +206,28 @@ class RecoveryScenarioTest {
     }
     try (var cluster = new TestCluster(directory, 1).startAll()) {
       assertThat(cluster.client(0).members()).hasSize(2);
+    }
+  }
+
+  @Test
+  void aMajorityThatAForcedMemberRemovesStopsAndKeepsItsNewerWrites() throws Exception {
+    try (var cluster = new TestCluster(directory, 3).startAll()) {
+      cluster.client(0).put("k", "old");
+      cluster.stop(0);
+      Awaitility.await().ignoreExceptions().until(() -> cluster.client(1).put("k", "new") > 0);
+
+      cluster.start(0, "--force-new-cluster");
+
+      for (int member : List.of(1, 2)) {
+        assertThat(cluster.server(member).awaitTermination()).isEqualTo(new MemberStop.Removed());
+        cluster.stop(member);
+        assertThat(cluster.home(member).resolve("EXCLUDED"))
+            .content()
+            .contains("may hold acknowledged writes that the cluster lacks");
+      }
+      cluster.stop(0);
+      cluster.start(1, "--force-new-cluster");
+      assertThat(cluster.client(1).get("k")).isEqualTo("new");
     }
   }
 
