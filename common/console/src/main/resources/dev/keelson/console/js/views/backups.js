@@ -126,7 +126,7 @@ function backups({ members = [], findings: all = [] }, chosen) {
           ['Timeline', ({ span }) => safe(span.history), 'key dim optional'],
           ['Full backups', ({ span }) => count(span.full_backups), 'n optional'],
         ])}
-        <footer>This list comes from the names of the files. To check their content, run <code class="key">keelson snapshot verify</code>.</footer>
+        <footer>This list comes from the names and headers of the files. To check their content, run <code class="key">keelson snapshot verify</code>.</footer>
       <//>`
     }
     <${Card} title="Locations">
