@@ -98,11 +98,17 @@ daemon() {
     "$state/dockerd.log" | tail -1)"
 }
 
+# Waits for the exit, because the next daemon cannot start before it.
 stop() {
-  if [ -e "$state/dockerd.pid" ]; then
-    kill "$(<"$state/dockerd.pid")"
-    say 'stopping dockerd'
-  fi
+  local daemon waited
+  [ -e "$state/dockerd.pid" ] || return 0
+  daemon=$(<"$state/dockerd.pid")
+  kill "$daemon"
+  for ((waited = 0; waited < 60; waited++)); do
+    [ -e "$state/dockerd.pid" ] || { say 'dockerd stopped' && return; }
+    sleep 1
+  done
+  fail "dockerd (process $daemon) did not stop within 60 s"
 }
 
 has_image() { docker image inspect "$1" >/dev/null 2>&1; }
