@@ -10,6 +10,7 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
+import dev.keelson.client.Quota;
 import dev.keelson.client.Txn;
 import dev.keelson.client.UnavailableException;
 import dev.keelson.embedded.EmbeddedCluster;
@@ -71,6 +72,12 @@ class EmbeddedClusterTest {
       assertThat(listed.stream().flatMap(member -> member.clientUrls().stream()))
           .containsExactlyInAnyOrderElementsOf(
               cluster.endpoints().stream().map(endpoint -> "http://" + endpoint).toList());
+      // A quota needs every member's feature level.
+      await()
+          .atMost(LONG)
+          .ignoreExceptionsInstanceOf(InvalidRequestException.class)
+          .untilAsserted(() -> client.quotas().set(Quota.of("a/").withMaxKeys(1)));
+      assertThat(client.quotas().list()).hasSize(1);
     }
   }
 
