@@ -75,6 +75,23 @@ class OldEtcdTest {
 
   @Test
   @Tag("safety")
+  void clusterIdIsCheckedBeforeTheLogin() throws Exception {
+    try (var _ = startEtcd();
+        var member = new ModelMember(folder.resolve("keelson"))) {
+      succeeds("user add root:pw");
+      succeeds("user grant-role root root");
+      succeeds("auth enable");
+      succeeds("endpoint status --cluster --user=root:pw");
+      member.start("--advertise-client-urls=" + client.url());
+
+      // etcd would reject this password.
+      assertThat(run(member.endpoint(), "endpoint status --cluster --user=root:other").said())
+          .contains("belongs to another cluster");
+    }
+  }
+
+  @Test
+  @Tag("safety")
   void longPasswordKeepsWorkingAfterARestore() throws Exception {
     String password = "0123456789abcdef".repeat(6);
     Path snapshot = folder.resolve("old.db");

@@ -137,6 +137,9 @@ public final class Session implements AutoCloseable {
     var client = connected().client();
     Advertised endpoint = unchecked;
     if (endpoint != null) {
+      if (AnonymousCheck.forbidsLogin(this, endpoint.clusterId())) {
+        throw CtlException.failed(EtcdError.OTHER_CLUSTER.message());
+      }
       requireCluster(endpoint.clusterId());
       // etcd and older members ignore the requirement, so compare the ID that they report too.
       requireCluster(await(endpoint.header(client.raw())).getClusterId());

@@ -53,6 +53,20 @@ public record Settings(
         others, format, hex, dialTimeout, commandTimeout, keepAlive, security, login, proxy);
   }
 
+  /** The same settings without a password or token. */
+  Settings withoutLogin() {
+    return new Settings(
+        endpoints,
+        format,
+        hex,
+        dialTimeout,
+        commandTimeout,
+        keepAlive,
+        security,
+        Optional.empty(),
+        proxy);
+  }
+
   /** The same settings with another limit for a call. */
   Settings within(Duration limit) {
     return new Settings(

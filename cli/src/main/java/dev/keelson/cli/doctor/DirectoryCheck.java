@@ -47,9 +47,11 @@ final class DirectoryCheck {
 
   private List<Probe> probePeers(StoredMember stored) {
     return hasEndpoints
-        ? EndpointProbe.ofCluster(session.settings().endpoints(), session)
+        ? EndpointProbe.ofCluster(session.settings().endpoints(), 0, session)
         : EndpointProbe.ofCluster(
-            stored.peers().stream().flatMap(peer -> peer.clientUrls().stream()).toList(), session);
+            stored.peers().stream().flatMap(peer -> peer.clientUrls().stream()).toList(),
+            stored.clusterId(),
+            session);
   }
 
   private void find(Level level, String dataDir, String problem, String advice) {

@@ -12,6 +12,7 @@ import dev.keelson.server.maintenance.diagnosis.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds out whether intact data still belongs to its cluster. A member that was stopped before its
@@ -47,7 +48,7 @@ public final class DirectoryDiagnosis {
         .compareRestores(all)
         .or(() -> diagnosis.startedEmpty(all))
         .or(() -> own.flatMap(diagnosis::compare))
-        .or(() -> own.isEmpty() ? diagnosis.otherCluster(clusters) : Optional.empty())
+        .or(() -> own.isEmpty() ? diagnosis.otherCluster(clusters, probes) : Optional.empty())
         .or(diagnosis::neverJoined)
         .or(() -> own.isEmpty() ? diagnosis.notCompared(probes) : Optional.empty());
   }
@@ -152,15 +153,17 @@ public final class DirectoryDiagnosis {
             + " --auto-promote --peer-urls=URL`, and start the member with the printed settings.");
   }
 
-  private Optional<Finding> otherCluster(List<ClusterView> clusters) {
-    return clusters.stream()
+  private Optional<Finding> otherCluster(List<ClusterView> clusters, List<Probe> probes) {
+    return Stream.concat(
+            clusters.stream().map(other -> "cluster %x".formatted(other.id())),
+            probes.stream().filter(Probe::isOfOtherCluster).map(_ -> "another cluster"))
         .findFirst()
         .flatMap(
             other ->
                 find(
                     Level.ACT_NOW,
-                    "belongs to cluster %x, but the running members are cluster %x"
-                        .formatted(stored.clusterId(), other.id()),
+                    "belongs to cluster %x, but the running members are %s"
+                        .formatted(stored.clusterId(), other),
                     "Check --endpoints. If the cluster was restored or started again without"
                         + " data, decide which data to keep before you start this member."));
   }

@@ -49,7 +49,7 @@ public final class DoctorCommand implements CtlCommand {
     }
     List<Finding> found =
         directories.isEmpty()
-            ? Diagnosis.of(EndpointProbe.ofCluster(session.settings().endpoints(), session))
+            ? Diagnosis.of(EndpointProbe.ofCluster(session.settings().endpoints(), 0, session))
             : new DirectoryCheck(session, arguments.isGiven("endpoints")).of(directories, walDir);
     if (arguments.isOn(JSON.name()) || session.settings().format() == Format.JSON) {
       FindingsPrinter.json(session.out(), found);

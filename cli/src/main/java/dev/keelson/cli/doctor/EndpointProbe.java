@@ -10,6 +10,7 @@ import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.usage.Forecast;
 import dev.keelson.api.usage.UsageRequest;
+import dev.keelson.cli.ctl.AnonymousCheck;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Endpoints;
 import dev.keelson.cli.ctl.MemberPages;
@@ -22,10 +23,12 @@ import dev.keelson.server.maintenance.diagnosis.MetricsPage;
 import dev.keelson.server.maintenance.diagnosis.Probe;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
 /**
@@ -40,35 +43,65 @@ final class EndpointProbe {
       Pattern.compile(
           "\"health\":\"false\",\"reason\":\"((?:[^\"\\\\]++|\\\\.)*+)\"(?:,\"code\":\"(\\w+)\")?");
 
+  private static final Failure FOREIGN = new Failure(Kind.OTHER_CLUSTER, "");
+
   private final String endpoint;
   private final Session session;
   private final MemberPages http;
 
-  private EndpointProbe(String endpoint, Session session) {
+  /** The cluster that advertises the endpoint; 0 if the user has named the endpoint. */
+  private final long clusterId;
+
+  private EndpointProbe(String endpoint, long clusterId, Session session) {
     this.endpoint = endpoint;
+    this.clusterId = clusterId;
     this.session = session;
     this.http = new MemberPages(session.settings());
   }
 
-  /** Probes the endpoints in parallel, and then the members that they list and do not include. */
-  static List<Probe> ofCluster(List<String> endpoints, Session session) {
-    var probes = new ArrayList<>(ofAll(endpoints, session));
+  /**
+   * Probes the endpoints in parallel, and then the members that they list and do not include.
+   *
+   * @param clusterId of the member list from which the endpoints come; 0 if the user has named them
+   */
+  static List<Probe> ofCluster(List<String> endpoints, long clusterId, Session session) {
+    var given = ofAll(endpoints, _ -> clusterId, session);
     // The user's endpoints are known to work from here; those that members advertise may not.
-    var others =
-        probes.stream()
-            .flatMap(probe -> probe.members().stream())
-            .filter(member -> probes.stream().noneMatch(probe -> isStatusOf(probe, member)))
-            .flatMap(member -> member.getClientURLsList().stream())
-            .filter(url -> probes.stream().noneMatch(probe -> probe.isAt(url)))
-            .toList();
-    var given = List.copyOf(probes);
-    for (var probe : ofAll(others, session)) {
-      probes.add(
-          isOfOtherCluster(probe, given)
-              ? Probe.failed(probe.endpoint(), new Failure(Kind.OTHER_CLUSTER, ""))
-              : probe);
+    var missing = new LinkedHashMap<String, Long>();
+    var unused = new LinkedHashMap<String, Long>();
+    for (var listing : given) {
+      long id = listing.status().map(status -> status.getHeader().getClusterId()).orElse(0L);
+      for (var member : listing.members()) {
+        var urls = given.stream().anyMatch(probe -> isStatusOf(probe, member)) ? unused : missing;
+        member.getClientURLsList().stream()
+            .filter(url -> given.stream().noneMatch(probe -> probe.isAt(url)))
+            .forEach(url -> urls.put(url, id));
+      }
     }
+    var probes = new ArrayList<>(given);
+    for (var probe :
+        ofAll(List.copyOf(missing.keySet()), url -> missing.getOrDefault(url, 0L), session)) {
+      probes.add(isOfOtherCluster(probe, given) ? Probe.failed(probe.endpoint(), FOREIGN) : probe);
+    }
+    Endpoints.askAll(
+            List.copyOf(unused.keySet()),
+            session,
+            (url, own) ->
+                new EndpointProbe(url, unused.getOrDefault(url, 0L), own).leadsElsewhere())
+        .stream()
+        .filter(asked -> asked.answer().orElse(false))
+        .forEach(asked -> probes.add(Probe.failed(asked.endpoint(), FOREIGN)));
     return probes;
+  }
+
+  /** For a member that was probed at another address. This one need not be reachable from here. */
+  private boolean leadsElsewhere() throws CtlException {
+    try {
+      var _ = http.page(endpoint, "/version"); // Fails at once, whereas a call would be retried.
+    } catch (IOException e) {
+      return false;
+    }
+    return AnonymousCheck.isOfOtherCluster(session, clusterId);
   }
 
   /**
@@ -96,11 +129,13 @@ final class EndpointProbe {
   }
 
   /** Probes the endpoints in parallel. */
-  static List<Probe> ofAll(List<String> endpoints, Session session) {
+  private static List<Probe> ofAll(
+      List<String> endpoints, ToLongFunction<String> clusterIds, Session session) {
     return Endpoints.askAll(
             endpoints.stream().distinct().toList(),
             session,
-            (endpoint, own) -> new EndpointProbe(endpoint, own).run())
+            (endpoint, own) ->
+                new EndpointProbe(endpoint, clusterIds.applyAsLong(endpoint), own).run())
         .stream()
         .map(
             asked ->
@@ -159,7 +194,7 @@ final class EndpointProbe {
       return failed;
     }
     var called = call(Probe.Pages.NONE);
-    return called.responds() ? called : failed;
+    return called.responds() || called.isOfOtherCluster() ? called : failed;
   }
 
   private Probe.Pages pages(Probe.Health health) throws CtlException {
@@ -181,6 +216,11 @@ final class EndpointProbe {
   private Probe call(Probe.Pages pages) {
     Failure failure;
     try {
+      if (clusterId != 0 && AnonymousCheck.forbidsLogin(session, clusterId)) {
+        return pages.health().waitsFor().isPresent()
+            ? new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.empty())
+            : Probe.failed(endpoint, FOREIGN);
+      }
       var request = StatusRequest.getDefaultInstance();
       var status = session.readLocally(MaintenanceGrpc.getStatusMethod(), request);
       return new Probe(

@@ -6,6 +6,7 @@ import dev.keelson.api.etcdserverpb.MemberListResponse;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.cli.ctl.AnonymousCheck;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
@@ -57,6 +58,7 @@ public final class StatusCommand implements CtlCommand {
         others.add(bare(member.getClientURLs(0)));
       }
     }
+    others.removeAll(asked.unfitForLogin(session, others));
     if (!others.isEmpty()) {
       try (var rest = session.at(others)) {
         asked.ask(rest, others);
@@ -177,6 +179,22 @@ public final class StatusCommand implements CtlCommand {
 
     Asked(long clusterId) {
       this.clusterId = clusterId;
+    }
+
+    /** Records as failed, and returns, the endpoints that must not receive the credentials. */
+    List<String> unfitForLogin(Session session, List<String> endpoints) {
+      var unfit = new ArrayList<String>();
+      for (var one :
+          Endpoints.askAll(
+              endpoints, session, (_, own) -> AnonymousCheck.forbidsLogin(own, clusterId))) {
+        if (one.answer().orElse(true)) {
+          unfit.add(one.endpoint());
+          failures.put(
+              one.endpoint(),
+              one.answer().isEmpty() ? one.failure() : EtcdError.OTHER_CLUSTER.message());
+        }
+      }
+      return unfit;
     }
 
     /** Asks all endpoints at the same time, once each. */

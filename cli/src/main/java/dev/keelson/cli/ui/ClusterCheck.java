@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
  * Thread-safe.
  */
 final class ClusterCheck {
+  private static final String RIGHTS = "keelson/inspect/rights";
   private static final Pattern LENGTH = Pattern.compile("(?im)^content-length: *(\\d{1,7})$");
   private static final Pattern CLUSTER_ID =
       Pattern.compile("\\{\"header\":\\{\"cluster_id\":\"(\\d{1,20})\"");
@@ -31,14 +32,15 @@ final class ClusterCheck {
     this.expected = new AtomicReference<>(clusterId == 0 ? "" : Long.toHexString(clusterId));
   }
 
-  /** A complete HTTP response that the browser gets instead of the response to its call. */
-  record Refusal(String head, String body) {}
+  /** A complete HTTP response. */
+  record Reply(String head, String body) {}
 
   /** The endpoint responds, but as a member of another cluster. */
   static final class OtherClusterException extends IOException {
     private static final long serialVersionUID = 1L;
 
     OtherClusterException(String expected) {
+      // The console recognizes this text.
       super("the endpoint belongs to another cluster than " + expected);
     }
   }
@@ -50,21 +52,31 @@ final class ClusterCheck {
   }
 
   /**
-   * Checks a new connection with the credentials of the request. A member that requires a login
-   * does not report its cluster without one, but then it only accepts a login.
+   * Checks a new connection, with the request's token only if the member does not report its
+   * cluster without one. That is the case for an older member that has no leader.
    *
    * @return the member's response if it refuses the check, for example because a token has expired
    * @throws OtherClusterException if the member belongs to another cluster
    */
-  Optional<Refusal> check(Request request, String endpoint, OutputStream out, InputStream in)
+  Optional<Reply> check(Request request, String endpoint, OutputStream out, InputStream in)
       throws IOException {
+    if (confirms(call(RIGHTS, "", endpoint, out, in))
+        || confirms(call("auth/status", "Grpc-Metadata-Hasleader: true\r\n", endpoint, out, in))) {
+      return Optional.empty();
+    }
     String token = request.header("Authorization");
+    var reply =
+        call(RIGHTS, token.isEmpty() ? "" : "Authorization: " + token + "\r\n", endpoint, out, in);
+    return confirms(reply) || reply.head.startsWith("HTTP/1.1 200 ")
+        ? Optional.empty()
+        : Optional.of(reply);
+  }
+
+  private Reply call(String path, String headers, String endpoint, OutputStream out, InputStream in)
+      throws IOException {
     String call =
-        "POST /v3/keelson/inspect/rights HTTP/1.1\r\nHost: %s\r\n%s%sContent-Length: 2\r\n\r\n{}"
-            .formatted(
-                Security.bare(endpoint),
-                header(),
-                token.isEmpty() ? "" : "Authorization: " + token + "\r\n");
+        "POST /v3/%s HTTP/1.1\r\nHost: %s\r\n%s%sContent-Length: 2\r\n\r\n{}"
+            .formatted(path, Security.bare(endpoint), header(), headers);
     out.write(call.getBytes(ISO_8859_1));
     String head = Request.head(in);
     var length = LENGTH.matcher(head);
@@ -75,19 +87,20 @@ final class ClusterCheck {
     if (body.length() < Integer.parseInt(length.group(1))) {
       throw new ProtocolException("the connection was closed");
     }
-    boolean accepted = head.startsWith("HTTP/1.1 200 ");
-    if (accepted ? isOfOtherCluster(body) : body.contains(EtcdError.OTHER_CLUSTER.message())) {
-      throw new OtherClusterException(expected.get());
-    }
-    return accepted ? Optional.empty() : Optional.of(new Refusal(head, body));
+    return new Reply(head, body);
   }
 
-  private boolean isOfOtherCluster(String rights) {
-    var found = CLUSTER_ID.matcher(rights);
-    if (!found.find()) {
+  /** Whether the response names the expected cluster; false if it names none. */
+  private boolean confirms(Reply reply) throws OtherClusterException {
+    var found = CLUSTER_ID.matcher(reply.body);
+    if (found.find()) {
+      String id = new BigInteger(found.group(1)).toString(16);
+      if (expected.updateAndGet(known -> known.isEmpty() ? id : known).equals(id)) {
+        return true;
+      }
+    } else if (!reply.body.contains(EtcdError.OTHER_CLUSTER.message())) {
       return false;
     }
-    String id = new BigInteger(found.group(1)).toString(16);
-    return !expected.updateAndGet(known -> known.isEmpty() ? id : known).equals(id);
+    throw new OtherClusterException(expected.get());
   }
 }

@@ -11,7 +11,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +43,14 @@ class OtherClusterTest {
   static void start() throws IOException {
     given = new Tunnel();
     advertised = new Tunnel();
-    other = EmbeddedCluster.builder().flag("election-timeout", "20000").start();
+    other =
+        EmbeddedCluster.builder()
+            .flag("election-timeout", "20000")
+            .flag("bcrypt-cost", "4")
+            .start();
+    for (String line : List.of("user add root:r", "user grant-role root root")) {
+      assertThat(run(line, other.endpoint(0)).exitCode()).isZero();
+    }
     own = new DrillCluster(folder, 2);
     own.start(1, "--election-timeout=3000");
     own.start(2, "--election-timeout=3000", "--advertise-client-urls=" + advertised.url());
@@ -65,6 +74,7 @@ class OtherClusterTest {
     given.leadTo(own.endpoint(1));
     advertised.leadTo(other.endpoint(0));
     advertised.dropClusterId(false);
+    String _ = advertised.takeTraffic();
     assertThat(run("put /app/x other", other.endpoint(0)).exitCode()).isZero();
   }
 
@@ -105,6 +115,67 @@ class OtherClusterTest {
     assertThat(run("doctor", given.url()).said().replaceAll("\\s+", " "))
         .contains("leads to a member of another cluster")
         .doesNotContain("different clusters", "of cluster");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void credentialsNeverReachTheOtherCluster(boolean older) throws Exception {
+    advertised.dropClusterId(older);
+    assertThat(run("auth enable", other.endpoint(0)).exitCode()).isZero();
+    var ui = RunningCommand.start(environment(given.url()), "ui");
+    var all = new SoftAssertions();
+    try {
+      for (String line : List.of("endpoint status --cluster", "status", "doctor")) {
+        for (String login : List.of(" --user=root:hunter2", " --auth-jwt-token=hunter2")) {
+          all.assertThat(run(line + login, given.url()).said()).contains("another cluster");
+          all.assertThat(advertised.takeTraffic().contains("hunter2")).as(line + login).isFalse();
+        }
+      }
+      ui.awaitText("Ctrl-C");
+      given.leadTo("");
+      var login = request(ui, "auth/authenticate", "{\"name\":\"root\",\"password\":\"hunter2\"}");
+      var read = request(ui, "kv/range", DELETE).header("Authorization", "hunter2");
+      for (var request : List.of(login, read)) {
+        all.assertThat(send(request).body()).contains(REFUSAL);
+        all.assertThat(advertised.takeTraffic().contains("hunter2")).as("ui").isFalse();
+      }
+    } finally {
+      var _ = ui.stop();
+      assertThat(run("auth disable --user=root:r", other.endpoint(0)).exitCode()).isZero();
+    }
+    all.assertAll();
+  }
+
+  @Test
+  void doctorChecksTheAdvertisedAddressOfAMemberThatItWasGiven() throws IOException {
+    var both = environment(own.endpoint(1) + "," + own.endpoint(2));
+    var finding = DoctorReport.of("", both).about("m2", "leads to a member of another cluster");
+    assertThat(finding.text()).contains(advertised.url());
+    assertThat(finding.level()).isEqualTo("warning");
+
+    for (String target : List.of(own.endpoint(2), "")) {
+      advertised.leadTo(target);
+      assertThat(DoctorReport.of("", both).run().said()).doesNotContain(advertised.url());
+    }
+  }
+
+  @Test
+  void doctorSendsNoCredentialsToAnAddressInADataDirectory(@TempDir Path stopped) {
+    try (var pair = new DrillCluster(stopped, 2)) {
+      pair.start(1);
+      pair.start(2, "--advertise-client-urls=" + advertised.url());
+      DrillCluster.soon()
+          .until(() -> run("member list", pair.endpoint(1)).said().contains(advertised.url()));
+      pair.stop(1, 2);
+
+      var report =
+          DoctorReport.of(
+              pair.dataDir(1) + " --user=root:hunter2 --dial-timeout=60s --command-timeout=60s",
+              Map.of());
+
+      assertThat(advertised.takeTraffic().contains("hunter2")).isFalse();
+      assertThat(report.about(stopped.toString(), "another cluster").level()).isEqualTo("ACT NOW");
+    }
   }
 
   @Test
@@ -177,11 +248,17 @@ class OtherClusterTest {
   }
 
   private static HttpResponse<String> delete(RunningCommand ui) throws Exception {
+    return send(request(ui, "kv/deleterange", DELETE));
+  }
+
+  private static HttpRequest.Builder request(RunningCommand ui, String path, String body) {
     var address = URI.create(ui.said().replaceFirst("(?s).*Console: (\\S+).*", "$1"));
-    var request =
-        HttpRequest.newBuilder(address.resolve("/v3/kv/deleterange"))
-            .header("Keelson-Ui-Token", address.getQuery().substring("token=".length()))
-            .POST(HttpRequest.BodyPublishers.ofString(DELETE));
+    return HttpRequest.newBuilder(address.resolve("/v3/" + path))
+        .header("Keelson-Ui-Token", address.getQuery().substring("token=".length()))
+        .POST(HttpRequest.BodyPublishers.ofString(body));
+  }
+
+  private static HttpResponse<String> send(HttpRequest.Builder request) throws Exception {
     try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Tunnel implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final StringBuffer traffic = new StringBuffer();
   private volatile String target = "";
   private volatile String trigger = "";
   private volatile String next = "";
@@ -24,6 +25,13 @@ final class Tunnel implements AutoCloseable {
 
   String url() {
     return "http://127.0.0.1:" + listener.getLocalPort();
+  }
+
+  /** Returns and forgets what has passed in both directions. */
+  String takeTraffic() {
+    String text = traffic.toString();
+    traffic.delete(0, text.length());
+    return text;
   }
 
   /** Closes all connections. With an empty endpoint, new ones are closed too. */
@@ -42,7 +50,10 @@ final class Tunnel implements AutoCloseable {
     trigger = text;
   }
 
-  /** Makes the target behave like etcd or an older member, which ignore the header. */
+  /**
+   * Makes the target behave like etcd or an older member: it ignores the header, and {@code
+   * Inspect.Rights} does not report the cluster to a caller who has not signed in.
+   */
   void dropClusterId(boolean drops) {
     dropsClusterId = drops;
   }
@@ -77,12 +88,17 @@ final class Tunnel implements AutoCloseable {
       var in = from.getInputStream();
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         String text = new String(buffer, 0, count, ISO_8859_1);
+        traffic.append(text);
         if (!trigger.isEmpty() && text.contains(trigger)) {
           leadTo(next);
           return;
         }
         if (dropsClusterId) {
           text = text.replaceAll("(?i)keelson-cluster-id", "keelson-cluster-no");
+          text = text.replace("Inspect/Rights", "Inspect/Absent");
+          if (text.contains("\"auth_enabled\":true") && !text.contains("\"user\"")) {
+            text = text.replace("cluster_id", "cluster_no");
+          }
         }
         to.getOutputStream().write(text.getBytes(ISO_8859_1));
       }

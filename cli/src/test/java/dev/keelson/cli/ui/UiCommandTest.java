@@ -127,7 +127,8 @@ class UiCommandTest {
       assertThat(
               ui.send(
                   "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\nAuthorization: expired.1\r\n"
-                      + ("Keelson-Ui-Token: " + ui.token() + "\r\n\r\n")))
+                      + ("Content-Length: " + PUT.length() + "\r\n")
+                      + ("Keelson-Ui-Token: " + ui.token() + "\r\n\r\n" + PUT)))
           .startsWith("HTTP/1.1 401 ")
           .contains("invalid auth token");
     } finally {
@@ -202,7 +203,10 @@ class UiCommandTest {
   void readsMoveToAnotherMemberButAWriteThatWasSentIsNotRepeated() throws Exception {
     try (var member = EmbeddedCluster.builder().flag("election-timeout", "20000").start();
         var failing = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      Thread.startVirtualThread(() -> dropEveryRequest(failing));
+      String members =
+          Run.of("member list -w fields", new TestMember(member, "").environment()).said();
+      String clusterId = members.replaceFirst("(?s).*\"ClusterID\" : (\\d+).*", "$1");
+      Thread.startVirtualThread(() -> dropEveryRequest(failing, clusterId));
       var both = new HashMap<>(new TestMember(member, "").environment());
       both.put(
           "ETCDCTL_ENDPOINTS", "127.0.0.1:" + failing.getLocalPort() + "," + member.endpoint(0));
@@ -224,14 +228,15 @@ class UiCommandTest {
     }
   }
 
-  private static void dropEveryRequest(ServerSocket server) {
+  private static void dropEveryRequest(ServerSocket server, String clusterId) {
     for (int i = 0; i < 1_000 && !server.isClosed(); i++) {
       try (var connection = server.accept()) {
         var in = connection.getInputStream();
         if (in.read() == 'P' && in.read() == 'O') { // the check of the cluster ID, and not HTTP/2
           String _ = Request.head(in);
           in.skipNBytes("{}".length());
-          String rights = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n{}";
+          String body = "{\"header\":{\"cluster_id\":\"" + clusterId + "\"}}";
+          String rights = "HTTP/1.1 200 OK\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
           connection.getOutputStream().write(rights.getBytes(UTF_8));
           int _ = in.read();
         }

@@ -83,10 +83,11 @@ public record RightsCall(
             .setByCertificate(withoutToken && session.caller() instanceof Caller.User)
             .setRoot(session.isAdmin())
             .setNoLeader(!hasLeader.getAsBoolean());
-    if (session.anonymousRefusal().isPresent()) {
-      return response;
-    }
     var header = headers.get();
+    if (session.anonymousRefusal().isPresent()) {
+      // Lets a client check the cluster before it sends credentials. AuthStatus reports the ID too.
+      return response.setHeader(ResponseHeader.newBuilder().setClusterId(header.getClusterId()));
+    }
     for (var member : members.get().members()) {
       response.addMembersBuilder().setName(member.nameOrId()).addAllClientURLs(member.clientUrls());
       if (member.id() == header.getMemberId()) {

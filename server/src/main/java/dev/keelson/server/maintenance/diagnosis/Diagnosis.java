@@ -49,7 +49,7 @@ public final class Diagnosis {
     }
     for (var probe : probes) {
       if (clusters.stream().noneMatch(cluster -> cluster.covers(probe))) {
-        found.add(ofOutsider(probe, clusters.getFirst()));
+        found.add(ofOutsider(probe, clusters));
       }
     }
     return found;
@@ -120,7 +120,8 @@ public final class Diagnosis {
   }
 
   /** An endpoint that stands for none of the listed members. */
-  private static Finding ofOutsider(Probe probe, ClusterView cluster) {
+  private static Finding ofOutsider(Probe probe, List<ClusterView> clusters) {
+    var cluster = clusters.getFirst();
     if (probe.isWaiting()) {
       boolean hasQuorum = new Availability(cluster).hasQuorum();
       return Availability.of(Level.WARNING, probe.endpoint(), probe, hasQuorum, cluster);
@@ -134,6 +135,18 @@ public final class Diagnosis {
               + " read stale data from it.");
     }
     var failure = probe.failure().orElseThrow();
+    for (var member : clusters.stream().flatMap(one -> one.members().stream()).toList()) {
+      if (probe.isOfOtherCluster()
+          && member.member().getClientURLsList().stream().anyMatch(probe::isAt)) {
+        return new Finding(
+            Level.WARNING,
+            member.name(),
+            "advertises %s, which from this machine %s"
+                .formatted(probe.endpoint(), failure.problem()),
+            "Clients here that use the member list reach the wrong cluster. Correct its"
+                + " --advertise-client-urls, unless you reach this member through a tunnel.");
+      }
+    }
     return new Finding(
         Level.NOTE,
         probe.endpoint(),

@@ -90,6 +90,11 @@ public record Probe(
     return url.replaceFirst("^https?://", "").replaceFirst("/$", "");
   }
 
+  /** Whether the endpoint is an advertised address that leads to another cluster. */
+  public boolean isOfOtherCluster() {
+    return failure.filter(one -> one.kind() == Failure.Kind.OTHER_CLUSTER).isPresent();
+  }
+
   /** Whether it responds to anything. */
   public boolean responds() {
     return status.isPresent()

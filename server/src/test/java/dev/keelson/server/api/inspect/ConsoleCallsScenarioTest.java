@@ -253,8 +253,10 @@ class ConsoleCallsScenarioTest {
   void rightsNameTheCallerAndTheGrant() {
     var stranger = as(anonymous).rights(RightsRequest.getDefaultInstance());
     assertThat(stranger.getAuthEnabled()).isTrue();
-    assertThat(stranger.getRoot() || stranger.hasHeader() || stranger.getMembersCount() > 0)
-        .isFalse();
+    assertThat(stranger.getRoot() || stranger.getMembersCount() > 0).isFalse();
+    assertThat(stranger.getHeader().getAllFields().keySet())
+        .extracting(field -> field.getName())
+        .containsExactly("cluster_id");
 
     var own = as(alice).rights(RightsRequest.newBuilder().setKey(copyFromUtf8("public")).build());
     assertThat(List.of(own.getUser(), own.getMemberName())).containsExactly("alice", "m0");
