@@ -99,7 +99,9 @@ public final class ValueDecoder {
         note = "The value was not decoded, because " + e.getMessage() + ". ";
       }
     }
-    if (!reveal && (isUnder(key, SECRET_PREFIXES) || (!note.isEmpty() && mentionsSecret(value)))) {
+    if (!reveal
+        && (isUnder(key, SECRET_PREFIXES)
+            || ((format == Format.BINARY || !note.isEmpty()) && mentionsSecret(value)))) {
       return hidden(note + "It is masked as a whole, because it may be a Kubernetes Secret.");
     }
     return unstructured(value, note);
@@ -189,9 +191,10 @@ public final class ValueDecoder {
   private static boolean mentionsSecret(ByteString value) {
     var format = formatOf(value);
     if (format == Format.BINARY) {
-      return false;
+      return YamlSecrets.occurIn(withoutNul(value));
     }
-    String text = latin1(format == Format.KUBERNETES_PROTOBUF ? head(value, 32) : value);
+    String text =
+        format == Format.KUBERNETES_PROTOBUF ? latin1(head(value, 32)) : withoutNul(value);
     // In CBOR, the next field's header follows the kind, and may look like a letter.
     return format == Format.CBOR ? text.contains("Secret") : SECRET_KIND.matcher(text).find();
   }
@@ -214,6 +217,11 @@ public final class ValueDecoder {
 
   private static ByteString head(ByteString value, int bytes) {
     return value.substring(0, Math.min(bytes, value.size()));
+  }
+
+  /** Makes UTF-16 read like ASCII, as it does in a hex dump. */
+  private static String withoutNul(ByteString value) {
+    return latin1(value).replace("\0", "");
   }
 
   private static String latin1(ByteString value) {

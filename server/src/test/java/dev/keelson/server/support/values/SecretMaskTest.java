@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,40 @@ class SecretMaskTest {
       })
   void passwordIsMaskedAnywhereInJson(String json) {
     assertMasked(copyFromUtf8(json.replace('\'', '"')));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "apiVersion: v1\nkind: Secret\nstringData:\n  p: hunter2\n",
+        "data:\r\n  p: hunter2\r\nkind: 'Secret' # db\r\napiVersion: v1",
+        "kind: Secret\nmetadata:\n  annotations:\n    copy: hunter2",
+        "kind: Service\n---\n\"kind\" : \"Secret\"\n\"data\": {p: hunter2}",
+        "kind: List\nitems:\n- kind: Secret\n  data:\n    p: hunter2",
+        "kind: SecretList\nitems:\n- data:\n    p: hunter2",
+        "kind: # of the object\n  !!str &k Secret\ndata:\n  p: hunter2",
+        "kind: >-\n  Secret\ndata:\n  p: hunter2",
+        "{apiVersion: v1, kind: Secret, data: {p: hunter2}}",
+        "--- {\"kind\":\"Secret\",\"data\":{\"p\":\"hunter2\"}}",
+        "\uFEFFkind: Secret\nname: {{ .Release.Name }}\nstringData:\n  p: hunter2"
+      })
+  void passwordIsMaskedAnywhereInYaml(String yaml) {
+    assertMasked(copyFromUtf8(yaml));
+    assertThat(decoder.isMasked(KEY, ByteString.copyFrom(yaml, StandardCharsets.UTF_16LE)))
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kind: Gateway\ncertificateRefs:\n- kind: Secret\n  name: db\nmetadata: {}",
+        "kind: SecretStore\ndata: {}",
+        "kind: ExternalSecret\ndata: {}",
+        "data: this kind of Secret"
+      })
+  void otherYamlIsNotMasked(String yaml) {
+    assertThat(decoder.isMasked(KEY, copyFromUtf8(yaml))).isFalse();
+    assertThat(decoder.decode(KEY, copyFromUtf8(yaml), false).text()).isEqualTo(yaml);
   }
 
   @Test
