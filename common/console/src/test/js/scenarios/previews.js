@@ -231,4 +231,20 @@ export const scenarios = {
     await tab.sees('Live from', '.top');
     tab.assertNoErrors(/status of 400 /);
   },
+
+  async 'a page names the cause when keelson ui refuses another cluster'({ tab }) {
+    const message = 'no member responds: 127.0.0.1:1: the endpoint belongs to another cluster than c1';
+    await tab.go('#overview');
+    await tab.page.route('**/v3/**', (route) => route.fulfill({ status: 502, json: { code: 14, message } }));
+    try {
+      await tab.sees('keelson ui reaches only another cluster', '.banner');
+      await tab.page.reload();
+      await tab.sees('start keelson ui again', '.entrance');
+    } finally {
+      await tab.page.unroute('**/v3/**');
+    }
+    await tab.page.reload();
+    await tab.sees('Live from', '.top');
+    tab.assertNoErrors(/status of 502 /);
+  },
 };

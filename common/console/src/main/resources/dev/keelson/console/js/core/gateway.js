@@ -7,6 +7,7 @@ const TIMEOUT_MILLIS = 20_000;
 const UNAUTHENTICATED = 16;
 const OLD_AUTH_REVISION = /"etcdserver: revision of auth store is old"/;
 const OTHER_CLUSTER = 'keelson: the endpoint belongs to another cluster';
+const REFUSED_BY_PROXY = 'the endpoint belongs to another cluster than ';
 
 /** When the member last responded, if it is unreachable now; otherwise 0. */
 export const disconnectedSince = createStore(0);
@@ -16,8 +17,8 @@ export const signInNeeded = createStore(false);
 
 let lastResponse = Date.now();
 
-/** Whether the page's address now leads to another cluster than the one that the page shows. */
-export const otherCluster = createStore(false);
+/** If the calls reach another cluster than the one that the page shows, the cause and the remedy; otherwise empty. */
+export const otherCluster = createStore('');
 
 const port = location.port || (location.protocol === 'https:' ? '443' : '80');
 
@@ -61,7 +62,7 @@ async function post(path, request, token, signal) {
   if (proxy) headers.set('Keelson-Ui-Token', proxy);
   if (clusterId) headers.set('Grpc-Metadata-Keelson-Cluster-Id', clusterId);
   const timeout = AbortSignal.timeout(TIMEOUT_MILLIS);
-  let foreign = false;
+  let foreign = '';
   try {
     const response = await fetch(`../v3/${path}`, {
       method: 'POST',
@@ -70,9 +71,12 @@ async function post(path, request, token, signal) {
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
     });
     const text = await response.text();
-    if (response.status === 502 || (response.status > 502 && !text.startsWith('{'))) throw new Error(text);
-    foreign = isOfOtherCluster(response.ok, text);
-    if (foreign) throw new Error(text);
+    if (response.status === 502 && text.includes(REFUSED_BY_PROXY)) {
+      foreign = 'keelson ui reaches only another cluster. If this cluster was restored or replaced, start keelson ui again.';
+    } else if (isOfOtherCluster(response.ok, text)) {
+      foreign = 'This address leads to another cluster. Reload the page to open that cluster.';
+    }
+    if (foreign || response.status === 502 || (response.status > 502 && !text.startsWith('{'))) throw new Error(text);
     const flags = response.headers.get('Keelson-Ui-Flags');
     if (flags) connectionFlags.set(fromBase64(flags).split('\0'));
     lastResponse = Date.now();
@@ -82,10 +86,7 @@ async function post(path, request, token, signal) {
     if (signal?.aborted) throw error;
     disconnectedSince.set(lastResponse);
     otherCluster.set(foreign);
-    throw new CallError(
-      foreign ? 'This address leads to another cluster. Reload the page to open that cluster.' : 'The member does not respond.',
-      0,
-    );
+    throw new CallError(foreign || 'The member does not respond.', 0);
   }
 }
 

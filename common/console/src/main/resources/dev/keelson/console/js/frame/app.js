@@ -68,7 +68,7 @@ function View() {
 function Banner({ since }) {
   const session = useSession();
   const member = safe(session.member_name);
-  const problem = useStore(otherCluster) ? 'This address now leads to another cluster.' : html`${member} does not respond.`;
+  const problem = useStore(otherCluster) || html`${member} does not respond.`;
   if (since) {
     const others = (session.members ?? []).flatMap(({ name, clientURLs }) => {
       const url = clientURLs?.find((each) => /^https?:\/\//.test(each));
