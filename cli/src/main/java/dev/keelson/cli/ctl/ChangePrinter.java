@@ -47,7 +47,14 @@ final class ChangePrinter {
     WatchResponse response = events.fields();
     Format format = session.settings().format();
     if (response.getCanceled()) {
-      session.terminal().say("watch was canceled (" + Changes.reason(response) + ")");
+      String reason = Changes.reason(response);
+      session
+          .terminal()
+          .say(
+              "watch was canceled ("
+                  + reason
+                  + ")"
+                  + Failures.remedy(session.call().program(), reason));
     } else if (!events.hasNext() && (format == Format.SIMPLE || session.call().isEtcdctl())) {
       session.out().line("progress notify: " + response.getHeader().getRevision());
     }

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.cli.ctl.print.Listing;
+import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.UnavailableException;
 import io.grpc.Status;
@@ -50,6 +51,7 @@ final class Changes {
 
   /** Delivers changes, and progress, until the server cancels the watch, which comes last. */
   void deliverTo(Receiver receiver) throws CtlException, InterruptedException {
+    boolean triedLogin = false;
     while (true) {
       var create = wanted.toBuilder().setStartRevision(next);
       var method = session.incremental(WatchGrpc.getWatchMethod());
@@ -60,9 +62,14 @@ final class Changes {
           var response = ResponseReader.watch(stream.next());
           reconnects.succeeded();
           if (response.fields().getCanceled()) {
+            if (!triedLogin && Failures.isOutdatedToken(reason(response.fields())) && logIn()) {
+              triedLogin = true;
+              break;
+            }
             receiver.take(response);
             return;
           }
+          triedLogin = false;
           take(response, receiver);
         }
       } catch (Stream.Ended e) {
@@ -161,6 +168,16 @@ final class Changes {
           "cannot resume the watch: the store went back from revision %d to %d, as after a restore;"
                   .formatted(seen, revision)
               + " read the keys again and start a new watch");
+    }
+  }
+
+  /** Returns whether the credentials still work. A unary call replaces a token that is refused. */
+  private boolean logIn() throws CtlException, InterruptedException {
+    try {
+      long _ = clusterRevision();
+      return true;
+    } catch (AccessDeniedException e) {
+      return false;
     }
   }
 

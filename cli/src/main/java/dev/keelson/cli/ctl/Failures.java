@@ -33,7 +33,7 @@ public final class Failures {
                 && !isRefusedByAlarm(failure)
                 && !said.equals(EtcdError.APPLIED_ANSWER_TOO_LARGE.message())
             ? said + "; the change may have been applied: read the data to check"
-            : said;
+            : said + remedy(program, said);
     return said.equals(EtcdError.CORRUPT.message())
         ? line
             + ". The CORRUPT alarm blocks writes, and `keelson migrate` raises it too: run"
@@ -52,7 +52,26 @@ public final class Failures {
     String said = String.valueOf(end.getDescription());
     return program == Program.ETCDCTL
         ? likeEtcdctl(StatusCode.valueOf(end.getCode().name()), said)
-        : said;
+        : said + remedy(program, said);
+  }
+
+  /** What to append to a server's message that does not say what to do; empty for etcdctl. */
+  static String remedy(Program program, String said) {
+    if (program == Program.ETCDCTL) {
+      return "";
+    }
+    if (said.equals(EtcdError.MEMBER_BAD_UR_LS.message())) {
+      return ": write each of --peer-urls as http://HOST:PORT or https://HOST:PORT, without a path";
+    }
+    return isOutdatedToken(said)
+        ? ": the token has expired, or the user or its password was changed. Run the command again"
+            + " with the current password or a new token"
+        : "";
+  }
+
+  /** The reason of a canceled watch has the status code before the message. */
+  static boolean isOutdatedToken(String said) {
+    return said.endsWith(EtcdError.INVALID_AUTH_TOKEN.message());
   }
 
   /**

@@ -77,7 +77,8 @@ final class Mirror {
   private void take(Listing<WatchResponse, Event> response)
       throws CtlException, InterruptedException {
     if (response.fields().getCanceled()) {
-      throw CtlException.failed(Changes.reason(response.fields()));
+      String reason = Changes.reason(response.fields());
+      throw CtlException.failed(reason + Failures.remedy(source.call().program(), reason));
     }
     long revision = 0;
     while (response.hasNext()) {

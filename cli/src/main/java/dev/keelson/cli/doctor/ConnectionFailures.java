@@ -46,6 +46,10 @@ final class ConnectionFailures {
     if (failure instanceof UnknownHostException) {
       return new Failure(Kind.UNKNOWN_HOST, message);
     }
+    // With a 5xx status, the proxy works but cannot reach the member.
+    if (message.contains("HTTPS_PROXY") && !message.contains("refused with 5")) {
+      return new Failure(Kind.PROXY, message);
+    }
     if (failure instanceof ConnectException || failure instanceof NoRouteToHostException) {
       return new Failure(Kind.UNREACHABLE, message);
     }

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -14,6 +15,8 @@ import java.util.concurrent.Executors;
 
 /** An HTTP proxy on loopback that connects every CONNECT for one authority to one local port. */
 final class ConnectProxy implements AutoCloseable {
+  static final String WRONG_LOGIN = "user:wrong";
+
   /** The head of each request. */
   final List<String> requests = new CopyOnWriteArrayList<>();
 
@@ -47,6 +50,13 @@ final class ConnectProxy implements AutoCloseable {
     try (client) {
       String request = head(client.getInputStream());
       requests.add(request);
+      if (request.contains(
+          "Basic " + Base64.getEncoder().encodeToString(WRONG_LOGIN.getBytes(US_ASCII)))) {
+        client
+            .getOutputStream()
+            .write("HTTP/1.1 407 Proxy Authentication Required\r\n\r\n".getBytes(US_ASCII));
+        return;
+      }
       if (!request.startsWith("CONNECT " + authority + " HTTP/1.1\r\n")) {
         client.getOutputStream().write("HTTP/1.1 403 Forbidden\r\n\r\n".getBytes(US_ASCII));
         return;

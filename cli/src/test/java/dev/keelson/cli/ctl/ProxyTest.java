@@ -94,6 +94,18 @@ class ProxyTest {
   }
 
   @Test
+  void doctorBlamesTheProxyForItsRefusal() throws IOException {
+    String url = "http://" + ConnectProxy.WRONG_LOGIN + "@" + proxy.address();
+
+    Run run = run(url, "other.test", "doctor --endpoints=" + MEMBER);
+
+    assertThat(run.said())
+        .contains("refused with 407", "password in HTTPS_PROXY")
+        .doesNotContain("Start the member", ConnectProxy.WRONG_LOGIN);
+    assertThat(run.exitCode()).isEqualTo(2);
+  }
+
+  @Test
   void loopbackIsReachedDirectly() {
     var environment = Map.of("HTTPS_PROXY", proxy.address(), "ETCDCTL_COMMAND_TIMEOUT", "60s");
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.embedded.EmbeddedCluster;
 import dev.keelson.machine.net.ReservedPort;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +23,17 @@ class RefusedChangeTest {
               Map.of("ETCDCTL_ENDPOINTS", cluster.endpoint(0), "ETCDCTL_DIAL_TIMEOUT", "60s"));
 
       assertThat(refused).isEqualTo(new Run(1, "Error: etcdserver: unhealthy cluster\n"));
+
+      String flags =
+          " --peer-urls=127.0.0.1:1 --dial-timeout=60s --command-timeout=60s --endpoints="
+              + cluster.endpoint(0);
+      for (String line : List.of("member add third", "member update 1")) {
+        Run invalid = Run.of(line + flags, Map.of());
+        assertThat(invalid.said())
+            .startsWith("Error: etcdserver: given member URLs are invalid")
+            .contains("http://HOST:PORT");
+        assertThat(invalid.exitCode()).isOne();
+      }
     }
   }
 }

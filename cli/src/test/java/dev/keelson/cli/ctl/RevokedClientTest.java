@@ -9,6 +9,7 @@ import dev.keelson.client.WatchListener;
 import dev.keelson.client.WatchSpec;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -53,6 +54,35 @@ class RevokedClientTest {
       run("user delete app", "put b 2");
       assertThat(b.next()).isInstanceOf(AccessDeniedException.class);
     }
+  }
+
+  @Test
+  void watchCommandLogsInAgainAndExplainsAChangedPassword() throws Exception {
+    var cluster = EmbeddedCluster.builder().flag("bcrypt-cost", "4").start();
+    try (var member = new TestMember(cluster, "")) {
+      environment = member.environment();
+      run("user add root:pw", "user grant-role root root", "user add app:pw");
+      run("user grant-role app root", "auth enable", "put a first");
+      var watch = RunningCommand.start(environment, "watch", "a", "--rev=1", "--user=app:pw");
+      try {
+        watch.awaitText("first");
+        // The token becomes invalid, as when it expires, but the password still works.
+        changePassword("pw");
+        run("put a second");
+        watch.awaitText("second");
+
+        changePassword("other");
+        assertThat(watch.awaitEnd().exitCode()).isEqualTo(CtlException.INTERRUPTED);
+        assertThat(watch.said()).contains("invalid auth token", "the current password");
+      } finally {
+        var _ = watch.stop();
+      }
+    }
+  }
+
+  private void changePassword(String password) {
+    var words = List.of("user", "passwd", "app", "--interactive=false", "--user=root:pw");
+    assertThat(Run.of(words, password + "\n", environment).exitCode()).isZero();
   }
 
   private void run(String... lines) {

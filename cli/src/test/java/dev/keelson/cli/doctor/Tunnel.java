@@ -8,12 +8,13 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** A loopback address whose process can be replaced at any time. */
 final class Tunnel implements AutoCloseable {
   private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private final StringBuffer traffic = new StringBuffer();
+  private final AtomicReference<String> traffic = new AtomicReference<>("");
   private volatile String target = "";
   private volatile String trigger = "";
   private volatile String next = "";
@@ -29,9 +30,7 @@ final class Tunnel implements AutoCloseable {
 
   /** Returns and forgets what has passed in both directions. */
   String takeTraffic() {
-    String text = traffic.toString();
-    traffic.delete(0, text.length());
-    return text;
+    return traffic.getAndSet("");
   }
 
   /** Closes all connections. With an empty endpoint, new ones are closed too. */
@@ -88,7 +87,7 @@ final class Tunnel implements AutoCloseable {
       var in = from.getInputStream();
       for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
         String text = new String(buffer, 0, count, ISO_8859_1);
-        traffic.append(text);
+        traffic.accumulateAndGet(text, String::concat);
         if (!trigger.isEmpty() && text.contains(trigger)) {
           leadTo(next);
           return;

@@ -9,6 +9,10 @@ public record Failure(Kind kind, String detail) {
   /** What the operator must change depends on the kind. */
   public enum Kind {
     UNREACHABLE("does not respond", "Start the member, or restore connectivity to it."),
+    PROXY(
+        "was not checked, because the proxy failed",
+        "Check the address, user and password in HTTPS_PROXY, and that the proxy allows CONNECT to"
+            + " this port. To bypass the proxy, add the host to NO_PROXY."),
     UNKNOWN_HOST("has a host name that does not resolve", "Check the address and your DNS."),
     NO_RESPONSE(
         "accepts connections but does not respond",
