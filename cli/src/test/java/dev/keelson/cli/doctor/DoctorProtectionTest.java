@@ -128,12 +128,19 @@ class DoctorProtectionTest {
           .untilAsserted(
               () -> {
                 lead(cluster, members.getLast());
-                assertThat(cluster.doctor("").about("m1", stalled).advice()).contains("mount");
+                assertThat(cluster.doctor("").about("m1", stalled).advice())
+                    .contains("mount", "the leader, m3,");
                 assertThat(console(cluster)).contains(stalled);
               });
 
       lead(cluster, members.getFirst());
       cluster.awaitRepaired();
+
+      var timeline = cluster.awaitFinding("", "cluster", "saves its backups in timeline");
+      assertThat(timeline.level()).isEqualTo("note");
+      assertThat(cluster.run("snapshot status -w json " + folder.resolve("shared")))
+          .contains(
+              "\"history\":\"" + timeline.text().replaceFirst(".* timeline (\\w+).*", "$1") + '"');
     }
   }
 

@@ -81,6 +81,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private Optional<StreamChoice> choice = Optional.empty();
   private Optional<ChangeStream> lastUsed = Optional.empty();
   private volatile String written = "";
+  private volatile String timeline = "";
 
   /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
@@ -157,6 +158,11 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   /** The ID in the names of the files that this member writes; empty while it writes none. */
   public String stream() {
     return written;
+  }
+
+  /** The timeline of the files that this member writes; empty while it writes none. */
+  public String timeline() {
+    return written.isEmpty() ? "" : timeline;
   }
 
   public Latest latest() {
@@ -421,6 +427,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     if (!stream.id().equals(written)) {
       log.info("backups use a timeline place={} timeline={}", place, stream.timeline());
     }
+    timeline = stream.timeline();
     written = stream.id();
     lastUsed = Optional.of(stream);
     ours.add(stream.id());

@@ -31,6 +31,7 @@ final class ClusterChecks {
     checks.checkClocks();
     checks.checkLag();
     checks.checkOrigins();
+    checks.noteTimelines();
     return checks.found;
   }
 
@@ -174,6 +175,30 @@ final class ClusterChecks {
                                     : "Backups depend on which member is the leader.")
                                 + " Restart the members that differ with the same flags as the"
                                 + " others, one at a time.")));
+  }
+
+  /** Members that have separate locations may write to different timelines. */
+  private void noteTimelines() {
+    var writers = new TreeMap<String, List<ExaminedMember>>();
+    for (var member : cluster.members()) {
+      var metrics = member.probe().map(Probe::metrics).orElse(MetricsPage.EMPTY);
+      for (var sample : metrics.named("keelson_backup_timeline")) {
+        if (sample.value() > 0) {
+          writers
+              .computeIfAbsent(sample.label("timeline"), unused -> new ArrayList<>())
+              .add(member);
+        }
+      }
+    }
+    writers.forEach(
+        (timeline, members) ->
+            find(
+                Level.NOTE,
+                Finding.CLUSTER,
+                "saves its backups in timeline %s, written by %s"
+                    .formatted(timeline, Words.names(members.stream())),
+                "If the location holds several timelines, restore this one with --timeline=%s."
+                    .formatted(timeline)));
   }
 
   private void checkClocks() {

@@ -71,6 +71,18 @@ public record ClusterView(long id, List<ExaminedMember> members) {
     return probes().flatMap(probe -> probe.status().stream());
   }
 
+  /** The leader of the highest term that a member reports; empty if none is known. */
+  Optional<ExaminedMember> leader() {
+    return statuses()
+        .filter(status -> status.getLeader() != 0)
+        .max(Comparator.comparingLong(StatusResponse::getRaftTerm))
+        .flatMap(
+            status ->
+                members.stream()
+                    .filter(one -> one.member().getID() == status.getLeader())
+                    .findFirst());
+  }
+
   /** Whether a probe is that of a member, or of the same process under another address. */
   boolean covers(Probe other) {
     return probes()

@@ -70,8 +70,11 @@ public final class Diagnosis {
     found.addAll(ClusterChecks.of(cluster));
     found.addAll(QuotaChecks.of(cluster));
     Growth.of(cluster).ifPresent(found::add);
+    var leader = cluster.leader().map(ExaminedMember::name);
     for (var member : cluster.members()) {
-      member.probe().ifPresent(probe -> found.addAll(MemberChecks.of(member.name(), probe)));
+      member
+          .probe()
+          .ifPresent(probe -> found.addAll(MemberChecks.of(member.name(), probe, leader)));
     }
     return found;
   }

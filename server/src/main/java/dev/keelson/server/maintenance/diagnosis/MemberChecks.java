@@ -5,6 +5,7 @@ import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Checks the resources of one running member. Metrics that it does not have are skipped. */
 final class MemberChecks {
@@ -30,12 +31,12 @@ final class MemberChecks {
     this.metrics = metrics;
   }
 
-  static List<Finding> of(String name, Probe probe) {
+  static List<Finding> of(String name, Probe probe, Optional<String> leader) {
     var checks = new MemberChecks(name, probe.metrics());
     probe.status().ifPresent(checks::checkQuota);
     checks.checkResponses(probe);
     checks.checkDisk();
-    checks.checkBackups();
+    checks.checkBackups(leader);
     checks.checkAuditLog();
     checks.checkCertificates();
     checks.checkProcess();
@@ -101,7 +102,7 @@ final class MemberChecks {
     }
   }
 
-  private void checkBackups() {
+  private void checkBackups(Optional<String> leader) {
     var lagLimit = metrics.values("keelson_backup_lag_limit_seconds").findFirst();
     // Builds that do not report the limit never delete backups from a full location.
     String advice =
@@ -127,9 +128,7 @@ final class MemberChecks {
       find(
           Level.WARNING,
           "has a backup location that lacks the changes of the last %d s".formatted((long) lag),
-          "A restore from it would lose them. If the members share the location, check that the"
-              + " leader's --backup-dir leads to it: a mount may be missing. Otherwise check the"
-              + " speed of the location.");
+          "A restore from it would lose them. " + lagAdvice(leader));
     } else if (since.isEmpty() && failures > 0) {
       // Older builds only count failures, and do not report whether they have ended.
       find(
@@ -144,6 +143,15 @@ final class MemberChecks {
           "has found a backup that cannot be restored since it started",
           "Run `keelson snapshot verify LOCATION` on its --backup-dir.");
     }
+  }
+
+  private String lagAdvice(Optional<String> leader) {
+    if (leader.equals(Optional.of(name))) {
+      return name + " is the leader and writes the backups. Check the speed of the location.";
+    }
+    return ("If the members share the location, check that the --backup-dir of the leader%s leads"
+            + " to it: a mount may be missing. Otherwise check the speed of the location.")
+        .formatted(leader.map(one -> ", " + one + ",").orElse(""));
   }
 
   private void checkAuditLog() {

@@ -3,6 +3,7 @@ package dev.keelson.server.observability.metrics;
 import dev.keelson.server.backup.Backups;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.StoreStats;
+import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
 
@@ -122,6 +123,15 @@ record StoreMeters(MetricSources sources) {
         "Seconds for which this member's backup location has lacked changes, whichever member"
             + " writes to it; 0 if it lacks none.",
         backups::lastSavedChangeAgeSeconds);
+    families.gauges(
+        "keelson_backup_timeline",
+        "1, with the ID of the timeline to which this member writes backups. 0, with an empty ID,"
+            + " while it writes none.",
+        List.of("timeline"),
+        sink -> {
+          String timeline = backups.timeline();
+          sink.value(timeline.isEmpty() ? 0 : 1, timeline);
+        });
     families.counter(
         "keelson_backup_trials_total",
         "Number of trial restores of the newest backup.",

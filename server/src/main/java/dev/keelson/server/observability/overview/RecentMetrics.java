@@ -20,9 +20,13 @@ final class RecentMetrics {
   /** The first scrape of a process may take longer than peers wait for a report. */
   private static final long WAIT_MILLIS = 300;
 
-  /** Without connections, which each report has up to date. */
+  /**
+   * Without connections, which each report has up to date, and the timeline, which has its own
+   * view.
+   */
   private static final Pattern WANTED =
-      Pattern.compile("(?!etcd_network_|\\w+_bucket\\{)(keelson|etcd|process)_");
+      Pattern.compile(
+          "(?!etcd_network_|keelson_backup_timeline|\\w+_bucket\\{)(keelson|etcd|process)_");
 
   private final HttpEndpoint endpoint;
   private final Clock clock;

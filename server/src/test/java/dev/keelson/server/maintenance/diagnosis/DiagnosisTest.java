@@ -339,6 +339,17 @@ class DiagnosisTest {
   }
 
   @Test
+  void backupLagNamesTheLeader() {
+    String lag = "keelson_backup_last_saved_change_age_seconds 300.0";
+
+    assertThat(diagnose(with(1, lag), with(2, lag), well(3)))
+        .extracting(Finding::advice)
+        .satisfiesExactly(
+            own -> assertThat(own).contains("m1 is the leader").doesNotContain("mount"),
+            follower -> assertThat(follower).contains("--backup-dir of the leader, m1,"));
+  }
+
+  @Test
   void aFollowerWhoseLocationStopsGrowingIsReported() {
     String age = "keelson_backup_last_saved_change_age_seconds ";
     String limited = "keelson_backup_lag_limit_seconds 10.0\n" + age;
