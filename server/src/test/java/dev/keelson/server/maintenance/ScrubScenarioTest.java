@@ -107,7 +107,7 @@ class ScrubScenarioTest {
       assertThatThrownBy(() -> cluster.start(VICTIM))
           .isInstanceOfSatisfying(
               StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
-          .satisfies(refused -> assertThat(damaged).anyMatch(refused.getMessage()::contains))
+          .satisfies(refused -> assertThat(damaged).anyMatch(refused.toString()::contains))
           .hasMessageContaining("remove this member from the cluster and add it again");
     }
   }
