@@ -78,6 +78,14 @@ public final class RawCalls {
     return open(calls.pool().named(endpoint), method, listener, false);
   }
 
+  /**
+   * Makes the next call log in again, if the client has a password. Call this when a stream reports
+   * an invalid token in a response instead of a status, as a watch does.
+   */
+  public void discardToken() {
+    calls.tokens().refused(calls.awaitToken());
+  }
+
   private <Q, R> ClientCall<Q, R> open(
       Endpoint endpoint,
       MethodDescriptor<Q, R> method,

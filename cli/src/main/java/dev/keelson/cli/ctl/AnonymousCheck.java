@@ -12,7 +12,9 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.UnsupportedException;
+import io.grpc.Status;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Checks the cluster of an advertised address without credentials, so that a wrong address does not
@@ -28,6 +30,14 @@ public final class AnonymousCheck {
   /** In this order, because a refused call appears in the audit log. */
   private static final List<Question> QUESTIONS =
       List.of(AnonymousCheck::rights, AnonymousCheck::status, AnonymousCheck::watch);
+
+  /** Unlike a lost connection, these show that the server reports nothing without a user. */
+  private static final Set<Status.Code> REFUSALS =
+      Set.of(
+          Status.Code.UNIMPLEMENTED,
+          Status.Code.UNAUTHENTICATED,
+          Status.Code.PERMISSION_DENIED,
+          Status.Code.INVALID_ARGUMENT);
 
   private AnonymousCheck() {}
 
@@ -85,7 +95,12 @@ public final class AnonymousCheck {
           .getHeader()
           .getClusterId();
     } catch (Stream.Ended e) {
-      return 0;
+      String said = String.valueOf(e.status().getDescription());
+      if (said.equals(EtcdError.NOT_SUPPORTED_FOR_LEARNER.message())
+          || REFUSALS.contains(e.status().getCode())) {
+        return 0;
+      }
+      throw CtlException.failed(said);
     } catch (InterruptedException e) {
       throw CtlException.interrupted();
     }

@@ -8,6 +8,7 @@ import dev.keelson.api.etcdserverpb.WatchProgressRequest;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.print.Listing;
 import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.OverloadedException;
@@ -16,6 +17,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +64,7 @@ final class Changes {
           var response = ResponseReader.watch(stream.next());
           reconnects.succeeded();
           if (response.fields().getCanceled()) {
-            if (!triedLogin && Failures.isOutdatedToken(reason(response.fields())) && logIn()) {
+            if (!triedLogin && wantsToken(reason(response.fields())) && logIn()) {
               triedLogin = true;
               break;
             }
@@ -171,9 +173,16 @@ final class Changes {
     }
   }
 
-  /** Returns whether the credentials still work. A unary call replaces a token that is refused. */
+  private static boolean wantsToken(String reason) {
+    return List.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION, EtcdError.USER_EMPTY)
+        .stream()
+        .anyMatch(error -> reason.endsWith(error.message()));
+  }
+
+  /** Returns whether the credentials still work. */
   private boolean logIn() throws CtlException, InterruptedException {
     try {
+      session.client().raw().discardToken(); // another member may still accept it
       long _ = clusterRevision();
       return true;
     } catch (AccessDeniedException e) {

@@ -70,7 +70,7 @@ public final class Failures {
   }
 
   /** The reason of a canceled watch has the status code before the message. */
-  static boolean isOutdatedToken(String said) {
+  private static boolean isOutdatedToken(String said) {
     return said.endsWith(EtcdError.INVALID_AUTH_TOKEN.message());
   }
 

@@ -80,6 +80,23 @@ class RevokedClientTest {
     }
   }
 
+  @Test
+  void watchCommandLogsInOnceAuthenticationIsEnabled() throws Exception {
+    var cluster = EmbeddedCluster.builder().flag("bcrypt-cost", "4").start();
+    try (var member = new TestMember(cluster, "")) {
+      environment = member.environment();
+      run("user add root:pw", "user grant-role root root", "put a first");
+      var watch = RunningCommand.start(environment, "watch", "a", "--rev=1", "--user=root:pw");
+      try {
+        watch.awaitText("first");
+        run("auth enable", "put a second");
+        watch.awaitText("second");
+      } finally {
+        var _ = watch.stop();
+      }
+    }
+  }
+
   private void changePassword(String password) {
     var words = List.of("user", "passwd", "app", "--interactive=false", "--user=root:pw");
     assertThat(Run.of(words, password + "\n", environment).exitCode()).isZero();

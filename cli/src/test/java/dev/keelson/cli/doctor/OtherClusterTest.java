@@ -151,7 +151,7 @@ class OtherClusterTest {
     var both = environment(own.endpoint(1) + "," + own.endpoint(2));
     var finding = DoctorReport.of("", both).about("m2", "leads to a member of another cluster");
     assertThat(finding.text()).contains(advertised.url());
-    assertThat(finding.level()).isEqualTo("warning");
+    assertThat(finding.level()).isEqualTo("note");
 
     for (String target : List.of(own.endpoint(2), "")) {
       advertised.leadTo(target);

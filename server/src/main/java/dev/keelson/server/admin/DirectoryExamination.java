@@ -248,14 +248,24 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
               wasRestored,
               peers);
       var aside = observer.directory().movedAside();
-      var note =
-          new Finding(
-              Level.NOTE,
-              dataDir,
-              "holds data from before the member was replaced: " + String.join(", ", aside),
-              "Delete it when you no longer need it.");
-      return new DirectoryExamination(
-          aside.isEmpty() ? List.of() : List.of(note), Optional.of(member));
+      var found = new ArrayList<Finding>();
+      if (exclusion.filter(Exclusion::isRemovalByRecovery).isPresent()) {
+        found.add(
+            new Finding(
+                Level.ACT_NOW,
+                dataDir,
+                "may hold acknowledged writes that a forced recovery has lost",
+                "Keep a copy, and compare it with the recovered member by `keelson recover`."));
+      }
+      if (!aside.isEmpty()) {
+        found.add(
+            new Finding(
+                Level.NOTE,
+                dataDir,
+                "holds data from before the member was replaced: " + String.join(", ", aside),
+                "Delete it when you no longer need it."));
+      }
+      return new DirectoryExamination(found, Optional.of(member));
     }
 
     /**

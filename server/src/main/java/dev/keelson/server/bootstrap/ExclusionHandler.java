@@ -146,7 +146,7 @@ public final class ExclusionHandler implements MemberFailure {
                 self(),
                 String.join(",", theirs.peerUrls()),
                 storage.store().current().revision());
-    if (record(new Exclusion(State.REMOVED, reason, List.of()))) {
+    if (record(new Exclusion(State.REMOVED, reason, theirs.peerUrls()))) {
       log.error("{}", reason);
       context.events().memberExpelled(new MemberStop.Removed());
     }

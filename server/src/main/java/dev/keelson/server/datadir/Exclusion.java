@@ -76,6 +76,11 @@ public record Exclusion(State state, String reason, List<String> peerUrls) {
     peerUrls = List.copyOf(peerUrls);
   }
 
+  /** Only such a removal is recorded with the peer URLs of the cluster that continues. */
+  public boolean isRemovalByRecovery() {
+    return state == State.REMOVED && !peerUrls.isEmpty();
+  }
+
   /** Reads the marker in a member's directory; empty if there is none. */
   static Optional<Exclusion> read(Disk disk, Path home) throws IOException {
     var content = MarkerFile.EXCLUDED.read(disk, home);

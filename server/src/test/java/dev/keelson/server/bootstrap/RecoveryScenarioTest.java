@@ -12,6 +12,7 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
+import dev.keelson.server.admin.DirectoryExamination;
 import dev.keelson.server.admin.StoppedMember;
 import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.cluster.Member;
@@ -224,6 +225,10 @@ class RecoveryScenarioTest {
         assertThat(cluster.home(member).resolve("EXCLUDED"))
             .content()
             .contains("may hold acknowledged writes that the cluster lacks");
+        assertThat(
+                DirectoryExamination.of(cluster.dataDir(member).toString(), Optional.empty())
+                    .findings())
+            .anyMatch(finding -> finding.problem().contains("may hold acknowledged writes"));
       }
       cluster.stop(0);
       cluster.start(1, "--force-new-cluster");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every case over TLS, on three members, with authentication on. */
+/** The cases over TLS, on three members, with authentication on. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("AU22")
 @Tag("AU27")

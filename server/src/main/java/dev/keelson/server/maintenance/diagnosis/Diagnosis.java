@@ -142,7 +142,7 @@ public final class Diagnosis {
       if (probe.isOfOtherCluster()
           && member.member().getClientURLsList().stream().anyMatch(probe::isAt)) {
         return new Finding(
-            Level.WARNING,
+            Level.NOTE, // a tunnel or a loopback address explains it too
             member.name(),
             "advertises %s, which from this machine %s"
                 .formatted(probe.endpoint(), failure.problem()),

@@ -189,6 +189,9 @@ public final class ValueDecoder {
 
   /** True for every Secret, and for few other values. */
   private static boolean mentionsSecret(ByteString value) {
+    if (!hasWord(value, "Secret")) {
+      return false; // before any copy of a large value
+    }
     var format = formatOf(value);
     if (format == Format.BINARY) {
       return YamlSecrets.occurIn(withoutNul(value));
@@ -197,6 +200,20 @@ public final class ValueDecoder {
         format == Format.KUBERNETES_PROTOBUF ? latin1(head(value, 32)) : withoutNul(value);
     // In CBOR, the next field's header follows the kind, and may look like a letter.
     return format == Format.CBOR ? text.contains("Secret") : SECRET_KIND.matcher(text).find();
+  }
+
+  /** Skips NUL bytes. The word's first letter must not occur again in it. */
+  private static boolean hasWord(ByteString value, String word) {
+    int matched = 0;
+    for (var bytes = value.iterator(); bytes.hasNext() && matched < word.length(); ) {
+      byte next = bytes.nextByte();
+      if (next == word.charAt(matched)) {
+        matched++;
+      } else if (next != 0) {
+        matched = next == word.charAt(0) ? 1 : 0;
+      }
+    }
+    return matched == word.length();
   }
 
   private static boolean isUnder(ByteString key, List<ByteString> prefixes) {
@@ -221,7 +238,14 @@ public final class ValueDecoder {
 
   /** Makes UTF-16 read like ASCII, as it does in a hex dump. */
   private static String withoutNul(ByteString value) {
-    return latin1(value).replace("\0", "");
+    var kept = new StringBuilder(); // String.replace would need an int for each NUL
+    for (var bytes = value.iterator(); bytes.hasNext(); ) {
+      byte next = bytes.nextByte();
+      if (next != 0) {
+        kept.append((char) Byte.toUnsignedInt(next));
+      }
+    }
+    return kept.toString();
   }
 
   private static String latin1(ByteString value) {

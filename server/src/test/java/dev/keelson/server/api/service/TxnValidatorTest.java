@@ -11,7 +11,6 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.testing.Seeds;
-import dev.keelson.testing.Tier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -242,7 +241,7 @@ class TxnValidatorTest {
     TxnRequest tree = then(leaf.subList(0, 40).toArray(RequestOp[]::new));
     for (int level = 0; level < 3; level++) {
       var children = new ArrayList<RequestOp>();
-      for (int i = 0; i < Tier.choose(12, 20); i++) {
+      for (int i = 0; i < 20; i++) {
         children.add(nested(renamed(tree, "s" + i)));
       }
       tree = then(children.toArray(RequestOp[]::new));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnknownFieldSet;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -69,6 +70,17 @@ class SecretMaskTest {
   void otherYamlIsNotMasked(String yaml) {
     assertThat(decoder.isMasked(KEY, copyFromUtf8(yaml))).isFalse();
     assertThat(decoder.decode(KEY, copyFromUtf8(yaml), false).text()).isEqualTo(yaml);
+  }
+
+  @Test
+  void aLargeBinaryValueIsNotCopiedToLookForSecrets() {
+    var zeros = ByteString.copyFrom(new byte[32 << 20]);
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    assertThat(decoder.isMasked(KEY, zeros)).isFalse();
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(zeros.size() / 2);
   }
 
   @Test

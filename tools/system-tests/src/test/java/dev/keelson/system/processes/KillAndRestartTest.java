@@ -46,7 +46,7 @@ class KillAndRestartTest {
           var writers = Writers.start(cluster.endpoints(), CONNECTIONS, "seed-" + seed);
           try (writers) {
             for (int round = 0; round < ROUNDS; round++) {
-              boolean leader = random.nextInt(3) > 0;
+              boolean leader = round == 0 || random.nextInt(3) > 0;
               resumed.add(killAndRestart(cluster, writers, leader, random.nextInt(3)));
             }
           }

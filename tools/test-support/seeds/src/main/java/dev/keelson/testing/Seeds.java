@@ -57,7 +57,7 @@ public final class Seeds {
 
   /**
    * Returns the numbers below {@code count} in the extended tier. Otherwise returns every {@code
-   * step}th of them, from an offset that the seed chooses, so that successive commits cover all.
+   * step}th of them, from an offset that the seed chooses, so that commits cover different ones.
    */
   public static long[] sample(Class<?> test, long count, int step) {
     int stride = Tier.choose(step, 1);
