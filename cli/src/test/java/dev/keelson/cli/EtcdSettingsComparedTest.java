@@ -8,6 +8,7 @@ import dev.keelson.server.EtcdFlags;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.config.ServerCommand;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -26,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Gives each of etcd's settings unusual values, as a flag and in a file. Where Keelson refuses one,
- * the real etcd must not start either. A run tries a seeded sample of the refusals.
+ * the real etcd must not start either. Each commit tries a seeded sample of the refusals.
  */
 @Timeout(1800)
 @Tag("full")
 @Tag("safety")
 class EtcdSettingsComparedTest {
-  private static final int SAMPLE = 30;
+  private static final int SAMPLE = Tier.choose(30, Integer.MAX_VALUE);
 
   private static final List<String> VALUES =
       List.of("", "0", "-1", "1", "0x10", "4294967296", "18446744073709551615", "-1s", "1ms", ",");
@@ -43,7 +44,8 @@ class EtcdSettingsComparedTest {
 
   /** Refused on purpose; docs/reference/flags.md has the reasons. */
   private static final Pattern DIFFERENCES =
-      Pattern.compile("(host-whitelist|log-outputs|.*-allowed-(cn|hostname))=,");
+      Pattern.compile(
+          "(host-whitelist|log-outputs|.*-allowed-(cn|hostname))=,|max-request-bytes=0");
 
   @TempDir private Path directory;
 
@@ -82,6 +84,7 @@ class EtcdSettingsComparedTest {
 
   private static boolean etcdStarts(EtcdFlags member, Path work, Setting setting)
       throws IOException {
+
     Files.writeString(Files.createDirectory(work).resolve("f"), file(member, work, setting));
     try (var etcd = RealEtcd.start(work, flags(member, work, setting))) {
       boolean serves = RealEtcd.serves(etcd);

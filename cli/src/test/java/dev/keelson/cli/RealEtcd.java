@@ -22,11 +22,16 @@ final class RealEtcd {
   /** Starts etcd, and returns once it serves clients or has exited. */
   static TestProcess start(Path directory, List<String> flags) throws IOException {
     var etcd = run(directory, BINARY, flags);
-    await()
-        .atMost(TestProcess.PATIENCE)
-        .pollInterval(Duration.ofMillis(10))
-        .until(() -> !etcd.isAlive() || etcd.logText().contains(READY));
-    return etcd;
+    try {
+      await()
+          .atMost(TestProcess.PATIENCE)
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> !etcd.isAlive() || serves(etcd));
+      return etcd;
+    } catch (RuntimeException e) {
+      etcd.close();
+      throw new IllegalStateException("etcd neither serves nor exits with " + flags, e);
+    }
   }
 
   static boolean serves(TestProcess etcd) {
