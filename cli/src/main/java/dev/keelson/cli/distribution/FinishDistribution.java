@@ -18,7 +18,7 @@ public final class FinishDistribution {
    */
   private static final Pattern OF_COMMANDS =
       Pattern.compile(
-          "(keelson-(api|cli|client|etcd-files|raft|server|storage|tls)"
+          "(keelson-(api|cli|client|etcd-files|machine|raft|server|storage|tls)"
               + "|grpc-(api|protobuf|protobuf-lite|stub)"
               + "|protobuf-java|guava|failureaccess|java-diff-utils)-\\d");
 

@@ -41,6 +41,14 @@ class DistributionTest {
     }
   }
 
+  /** It creates every command, on the short class path of the client commands. */
+  @Test
+  void completionFindsTheClassesOfAllCommands() throws IOException, InterruptedException {
+    try (var keelson = launch(THIS_JDK, ROOT.resolve("keelson"), "completion", "bash")) {
+      assertThat(keelson.awaitExit()).as(String.join("\n", keelson.lines())).isZero();
+    }
+  }
+
   @Test
   void theLauncherNeedsNoHome() throws IOException, InterruptedException {
     // As in a systemd service. KEELSON_JAVA_HOME would keep the launcher from looking for a JDK.
