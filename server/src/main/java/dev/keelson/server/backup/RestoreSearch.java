@@ -78,7 +78,7 @@ final class RestoreSearch {
         throw e;
       }
       throw new IOException(
-          "%s. That is timeline %s of these:\n  %s"
+          "%s. That is timeline %s; select another one with --timeline=ID:\n  %s"
               .formatted(e.getMessage(), timeline.id(), String.join("\n  ", timelines.tree())),
           e);
     }
@@ -245,8 +245,34 @@ final class RestoreSearch {
       String used = "is the older backup that is restored instead, with the changes after it";
       problems.add(new Problem(backup.file().name(), used, true));
     }
+    unsavedBeforeTheTime(replay).ifPresent(problems::add);
     problems.addAll(warnings);
     return new SavedStore(stream, backup, replay, revision, problems);
+  }
+
+  /** Parts record when they were saved, so the next one may hold writes from before the time. */
+  private Optional<Problem> unsavedBeforeTheTime(Replay replay) {
+    var reached = replay.reached();
+    if (!(request.wanted() instanceof Wanted.AtTime(var time))
+        || reached.beforeEpochSeconds() >= limit.beforeEpochSeconds()) {
+      return Optional.empty();
+    }
+    var next = replay.following().map(Replay.Following::moment).orElse(reached);
+    if (next.revision() <= reached.revision()) {
+      return Optional.empty();
+    }
+    String line =
+        ("revision %d, of %s, is the last one that was saved before %s. Revisions %d to %d were"
+             + " saved by %s, and some of them may have been written before that time. To include"
+             + " them, restore by revision")
+            .formatted(
+                reached.revision(),
+                reached.time(),
+                time,
+                reached.revision() + 1,
+                next.revision(),
+                next.time());
+    return Optional.of(new Problem("", line, true));
   }
 
   /** What is missing between the end of the replay and the requested state. */

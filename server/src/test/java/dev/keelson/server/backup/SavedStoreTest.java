@@ -209,11 +209,22 @@ class SavedStoreTest {
     assertThat(revisionAt(BEGIN + 11)).isEqualTo(2);
     assertThat(revisionAt(BEGIN + 79)).isEqualTo(8);
     assertThat(revisionAt(BEGIN + 81)).isEqualTo(9);
+    assertThat(warningsAt(BEGIN + 11)).isEmpty();
+    assertThat(warningsAt(BEGIN + 79))
+        .singleElement()
+        .asString()
+        .contains("revision 8", "Revisions 9 to 9", "may have been written before");
     assertThatThrownBy(() -> revisionAt(BEGIN + 82))
         .hasMessage(
             "2026-01-02T03:05:27Z is not in %s, which has 2026-01-02T03:04:06Z to"
                     .formatted(directory)
                 + " 2026-01-02T03:05:26Z");
+  }
+
+  private List<Problem> warningsAt(long epochSeconds) throws IOException {
+    try (var saved = open(new Wanted.AtTime(Instant.ofEpochSecond(epochSeconds)))) {
+      return saved.warnings();
+    }
   }
 
   private long revisionAt(long epochSeconds) throws IOException {
