@@ -102,6 +102,7 @@ certManager:
 backup:
   # s3://BUCKET/PREFIX. Each release needs its own prefix.
   location: ""
+  # Durations such as 90m or 168h; there is no unit for days. The interval must be 1m or more.
   interval: ""
   retention: ""
   # Public age keys.
@@ -109,6 +110,7 @@ backup:
   # Allows unencrypted backups in a location that holds encrypted ones.
   allowUnencrypted: false
   s3:
+    # A URL such as https://s3.example.com:9000. Empty for AWS.
     endpoint: ""
     region: ""
     # Its keys become environment variables, such as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.

@@ -51,29 +51,36 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
   /** An empty cluster must not take the place of one that has backups. */
   void requireNone() throws IOException {
     if (!timelines.isEmpty()) {
-      throw noCurrentData();
+      throw noCurrentData("");
     }
   }
 
   /** Fails if a cluster was created after this one. */
   void requireNotSuperseded(Cluster cluster) throws IOException {
     if (isSuperseded(cluster)) {
-      throw noCurrentData();
+      throw noCurrentData("");
     }
   }
 
-  private IOException noCurrentData() {
+  private IOException noCurrentData(String otherSource) {
     int next = Math.max(0, newestGeneration()) + 1;
     return new IOException(
-        ("no pod has current data, but %s holds backups. To start without them, change"
-                + " backup.location. To restore them, set restore.generation=%d, and remove"
+        ("no pod has current data, but %s holds backups. To %s, set backup.location to an empty"
+                + " location. To restore the backups in %1$s, set restore.generation=%d, and remove"
                 + " restore.from, restore.revision and restore.time%s")
-            .formatted(location, next, timelineOf(Cluster.NONE).isPresent() ? "" : choices(next)));
+            .formatted(
+                location,
+                otherSource.isEmpty()
+                    ? "start without them"
+                    : "restore " + otherSource + " instead",
+                next,
+                timelineOf(Cluster.NONE).isPresent() ? "" : choices(next)));
   }
 
   private String choices(int generation) {
     return ". Set restore.timeline to one of the listed timelines, and restore.confirm="
         + generation
+        + ". The one that ends last is usually that of production"
         + timelines.stream().map(timeline -> "\n  " + timeline.description()).collect(joining());
   }
 
@@ -88,7 +95,7 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
           ? new IOException(
               "%s holds backups of restore %d. Set restore.generation=%d"
                   .formatted(location, newestGeneration(), newestGeneration() + 1))
-          : noCurrentData();
+          : noCurrentData(isOwn(settings.source()) ? "" : settings.source());
     }
     boolean isOwn = isOwn(settings.source());
     // After the loss of all volumes, nothing shows whether these values have acted before.

@@ -194,7 +194,7 @@ public final class PodCommand {
   /** After a failure, corrected settings apply at once. Other corrections need a new container. */
   private void awaitCorrection(PodSettings settings, IOException failure)
       throws IOException, InterruptedException {
-    log.error("{}", failure.getMessage());
+    String.valueOf(failure.getMessage()).lines().forEach(line -> log.error("{}", line));
     for (int poll = 0; settings.equals(PodSettings.read(flags.settings())); poll++) {
       if (poll == POLLS_AFTER_FAILURE) {
         throw failure;

@@ -144,10 +144,11 @@ public final class ReconcileCommand implements CtlCommand {
           var _ = withdraw(gate);
         }
       } catch (IOException e) {
-        // The message may list timelines, one on each line.
+        // The message may list timelines, one on each line. Helm shows the last line most clearly.
         var lines = String.valueOf(e.getMessage()).lines().toList();
         lines.stream().skip(1).forEach(this::say);
-        throw CtlException.failed(lines.getFirst());
+        throw CtlException.failed(
+            lines.getFirst().replace("--timeline=ID:", "restore.timeline, from the list above"));
       }
     }
 
@@ -284,7 +285,10 @@ public final class ReconcileCommand implements CtlCommand {
       var problem = retry(limit, admin -> verifyOnce(admin, password, mayEnableAuth));
       if (problem.isPresent()) {
         throw CtlException.failed(
-            "the cluster does not match the chart's values: " + problem.get());
+            "the cluster does not match the chart's values: "
+                + problem.get()
+                + ". If pod 0 waits or restarts, `kubectl logs` has the reason;"
+                + " add --previous after a restart");
       }
       say("the cluster has %d voting members, and all of them serve".formatted(wanted.replicas()));
     }

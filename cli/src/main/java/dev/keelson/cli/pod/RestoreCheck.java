@@ -1,5 +1,7 @@
 package dev.keelson.cli.pod;
 
+import static java.util.stream.Collectors.joining;
+
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Scratch;
 import dev.keelson.server.backup.Wanted;
@@ -45,7 +47,8 @@ record RestoreCheck(Pods pods, PodSettings settings) {
       if (store.state(_ -> false).authEnabled() && !settings.text("root").equals("true")) {
         throw new IOException(ClusterCreator.NEEDS_ROOT);
       }
-      return "revision %d can be restored from %s".formatted(store.revision(), source.path());
+      return "revision %d can be restored from %s".formatted(store.revision(), source.path())
+          + store.warnings().stream().map(each -> ". Warning: " + each.line()).collect(joining());
     }
   }
 

@@ -39,6 +39,16 @@ class RestoreRulesTest {
   }
 
   @Test
+  void aRepeatedDrillIsToldHowToGetItsSource() {
+    var backups = backups(timeline("a", "", cluster(1).id(), ""));
+    assertThatThrownBy(() -> backups.source(settings(1, OTHER), Cluster.NONE))
+        .hasMessageContaining(
+            "To restore s3://bucket/other instead, set backup.location to an empty")
+        .hasMessageContaining(
+            "To restore the backups in " + LOCATION + ", set restore.generation=2");
+  }
+
+  @Test
   void newestFolderOfTheReleasedChartIsRestored() throws IOException {
     var backups = backups(timeline("b", "", 0, "restore-2"), timeline("a", "", 0, ""));
     assertThatThrownBy(backups::requireNone).hasMessageContaining("restore.generation=3");
