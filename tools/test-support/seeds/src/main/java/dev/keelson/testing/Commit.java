@@ -3,7 +3,6 @@ package dev.keelson.testing;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 final class Commit {
   static final Path ROOT =
       Path.of(System.getProperty("keelson.root", ".")).toAbsolutePath().normalize();
+
+  private static final String UNKNOWN = "unknown";
 
   private static @Nullable String checkedOut;
 
@@ -36,9 +37,9 @@ final class Commit {
       }
       // Filled in by git archive.
       Path archived = ROOT.resolve("tools/build/commit");
-      return Files.exists(archived) ? Files.readString(archived) : "unknown";
+      return Files.exists(archived) ? Files.readString(archived) : UNKNOWN;
     } catch (IOException e) {
-      throw new UncheckedIOException("failed to read the commit; set -Dkeelson.commit", e);
+      return UNKNOWN; // git is not installed; the seeds are still printed
     }
   }
 }
