@@ -16,7 +16,6 @@ import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
-import dev.keelson.member.testing.Members;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Tier;
 import java.io.IOException;
@@ -36,7 +35,7 @@ import org.junit.jupiter.api.Test;
 class LargeDeleteTest {
   private static final int KEYS_PER_TXN = 5_000;
   private static final String MANY_OPERATIONS = "--max-txn-ops=" + KEYS_PER_TXN;
-  private static final int MANY = Tier.choose(500_000, 2_000_000);
+  private static final int MANY = Tier.choose(750_000, 2_000_000);
   private static final ByteString PREFIX = ByteString.copyFromUtf8("/events/");
   private static final ByteString PREFIX_END = ByteString.copyFromUtf8("/events0");
   private static final DeleteRangeRequest DELETE =
@@ -44,13 +43,13 @@ class LargeDeleteTest {
 
   /** The heap of a member in a container of 512 MiB. */
   private static final Program CONTAINER =
-      Members.ofThisBuild("-Xmx256m", "-Xmn32m", "-XX:TieredStopAtLevel=4");
+      Program.Keelson.ofThisClassPath("-Xmx256m", "-Xmn32m", "-XX:TieredStopAtLevel=4");
 
   @Test
   void oneRequestDeletesAPrefixThatOneLeaseHolds() {
     int keys = 110_000;
     Clusters.with(
-        Members.ofThisBuild("-Xmx64m"),
+        Program.Keelson.ofThisClassPath("-Xmx64m"),
         1,
         cluster -> {
           try (var store = Store.connect(cluster.member(0).endpoint())) {
@@ -148,7 +147,7 @@ class LargeDeleteTest {
   void theLeaderKeepsItsTermWhileALeaseWithManyKeysExpires() {
     int keys = Tier.choose(110_000, 300_000);
     Clusters.with(
-        Members.ofThisBuild("-Xmx256m"),
+        Program.Keelson.ofThisClassPath("-Xmx256m"),
         3,
         cluster -> {
           var leader = Clusters.awaitLeader(cluster);
