@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -29,6 +30,16 @@ class OperatorModelTest {
             seed,
             folder,
             keys -> new RecordingPlace(folder.resolve("backups"), seed % 2 == 0, _ -> {}, keys));
+
+    // In a few runs, the location never works, which the members must then have reported.
+    assertThat(model.run(120).keySet()).containsAnyOf("timelines", "reported problems");
+  }
+
+  @Test
+  void anOrdinaryRunWritesBackups() throws IOException {
+    Path backups = folder.resolve("backups");
+    var model =
+        new OperatorModel(1, folder, keys -> new RecordingPlace(backups, false, _ -> {}, keys));
 
     assertThat(model.run(120)).containsKey("timelines");
   }
