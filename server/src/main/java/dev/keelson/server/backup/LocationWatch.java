@@ -89,10 +89,6 @@ final class LocationWatch {
         awaited = Optional.of(new Awaited(head.getPoint(), context.source().barriers().get()));
       }
     }
-
-    long revision() {
-      return Math.max(file.after(), head.getRevision());
-    }
   }
 
   LocationWatch(ChangeStream.Context context) {
@@ -140,7 +136,7 @@ final class LocationWatch {
       if (own.stream()
           .anyMatch(
               tail ->
-                  tail.revision() >= last.revision
+                  tail.head.getRevision() >= last.revision
                       && now - tail.grewNanos <= LONGEST_SILENCE_NANOS)) {
         stalledSinceNanos = OptionalLong.empty();
       } else if (stalledSinceNanos.isEmpty()) {
@@ -153,7 +149,10 @@ final class LocationWatch {
   private List<Tail> ownTails() throws IOException {
     var sizes = new HashMap<ChangesFile, Long>();
     for (var stored : context.place().list(ChangesFile.PREFIX)) {
-      ChangesFile.of(stored.name()).ifPresent(file -> sizes.put(file, stored.bytes()));
+      // An empty file, as a full disk leaves it, does not say which cluster it belongs to.
+      if (stored.bytes() > 0) {
+        ChangesFile.of(stored.name()).ifPresent(file -> sizes.put(file, stored.bytes()));
+      }
     }
     var lastFiles = new HashMap<Writer, ChangesFile>();
     var others = new HashSet<String>();

@@ -1,5 +1,7 @@
 package dev.keelson.server.backup;
 
+import static java.util.stream.Collectors.partitioningBy;
+
 import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.timeline.TimelineInfo;
 import dev.keelson.api.timeline.TimelineInfo.Cause;
@@ -12,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,16 +96,24 @@ final class StreamChoice {
         .toList();
   }
 
+  /** Looking at the timelines of known writers first saves reads. */
   private Optional<Timeline> ownTimeline(StoreTimeline store) throws IOException {
-    // The order only saves reads.
-    var likelyFirst = Comparator.comparing((Timeline timeline) -> !hasKnownWriter(timeline));
-    for (Timeline timeline : timelines.all().reversed().stream().sorted(likelyFirst).toList()) {
+    var byWriter = timelines.all().stream().collect(partitioningBy(this::hasKnownWriter));
+    var own = furthestIncluded(byWriter.getOrDefault(true, List.of()), store);
+    return own.isPresent() ? own : furthestIncluded(byWriter.getOrDefault(false, List.of()), store);
+  }
+
+  /** The store can include several, if a cluster has written nothing since it was copied. */
+  private Optional<Timeline> furthestIncluded(List<Timeline> candidates, StoreTimeline store)
+      throws IOException {
+    var included = new TreeMap<End, Timeline>(LOG_ORDER);
+    for (Timeline timeline : candidates) {
       var saved = endsOf(timeline);
       if (!saved.isEmpty() && isIncluded(saved.getLast(), store)) {
-        return Optional.of(timeline);
+        included.put(saved.getLast(), timeline);
       }
     }
-    return Optional.empty();
+    return Optional.ofNullable(included.lastEntry()).map(Map.Entry::getValue);
   }
 
   private boolean hasKnownWriter(Timeline timeline) {

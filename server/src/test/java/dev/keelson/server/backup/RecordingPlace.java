@@ -88,6 +88,9 @@ final class RecordingPlace implements BackupPlace {
   @Override
   public void append(String name, byte[] part) throws IOException {
     directory.append(name, part);
+    if (part.length == 0) {
+      return;
+    }
     int headBytes = ByteBuffer.wrap(part).getInt(2 * Integer.BYTES);
     var head = PartHead.parseFrom(ByteBuffer.wrap(part, Parts.HEADER_BYTES, headBytes));
     long end = Files.size(path.resolve(name));
