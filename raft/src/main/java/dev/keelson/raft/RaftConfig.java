@@ -13,7 +13,7 @@ package dev.keelson.raft;
  *     append may go over it
  * @param maxUncommittedBytes payload in the log that no quorum holds yet; beyond it proposals are
  *     refused
- * @param maxApplyBytes payload handed to the state machine and not yet applied
+ * @param maxApplyBytes payload handed to the state machine and not yet both applied and durable
  * @param maxPendingReads reads that wait for an index; beyond it they fail
  */
 public record RaftConfig(
@@ -29,6 +29,9 @@ public record RaftConfig(
 
   /** The production value. The transport's queue must take as much: what it drops is sent again. */
   public static final long MAX_INFLIGHT_BYTES = 16L << 20;
+
+  /** The production value. A follower whose syncs take a second still gets each entry at once. */
+  public static final int MAX_INFLIGHT_APPENDS = 8_192;
 
   /** The production value of {@code maxUncommittedBytes} and {@code maxApplyBytes}. */
   public static final long MAX_WAITING_BYTES = 64L << 20;
@@ -56,7 +59,7 @@ public record RaftConfig(
         electionTicks,
         heartbeatTicks,
         mebibyte,
-        256,
+        MAX_INFLIGHT_APPENDS,
         MAX_INFLIGHT_BYTES,
         MAX_WAITING_BYTES,
         MAX_WAITING_BYTES,

@@ -7,6 +7,7 @@ import dev.keelson.raft.membership.Configuration;
  *
  * @param leaderId 0 if none is known
  * @param lastIndex the end of the log, durable or not
+ * @param durableIndex the end of the part of the log that this member has synced
  * @param readyToStop whether this member is stopping and no leadership transfer is under way any
  *     more
  */
@@ -18,6 +19,7 @@ public record RaftStatus(
     long commitIndex,
     long appliedIndex,
     long lastIndex,
+    long durableIndex,
     Configuration configuration,
     boolean readyToStop) {
 

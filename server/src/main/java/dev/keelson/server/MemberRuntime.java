@@ -184,7 +184,8 @@ public final class MemberRuntime implements AutoCloseable {
             () ->
                 space().isAside()
                     ? Optional.of(NotReadyReason.Code.DISK_FULL.with())
-                    : Optional.empty());
+                    : Optional.empty())
+        .or(() -> stages().replica().shedding().reason().map(NotReadyReason.Code.SHEDDING::with));
   }
 
   /** What all members support, as far as this member knows. */

@@ -96,7 +96,8 @@ final class WritePath {
     this.watch = startWatches();
     var limits =
         ReplicaLimits.of(
-            config.timing().heartbeatIntervalMillis(), config.timing().electionTimeoutMillis());
+                config.timing().heartbeatIntervalMillis(), config.timing().electionTimeoutMillis())
+            .withShedding(config.membership().shedClients());
     this.pending = new PendingProposals(limits.maxPendingProposals(), machine.clock());
     this.inbox =
         new ReplicaInbox(
@@ -222,7 +223,13 @@ final class WritePath {
             events,
             machine.clock(),
             machine.workers());
-    closeStack.add(wal);
+    closeStack.add(
+        () -> {
+          wal.close();
+          if (wal.isSynced()) {
+            apply.walCompleted();
+          }
+        });
     var outgoing =
         new OutgoingSnapshots(
             store,

@@ -16,7 +16,7 @@ class PeerMessageRouterTest {
   private static RaftStatus ledBy(long leader) {
     var members = new Configuration(4, List.of(1L, 2L, 3L), List.of(), List.of(), List.of());
     var role = leader == 1 ? Role.LEADER : Role.FOLLOWER;
-    return new RaftStatus(1, role, 5, leader, 9, 9, 9, members, false);
+    return new RaftStatus(1, role, 5, leader, 9, 9, 9, 9, members, false);
   }
 
   @Test

@@ -63,6 +63,11 @@ public final class Durability {
     return ballotSequence;
   }
 
+  /** Whether the present term and vote are durable. */
+  public boolean isBallotDurable() {
+    return isPersisted(ballotSequence);
+  }
+
   public boolean isPersisted(long sequence) {
     return sequence <= persistedSequence;
   }

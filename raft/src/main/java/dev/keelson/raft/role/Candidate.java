@@ -29,8 +29,7 @@ final class Candidate implements NonLeader {
   /** The candidate's own vote counts like any other: once it is durable (DU-vote). */
   @Override
   public void persisted() {
-    var durability = member.log.durability();
-    if (durability.isPersisted(durability.ballotSequence())) {
+    if (member.log.durability().isBallotDurable()) {
       count(member.id(), true);
     }
   }

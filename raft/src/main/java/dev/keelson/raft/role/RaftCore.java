@@ -115,6 +115,7 @@ public final class RaftCore {
   /** A record's own {@code equals} is slow until the JVM has optimized it. */
   private static boolean differs(RaftStatus next, RaftStatus last) {
     return next.lastIndex() != last.lastIndex()
+        || next.durableIndex() != last.durableIndex()
         || next.commitIndex() != last.commitIndex()
         || next.appliedIndex() != last.appliedIndex()
         || next.role() != last.role()
@@ -133,6 +134,7 @@ public final class RaftCore {
         state.log.commit(),
         state.apply.appliedIndex(),
         state.log.lastIndex(),
+        state.log.durableIndex(),
         state.membership.current(),
         state.stopping && !transitions.role().isTransferring());
   }

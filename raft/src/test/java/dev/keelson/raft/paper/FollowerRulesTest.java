@@ -145,11 +145,21 @@ class FollowerRulesTest {
 
   @Test
   @Tag("I14")
-  void committedEntryIsNotAppliedBeforeItIsDurableHere() {
+  void committedCommandIsAppliedButNotAcknowledgedBeforeItIsDurableHere() {
     var member = holding(1);
 
     member.receive(append(1, new LogPosition(1, 1), entriesAfter(1, 1), 2));
-    assertThat(member.status().commitIndex()).isEqualTo(2);
+
+    assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L, 2L);
+    assertThat(member.takeSent()).isEmpty();
+  }
+
+  @Test
+  @Tag("I14")
+  void entryOfANewTermWaitsUntilTheTermIsDurable() {
+    var member = holding(1);
+
+    member.receive(append(2, new LogPosition(1, 1), entriesAfter(1, 2), 2));
     assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L);
 
     member.persist();

@@ -74,6 +74,7 @@ public final class TamperedLogs {
           Math.max(told, status.commitIndex()),
           status.appliedIndex(),
           status.lastIndex(),
+          status.durableIndex(),
           status.configuration(),
           status.readyToStop());
     }

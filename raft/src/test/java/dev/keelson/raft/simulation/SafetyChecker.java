@@ -265,9 +265,15 @@ final class SafetyChecker {
         member.id(),
         entry.position());
     require(
-        entry.index() <= member.disk().lastIndex()
-            && member.disk().termAt(entry.index()) == entry.term(),
-        "I14 member %d applies %s before its own log is durable",
+        entry.term() <= member.diskHardState().term(),
+        "I14 member %d applies %s before its term is durable",
+        member.id(),
+        entry.position());
+    require(
+        entry.type() != EntryType.CONFIGURATION
+            || (entry.index() <= member.disk().lastIndex()
+                && member.disk().termAt(entry.index()) == entry.term()),
+        "I14 member %d applies the configuration %s before its own log is durable",
         member.id(),
         entry.position());
   }

@@ -23,8 +23,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * One member: a core, a log that is written asynchronously, and a state machine that applies after
- * that. A crash keeps what was synced, and a part of what was being written.
+ * One member: a core, a log that is written asynchronously, and a state machine that may be ahead
+ * of it. A crash keeps what was synced, and a part of what was being written.
  */
 final class SimulatedMember {
   private final RaftConfig config;
@@ -36,6 +36,7 @@ final class SimulatedMember {
   private final InMemoryLog disk = new InMemoryLog();
   private HardState diskHardState = HardState.INITIAL;
   private long flushedIndex;
+  private long flushedTerm;
   private Configuration flushedConfiguration;
 
   // In memory; lost in a crash.
@@ -113,7 +114,7 @@ final class SimulatedMember {
   }
 
   private Consensus newCore() {
-    var start = new LogPosition(disk.termAt(flushedIndex), flushedIndex);
+    var start = new LogPosition(flushedTerm, flushedIndex);
     var state =
         new RestoredState(
             diskHardState, new SnapshotDescriptor(start, flushedConfiguration), flushedIndex);
@@ -128,6 +129,9 @@ final class SimulatedMember {
       return;
     }
     up = true;
+    if (flushedIndex > disk.lastIndex() || disk.termAt(flushedIndex) != flushedTerm) {
+      disk.resetTo(new LogPosition(flushedTerm, flushedIndex)); // the store was ahead of the log
+    }
     view = disk.copy();
     core = newCore();
     planTick();
@@ -314,15 +318,17 @@ final class SimulatedMember {
     if (random.chance(0.2)) {
       flush();
     }
-    if (flushedIndex - view.firstIndex() >= cluster.faults().snapshotEvery()) {
-      view.compactTo(flushedIndex);
-      disk.compactTo(flushedIndex);
+    long releasable = Math.min(flushedIndex, status().durableIndex());
+    if (releasable - view.firstIndex() >= cluster.faults().snapshotEvery()) {
+      view.compactTo(releasable);
+      disk.compactTo(releasable);
     }
     step(new Input.Applied(last));
   }
 
   private void flush() {
     flushedIndex = appliedIndex;
+    flushedTerm = view.termAt(appliedIndex);
     flushedConfiguration = appliedConfiguration;
   }
 

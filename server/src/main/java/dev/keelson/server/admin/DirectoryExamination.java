@@ -3,7 +3,6 @@ package dev.keelson.server.admin;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.keelson.machine.disk.Disk;
-import dev.keelson.raft.LogPosition;
 import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.admin.StoredMember.Stage;
@@ -34,7 +33,6 @@ import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import dev.keelson.server.maintenance.diagnosis.Words;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
-import dev.keelson.storage.wal.StoppedLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -224,7 +222,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
         return of(exclusion.get());
       }
       var identity = data.file().identity();
-      var last = stored.log().map(StoppedLog::last).orElse(LogPosition.ZERO);
+      var last = stored.last();
       boolean wasRestored = ServerIdentity.isRestored(identity.clusterId(), identity.incarnation());
       var stage = wasRestored && last.term() == RESTORE_TERM ? Stage.RESTORED : Stage.MEMBER;
       if (isRemoved || exclusion.isPresent() || latest.members().isRemoved(identity.memberId())) {

@@ -64,15 +64,15 @@ public final class DirectoryRestore {
     }
     try (var member = open(tools, source)) {
       var log = member.log();
-      long last =
-          source.includeUncommitted || isOnlyVoter(member) ? log.lastIndex() : member.commit();
+      long end = member.last().index();
+      long last = source.includeUncommitted || isOnlyVoter(member) ? end : member.commit();
       Path live = member.storeFiles();
       SnapshotRestore.StoreSource store =
           scratch ->
               last > member.applied()
                   ? replayed(tools, copy(tools, live, scratch), log, last)
                   : MvccStore.open(tools.engines().openReadOnly(live), StorageEnvironment.UNCACHED);
-      var warnings = leftOut(source.dataDir, log, last);
+      var warnings = leftOut(source.dataDir, log, last, end);
       return SnapshotRestore.run(tools, source.dataDir, store, bumpRevision, config).with(warnings);
     } catch (EngineException | UncheckedIOException e) {
       throw new RecoveryException(
@@ -96,10 +96,10 @@ public final class DirectoryRestore {
         && configuration.outgoing().isEmpty();
   }
 
-  private static List<String> leftOut(Path dataDir, LogReader log, long last) {
+  private static List<String> leftOut(Path dataDir, LogReader log, long last, long end) {
     long commands = 0;
-    for (long next = last + 1; next <= log.lastIndex(); ) {
-      var entries = log.read(next, log.lastIndex() + 1, BUFFER_BYTES);
+    for (long next = last + 1; next <= end; ) {
+      var entries = log.read(next, end + 1, BUFFER_BYTES);
       commands += entries.stream().filter(entry -> entry.type() == EntryType.COMMAND).count();
       next += entries.size();
     }

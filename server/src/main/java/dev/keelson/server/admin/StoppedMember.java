@@ -33,6 +33,8 @@ public final class StoppedMember implements AutoCloseable {
   private final MemberFile self;
   private final StoppedLog log;
   private final LogPosition applied;
+  private final LogPosition last;
+  private final boolean isAhead;
   private final LatestState latest;
   private final CloseStack held;
 
@@ -42,6 +44,8 @@ public final class StoppedMember implements AutoCloseable {
     this.self = self;
     this.log = data.log().orElseThrow();
     this.applied = data.summary().applied();
+    this.last = data.last();
+    this.isAhead = data.isAhead();
     this.latest = data.latest();
     this.held = held;
   }
@@ -118,9 +122,9 @@ public final class StoppedMember implements AutoCloseable {
     return directory.wal();
   }
 
-  /** The last entry of its WAL, committed or not. */
+  /** Its last entry, committed or not. */
   public LogPosition last() {
-    return log.last();
+    return last;
   }
 
   public LatestState latest() {
@@ -151,11 +155,15 @@ public final class StoppedMember implements AutoCloseable {
 
   /** Whether it certainly holds another entry at this index than the other member. */
   boolean differsAt(long index, StoppedMember other) {
-    return holds(index) && other.holds(index) && log.termAt(index) != other.log.termAt(index);
+    return holds(index) && other.holds(index) && termAt(index) != other.termAt(index);
+  }
+
+  private long termAt(long index) {
+    return isAhead ? applied.term() : log.termAt(index);
   }
 
   private boolean holds(long index) {
-    return index >= log.firstIndex() - 1 && index <= log.lastIndex();
+    return index >= (isAhead ? applied.index() : log.firstIndex() - 1) && index <= last.index();
   }
 
   /**
@@ -185,6 +193,9 @@ public final class StoppedMember implements AutoCloseable {
   void becomeOnlyMember(long term, long raiseRevision) throws IOException {
     try (var wal =
         Wal.open(directory.disk(), directory.wal(), self.walIdentity(), WalConfig.DEFAULT)) {
+      if (isAhead) {
+        wal.resetTo(applied);
+      }
       OfflineChange.removeOthers(wal, term, latest.configuration(), id(), raiseRevision);
     }
   }

@@ -146,7 +146,7 @@ record Retention(
       Long oldest = oldestKept.get(stream.getKey());
       List<ChangesFile> unneeded = List.of();
       if (oldest != null && ours.contains(stream.getKey())) {
-        unneeded = changes.before(oldest);
+        unneeded = before(oldest, changes.files);
       } else if (oldest == null
           && changes.last.isBefore(now.orElseThrow().minus(SILENCE_OF_ENDED))
           && !showsLossOfOthers(stream.getKey())) {
@@ -156,6 +156,20 @@ record Retention(
         delete(file.name(), "no backup needs these changes");
       }
     }
+  }
+
+  /**
+   * The files that a restore from this revision does not read. A file without a part, as a full
+   * location leaves it, replaces no other: only parts name the stream's timeline.
+   */
+  private List<ChangesFile> before(long revision, List<ChangesFile> files) throws IOException {
+    var newestFirst = files.stream().sorted(ChangesFile.ORDER.reversed()).toList();
+    for (ChangesFile next : newestFirst) {
+      if (next.after() <= revision && PartReader.firstHead(place, next).isPresent()) {
+        return files.stream().filter(file -> file.after() < next.after()).toList();
+      }
+    }
+    return List.of();
   }
 
   /** Without such changes, an older state of another timeline would seem to be its newest. */
@@ -181,17 +195,6 @@ record Retention(
 
     Instant last() {
       return last;
-    }
-
-    /** The files that a restore from this revision does not read. */
-    List<ChangesFile> before(long revision) {
-      long next =
-          files.stream()
-              .mapToLong(ChangesFile::after)
-              .filter(after -> after <= revision)
-              .max()
-              .orElse(0);
-      return files.stream().filter(file -> file.after() < next).toList();
     }
   }
 }

@@ -1,7 +1,5 @@
 package dev.keelson.server.bootstrap;
 
-import dev.keelson.raft.HardState;
-import dev.keelson.raft.LogPosition;
 import dev.keelson.server.bootstrap.restore.MemberWriter;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
@@ -12,6 +10,7 @@ import dev.keelson.server.datadir.MemberFile;
 import dev.keelson.server.datadir.PeerIncarnations;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.MemberRegister;
+import dev.keelson.server.state.apply.WalLead;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
@@ -20,9 +19,12 @@ import dev.keelson.storage.wal.StoppedLog;
 import dev.keelson.storage.wal.Wal;
 import java.io.IOException;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The open store, WAL and marker files of a member. */
 public final class MemberStorage implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MemberStorage.class);
   private static final int MAX_OPEN_FILES = 1_024;
   private static final int BACKGROUND_JOBS = 2;
 
@@ -75,7 +77,7 @@ public final class MemberStorage implements AutoCloseable {
             : Wal.open(disk, directory.wal(), file.walIdentity(), context.walConfig(config));
     closeStack.add(this::closeWalUnlessTaken);
     directory.recordWalCreated();
-    completeInstallation(opened.applied());
+    alignWal(opened);
     boolean restored = ServerIdentity.isRestored(identity.clusterId(), identity.incarnation());
     this.peerIncarnations =
         PeerIncarnations.open(disk, directory.home(), store.members()::table, restored);
@@ -90,11 +92,22 @@ public final class MemberStorage implements AutoCloseable {
         false);
   }
 
-  /** A crash may have come between the switch of the store and the reset of the WAL. */
-  private void completeInstallation(LogPosition applied) throws IOException {
-    if (installMarker().get().filter(applied::equals).isPresent()) {
-      var old = wal.hardState();
-      wal.reset(applied, new HardState(old.term(), old.votedFor(), applied.index()));
+  /**
+   * A crash may have come between the switch to a snapshot and the reset of the WAL, or between a
+   * flush of the store and the sync of its entries.
+   */
+  private void alignWal(MvccStore opened) throws IOException {
+    var applied = opened.applied();
+    boolean isAhead = WalLead.explainsGap(opened, identity.memberId(), wal, wal.hardState());
+    if (isAhead) {
+      LOG.info(
+          "the store is ahead of the WAL after a crash, so the WAL restarts there applied={}"
+              + " wal_end={}",
+          applied.index(),
+          wal.lastIndex());
+    }
+    if (isAhead || installMarker().get().filter(applied::equals).isPresent()) {
+      wal.resetTo(applied);
     }
     installMarker().clear();
   }

@@ -36,6 +36,10 @@ public record NotReadyReason(Code code, String text) {
     STALLED(
         "no progress: %s",
         "Check its disk and its server log. If the disk works, restart the member."),
+    SHEDDING(
+        "recovery from a stall: %s",
+        "Its clients have moved to the other members. Check its disk latency, CPU load and network."
+            + " It takes clients again automatically once it keeps up."),
     DISK_FULL(
         "room on its disk",
         "Delete other files on its disk, or enlarge the disk. The member then resumes"

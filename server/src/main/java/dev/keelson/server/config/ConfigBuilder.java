@@ -164,7 +164,8 @@ final class ConfigBuilder {
         (int) typed.number(Flag.MAX_LEARNERS, 0, Integer.MAX_VALUE),
         typed.isOn(Flag.FORCE_NEW_CLUSTER),
         typed.isOn(Flag.REJOIN),
-        typed.isOn(Flag.AUTO_PROMOTE));
+        typed.isOn(Flag.AUTO_PROMOTE),
+        typed.isOn(Flag.SHED_CLIENTS));
   }
 
   private ServerConfig.Limits limits() throws ConfigException {

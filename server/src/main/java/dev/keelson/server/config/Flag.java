@@ -141,6 +141,11 @@ public enum Flag {
       "rejoin",
       "true",
       "rejoin automatically with a new ID if the member's data is lost, replaced or outdated"),
+  SHED_CLIENTS(
+      Section.CLUSTER,
+      "shed-clients",
+      "true",
+      "move clients and leadership to other members while this member is slow or stalled"),
   HEARTBEAT_INTERVAL(
       Section.CLUSTER,
       "heartbeat-interval",

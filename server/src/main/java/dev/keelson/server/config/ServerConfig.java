@@ -128,13 +128,15 @@ public record ServerConfig(
    * @param forceNewCluster whether the member becomes the only one, as a majority is lost for good
    * @param rejoin whether the member rejoins automatically if its data is lost or stale
    * @param autoPromote whether a learner asks to vote once it has caught up
+   * @param shedClients whether a slow member gives up its clients and its leadership
    */
   public record Membership(
       boolean strictReconfigCheck,
       int maxLearners,
       boolean forceNewCluster,
       boolean rejoin,
-      boolean autoPromote) {}
+      boolean autoPromote,
+      boolean shedClients) {}
 
   /**
    * Raft's timeouts and other intervals.

@@ -26,7 +26,7 @@ public record DataSummary(
     /** The WAL as it is, or as a start will create or reset it. */
     record Continues(LogPosition base, long lastIndex) implements WalCheck {}
 
-    /** It does not hold the entry that the store has applied (DU-apply). */
+    /** It has lost entries that the store has applied (DU-apply). */
     record Mismatch(long firstIndex, long lastIndex) implements WalCheck {}
 
     /** It is corrupt, or belongs to another member. */

@@ -6,6 +6,7 @@ import dev.keelson.server.datadir.DirectoryState.MemberData;
 import dev.keelson.server.datadir.DirectoryState.WalState;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.server.state.apply.VersionRegister;
+import dev.keelson.server.state.apply.WalLead;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.snapshot.SnapshotException;
@@ -30,6 +31,7 @@ public final class StoredData implements AutoCloseable {
   private Optional<IOException> recoveryError = Optional.empty();
   private Optional<StoppedLog> log = Optional.empty();
   private LogPosition applied = LogPosition.ZERO;
+  private boolean isAhead;
   private final WalCheck walCheck;
 
   /**
@@ -42,8 +44,18 @@ public final class StoredData implements AutoCloseable {
       throws IOException {
     this.directory = directory;
     this.member = member;
-    readStore(engines);
-    this.walCheck = readWal(config);
+    var unreadable = openWal(config);
+    boolean isRead = false;
+    try {
+      readStore(engines);
+      isRead = true;
+    } finally {
+      if (!isRead) {
+        close();
+      }
+    }
+    unreadable.ifPresent(this::unrecoverable);
+    this.walCheck = unreadable.isPresent() ? new WalCheck.Unreadable(unreadable.get()) : compare();
   }
 
   private void readStore(EngineFactory engines) throws IOException {
@@ -61,6 +73,9 @@ public final class StoredData implements AutoCloseable {
     if (disk.list(live).stream().anyMatch(engines::isData)) {
       try (var store = MvccStore.open(engines.openReadOnly(live), StorageEnvironment.UNCACHED)) {
         applied = store.applied();
+        long id = member.file().identity().memberId();
+        isAhead =
+            log.filter(wal -> WalLead.explainsGap(store, id, wal, wal.hardState())).isPresent();
         newerFormat = VersionRegister.load(store).current().refusalOf(directory.root());
         if (newerFormat.isEmpty()) {
           long revision = store.revision();
@@ -81,7 +96,7 @@ public final class StoredData implements AutoCloseable {
     }
   }
 
-  private WalCheck readWal(WalConfig config) throws IOException {
+  private Optional<WalException> openWal(WalConfig config) throws IOException {
     if (member.wal() == WalState.PRESENT) {
       try {
         log =
@@ -89,16 +104,22 @@ public final class StoredData implements AutoCloseable {
                 StoppedLog.open(
                     directory.disk(), directory.wal(), member.file().walIdentity(), config));
       } catch (WalException e) {
-        unrecoverable(e);
-        return new WalCheck.Unreadable(e);
+        return Optional.of(e);
       }
     }
+    return Optional.empty();
+  }
+
+  private WalCheck compare() {
     if (isInstalling()) {
       unrecoverable(
           new RecoveryException(
               directory.root()
                   + " has an unfinished snapshot installation: start the member once, then stop"
                   + " it"));
+      return new WalCheck.Continues(applied, applied.index());
+    }
+    if (isAhead) {
       return new WalCheck.Continues(applied, applied.index());
     }
     var base = log.map(StoppedLog::base).orElse(LogPosition.ZERO);
@@ -135,9 +156,19 @@ public final class StoredData implements AutoCloseable {
   /** Reads the entries after the store. Requires a store, and a WAL that continues it. */
   public LatestState latest() throws IOException {
     var state = stored.orElseThrow();
-    return log.isEmpty() || isInstalling()
+    return log.isEmpty() || isInstalling() || isAhead
         ? state
         : state.replay(log.get(), applied.index(), member.file().identity().memberId());
+  }
+
+  /** Whether the store replaces the WAL's entries; see {@link WalLead#explainsGap}. */
+  public boolean isAhead() {
+    return isAhead;
+  }
+
+  /** The last entry that the member has, committed or not. */
+  public LogPosition last() {
+    return isAhead ? applied : log.map(StoppedLog::last).orElse(LogPosition.ZERO);
   }
 
   /** Empty if there is no readable WAL. */

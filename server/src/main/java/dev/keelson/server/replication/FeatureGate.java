@@ -133,4 +133,14 @@ public final class FeatureGate implements Replica {
   public RaftStatus status() {
     return replica.status();
   }
+
+  @Override
+  public boolean isShedding() {
+    return replica.isShedding();
+  }
+
+  @Override
+  public void servesSerializableRead() {
+    replica.servesSerializableRead();
+  }
 }

@@ -71,4 +71,14 @@ public final class TimestampingReplica implements Replica {
   public RaftStatus status() {
     return replica.status();
   }
+
+  @Override
+  public boolean isShedding() {
+    return replica.isShedding();
+  }
+
+  @Override
+  public void servesSerializableRead() {
+    replica.servesSerializableRead();
+  }
 }

@@ -283,8 +283,8 @@ public final class MvccStore implements AutoCloseable {
   /**
    * Writes all commands since the last call in one engine write, and makes them visible.
    *
-   * @param position of the last entry in the batch. The entry must be durable in this member's own
-   *     log, as the engine may flush at any moment (DU-apply: the store is never ahead of the log)
+   * @param position of the last entry in the batch. The entry must be committed, as the engine may
+   *     flush at any moment (DU-apply)
    * @return the changes of those commands, in order. Empty if the store {@link #isUnfinished}
    *     before the call: those changes are too many, and must be read from a view
    */

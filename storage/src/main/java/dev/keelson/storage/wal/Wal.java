@@ -89,6 +89,11 @@ public final class Wal implements LogReader, AutoCloseable {
     acceptReset(base, newHardState);
   }
 
+  /** As {@link #reset}, with the present term and vote. The position must be committed. */
+  public void resetTo(LogPosition base) throws IOException {
+    reset(base, new HardState(hardState.term(), hardState.votedFor(), base.index()));
+  }
+
   /** Releases the log up to this index; deletes segments that lie wholly below. */
   public void release(long upToIndex) throws IOException {
     view.release(upToIndex);

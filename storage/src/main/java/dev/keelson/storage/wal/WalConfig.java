@@ -19,7 +19,7 @@ public record WalConfig(
    * The tail is short: entries that are soon dropped cost the garbage collector nothing, and
    * followers further behind are served from the page cache.
    */
-  public static final WalConfig DEFAULT = new WalConfig(64 * MIB, MIB, MIB, 4096, 64L * MIB);
+  public static final WalConfig DEFAULT = new WalConfig(64 * MIB, MIB, MIB, 32_768, 64L * MIB);
 
   public WalConfig {
     checkRange("segmentBytes", segmentBytes, 1 << 10, 1 << 30);

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,7 @@ public final class MemberLife {
   private @Nullable ClientServices services;
   private @Nullable SimulatedTransfer heard;
   private Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
+  private Ping.@Nullable Pace reportedPace;
   private @Nullable SimulatedTransport transport;
   private long id;
   private boolean impostor;
@@ -213,6 +215,18 @@ public final class MemberLife {
 
   void conditionIs(Ping.Condition now) {
     condition = now;
+  }
+
+  Optional<Ping.Pace> reportedPace() {
+    return Optional.ofNullable(reportedPace);
+  }
+
+  void report(Ping.Pace now) {
+    reportedPace = now;
+  }
+
+  void count(String what) {
+    world.count(what);
   }
 
   /** Whether no peer can connect. */

@@ -74,12 +74,12 @@ final class Monitor {
     boolean holds(long index, long chain) {
       return log.durableChainAt(index) == chain
           || (torn && log.chainAt(index) == chain)
-          || applied >= index;
+          || installed >= index;
     }
 
     /** The last entry that may be durable. */
     long durable() {
-      return Math.max(torn ? log.last() : log.durableLast(), applied);
+      return Math.max(torn ? log.last() : log.durableLast(), installed);
     }
   }
 
@@ -157,6 +157,9 @@ final class Monitor {
     now.applied = core.store().current().applied().index();
     // I15: the flushed store has the state that every member has at this entry.
     sameState("I15", life, now.applied, core.store().current().contentHash());
+    if (base == now.applied && base > before.installed && before.log.durableChainAt(base) == 0) {
+      life.count("starts with a store ahead of the WAL");
+    }
     now.installed = now.applied;
     now.commit = now.applied;
     members.put(life.id(), now);
@@ -460,9 +463,10 @@ final class Monitor {
         status.commitIndex());
     check(
         "I14",
-        isInOwnLog(seen, store.flushedIndex()),
+        applied.index() <= seen.installed || applied.term() <= seen.durableTerm || seen.torn,
         life,
-        "flushed entries that are not durable in its WAL");
+        "applied an entry of term %d, which is not durable in its WAL",
+        applied.term());
     check(
         "I8",
         applied.index() >= seen.applied,
@@ -483,17 +487,6 @@ final class Monitor {
       sameState("I13", life, applied.index(), store.contentHash());
       chronicle.follow(life);
     }
-  }
-
-  /**
-   * Whether the entry is durable in the member's log as committed; a snapshot is there before the
-   * log that continues it.
-   */
-  private boolean isInOwnLog(Seen seen, long flushed) {
-    long chain = committedChain(flushed);
-    return flushed <= seen.installed
-        || seen.log.durableChainAt(flushed) == chain
-        || (seen.torn && seen.log.chainAt(flushed) == chain);
   }
 
   private void sameState(String invariant, MemberLife life, long index, long hash) {

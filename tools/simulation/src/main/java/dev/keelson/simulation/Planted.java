@@ -78,6 +78,11 @@ public interface Planted {
     return sound;
   }
 
+  /** What a member hears of the pace of another one. */
+  default Ping.Pace heard(Ping.Pace sound) {
+    return sound;
+  }
+
   /** What a member hears that another one speaks, or that it is away. */
   default int spoken(int sound) {
     return sound;

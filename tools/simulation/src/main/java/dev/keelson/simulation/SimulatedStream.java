@@ -34,6 +34,7 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
   private boolean delivering;
   private boolean complete;
   private boolean over;
+  private Session session;
 
   public SimulatedStream(
       World world, MemberLife life, int window, Consumer<R> client, Runnable broken) {
@@ -42,6 +43,12 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
     this.window = window;
     this.client = client;
     this.broken = broken;
+    this.session = world.session();
+  }
+
+  /** Uses the token of this session instead of root's. */
+  void as(Session other) {
+    session = other;
   }
 
   public void open(StreamHandler<Q, R> handler) {
@@ -158,7 +165,7 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
   @Override
   public void fail(StatusCode code, String message) {
     if (code == StatusCode.UNAUTHENTICATED) {
-      world.session().renew();
+      session.renew();
     }
     if (!over) {
       over = true;
@@ -195,7 +202,7 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
 
   @Override
   public Credentials credentials() {
-    return world.session().credentials();
+    return session.credentials();
   }
 
   private void drain() {

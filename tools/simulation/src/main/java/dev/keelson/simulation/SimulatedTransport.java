@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The messages that one process of a member sends, in production's wire format. */
@@ -303,6 +304,20 @@ final class SimulatedTransport implements MemberTransport {
     return isConnected(peer, Duration.ZERO) && there.isPresent()
         ? world.planted().told(there.get().condition())
         : Ping.Condition.CONDITION_UNSPECIFIED;
+  }
+
+  @Override
+  public void paceIs(Ping.Pace pace) {
+    life.report(pace);
+  }
+
+  @Override
+  public Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
+    return world
+        .processOf(peer)
+        .filter(there -> !there.member().isPaused() && isConnected(peer, Duration.ZERO))
+        .flatMap(MemberLife::reportedPace)
+        .map(world.planted()::heard);
   }
 
   @Override

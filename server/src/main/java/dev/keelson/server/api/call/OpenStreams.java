@@ -22,6 +22,10 @@ public final class OpenStreams {
       "etcdserver: this member is low on disk space and receives no changes; resume on another"
           + " member";
 
+  /** The same for a member that sheds its clients. */
+  public static final String SHEDDING =
+      "etcdserver: this member has fallen behind its cluster; use another member";
+
   private final Set<StreamSink<?>> all = ConcurrentHashMap.newKeySet();
   private final Set<StreamSink<?>> needingLeader = ConcurrentHashMap.newKeySet();
   private final Set<StreamSink<?>> followers = ConcurrentHashMap.newKeySet();
@@ -86,7 +90,12 @@ public final class OpenStreams {
 
   /** The member stands aside: its cluster takes writes that these streams would never report. */
   public void endFollowers() {
-    followers.forEach(stream -> stream.execute(() -> stream.fail(StatusCode.UNAVAILABLE, ASIDE)));
+    endFollowers(ASIDE);
+  }
+
+  /** As {@link #endFollowers()}, for another reason. */
+  public void endFollowers(String message) {
+    followers.forEach(stream -> stream.execute(() -> stream.fail(StatusCode.UNAVAILABLE, message)));
   }
 
   /** The member stops: tells every client, so that it goes to another one at once. */

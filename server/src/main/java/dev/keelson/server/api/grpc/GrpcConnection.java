@@ -7,9 +7,11 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.server.api.call.CallEnvironment;
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ConnectionMeter;
+import dev.keelson.server.api.call.OpenStreams;
 import io.grpc.Attributes;
 import io.grpc.Codec;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
@@ -34,6 +36,7 @@ import java.io.InputStream;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +59,17 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   /** Of up to 64 KiB each. With Netty's 16, other connections wait for thousands of requests. */
   private static final int READS_PER_TURN = 2;
 
+  /** A member that sheds its clients can often still complete the calls in progress. */
+  private static final long SHED_GRACE_MILLIS = 250;
+
   private final Http2ConnectionHandler handler;
   private final GrpcMethods methods;
   private final CallEnvironment environment;
   private final Http2Connection.PropertyKey key;
   private final Deadlines deadlines;
   private final Runnable responded;
+  private ShedClients shed = ShedClients.NEVER;
+  private boolean hasOrdinaryCalls;
 
   /** Calls that have something to write, in that order. */
   private final Queue<GrpcCall<?>> ready = new ConcurrentLinkedQueue<>();
@@ -119,6 +127,56 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
               }
             });
     return calls;
+  }
+
+  /** Lets the member shed this connection's client. */
+  public GrpcConnection shedBy(ShedClients policy) {
+    shed = policy;
+    return this;
+  }
+
+  /** Returns whether the call was refused. */
+  private boolean shed(ChannelHandlerContext context, int streamId, MethodDescriptor<?, ?> method) {
+    boolean isOn = shed.isOn();
+    if ((hasOrdinaryCalls && !isOn) || ShedClients.serves(method)) {
+      return false;
+    }
+    if (!hasOrdinaryCalls) {
+      hasOrdinaryCalls = true;
+      shed.register(context.channel(), () -> dismiss(context));
+    }
+    if (isOn) {
+      dismiss(context); // first, so that the client does not retry on this connection
+      long code = Http2Error.REFUSED_STREAM.code();
+      var unused = handler.resetStream(context, streamId, code, context.newPromise());
+      flush(context);
+    }
+    return isOn;
+  }
+
+  private void dismiss(ChannelHandlerContext context) {
+    if (!handler.connection().goAwaySent()) {
+      shed.dismissed(context.channel());
+      long code = Http2Error.NO_ERROR.code();
+      var unused =
+          handler.goAway(
+              context, Integer.MAX_VALUE, code, Unpooled.EMPTY_BUFFER, context.newPromise());
+      flush(context);
+      var ignored =
+          context
+              .executor()
+              .schedule(() -> endOrdinaryCalls(context), SHED_GRACE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void endOrdinaryCalls(ChannelHandlerContext context) {
+    forEachCall(
+        call -> {
+          if (!call.isOver() && !ShedClients.serves(call.getMethodDescriptor())) {
+            call.refuse(Status.UNAVAILABLE.withDescription(OpenStreams.SHEDDING));
+          }
+        });
+    flush(context);
   }
 
   /** What is known of the client once the connection may be used. */
@@ -186,7 +244,11 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
     @Nullable GrpcCall<?> call = stream.getProperty(key);
     try {
       if (call == null) {
-        call = begin(methods.at(GrpcHeaders.text(headers.path())), context, stream, headers);
+        var method = methods.at(GrpcHeaders.text(headers.path()));
+        if (shed(context, streamId, method.getMethodDescriptor())) {
+          return;
+        }
+        call = begin(method, context, stream, headers);
       }
       if (endOfStream) {
         call.inputEnded();

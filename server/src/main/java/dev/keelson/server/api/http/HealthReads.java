@@ -86,6 +86,10 @@ public final class HealthReads {
       result.accept(Optional.of(EtcdError.NO_LEADER.message()));
       return;
     }
+    if (replica.isShedding()) {
+      result.accept(Optional.of("the member has fallen behind"));
+      return;
+    }
     replica.awaitReadIndex(
         outcome ->
             executor.execute(

@@ -12,6 +12,7 @@ import dev.keelson.server.api.call.SlowCalls;
 import dev.keelson.server.api.call.UnknownMethods;
 import dev.keelson.server.api.gateway.JsonGateway;
 import dev.keelson.server.api.grpc.GrpcMethods;
+import dev.keelson.server.api.grpc.ShedClients;
 import dev.keelson.server.api.http.ConsoleFiles;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.ServiceDependencies;
@@ -80,7 +81,8 @@ public final class ClientPort implements AutoCloseable {
             dependencies.access(),
             config.limits().maxRequestBytes() + PortServers.MESSAGE_OVERHEAD_BYTES);
     var api = new ClientServices(dependencies, config.limits(), environment.admission());
-    var servers = servers(config, dependencies, environment, loops, api);
+    var shed = new ShedClients(dependencies.replica()::isShedding, dependencies.clock());
+    var servers = servers(config, dependencies, environment, loops, api, shed);
     var port = new ClientPort(servers, loops, readPool, streams, api);
     try {
       servers.listen(config.addresses());
@@ -96,6 +98,12 @@ public final class ClientPort implements AutoCloseable {
           if (dependencies.quota().isAside()) {
             streams.endFollowers();
           }
+          shed.look();
+          if (shed.isOn()) {
+            // After GOAWAY, or a client would resume on the same connection. Also ends JSON
+            // streams.
+            streams.endFollowers(OpenStreams.SHEDDING);
+          }
         });
     loops.repeat(Admission.TICK_MILLIS, environment.admission()::tick);
     return port;
@@ -106,7 +114,8 @@ public final class ClientPort implements AutoCloseable {
       ServiceDependencies dependencies,
       CallEnvironment environment,
       EventLoops loops,
-      ClientServices api) {
+      ClientServices api,
+      ShedClients shed) {
     var services =
         new ServiceBinder(environment, config.decorator(), dependencies.monitoring().audit())
             .bind(api.methods());
@@ -131,6 +140,7 @@ public final class ClientPort implements AutoCloseable {
                 lanes,
                 environment,
                 listener.serves().hasGrpc() ? grpc : GrpcMethods.none(),
+                shed,
                 routes.of(listener),
                 tls));
   }

@@ -6,6 +6,7 @@ import dev.keelson.server.api.call.ConnectionAttributes;
 import dev.keelson.server.api.call.ConnectionMeter;
 import dev.keelson.server.api.grpc.GrpcConnection;
 import dev.keelson.server.api.grpc.GrpcMethods;
+import dev.keelson.server.api.grpc.ShedClients;
 import dev.keelson.server.api.http.ClientSecurity;
 import dev.keelson.server.api.http.Http2Requests;
 import dev.keelson.server.api.http.HttpRoutes;
@@ -26,6 +27,7 @@ record ClientProtocols(
     CallLanes lanes,
     CallEnvironment environment,
     GrpcMethods methods,
+    ShedClients shed,
     HttpRoutes http,
     Optional<TlsHandshakes> handshakes) {
 
@@ -33,7 +35,8 @@ record ClientProtocols(
     ConnectionMeter.install(channel, environment.admission(), listener.tls());
     long timeoutMillis = config.patienceMillis();
     var sniffer =
-        new ProtocolSniffer(() -> http2(channel), http::serve, timeoutMillis, member.joined());
+        new ProtocolSniffer(
+            () -> http2(channel), http::serve, timeoutMillis, member.joined(), shed);
     TlsDetector.whenKnown(
         channel,
         listener,
@@ -50,6 +53,7 @@ record ClientProtocols(
             member.clock());
     ClientKeepAlive.install(handler, config.connections());
     GrpcConnection.install(handler, methods, environment, member.clock(), handler::responded)
+        .shedBy(shed)
         .belongsTo(channel, attributes(channel));
     Http2Requests.install(handler, http, methods::has);
     return handler;

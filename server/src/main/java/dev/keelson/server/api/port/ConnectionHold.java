@@ -10,15 +10,18 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a gRPC connection waiting while the member has not joined its cluster. To the client it is
- * a connection that is still being made: it asks another member, or waits. Probes over HTTP/2 must
- * be answered meanwhile, or a member that takes long to join is restarted.
+ * Keeps a gRPC connection waiting while the member has not joined its cluster, or sheds its client.
+ * To the client it is a connection that is still being made: it asks another member, or waits.
+ * Probes over HTTP/2 must be answered meanwhile, or a member that takes long to join is restarted.
  */
 final class ConnectionHold extends ChannelInboundHandlerAdapter {
   static final long LOOK_MILLIS = 10;
 
   /** As long as a call would wait for a leader. The client comes again. */
-  private static final long MAX_HOLD_MILLIS = 7_000;
+  static final long UNTIL_JOINED_MILLIS = 7_000;
+
+  /** Long enough for the first request of an HTTP client, which does not wait for the server. */
+  static final long UNTIL_REFUSED_MILLIS = 200;
 
   /** No client sends more before it has heard the server's settings. */
   private static final int MAX_HELD_BYTES = 128 << 10;
@@ -26,7 +29,7 @@ final class ConnectionHold extends ChannelInboundHandlerAdapter {
   private final BooleanSupplier joined;
   private final BiConsumer<ChannelHandlerContext, ByteBuf> next;
   private ByteBuf held;
-  private long looksLeft = MAX_HOLD_MILLIS / LOOK_MILLIS;
+  private long looksLeft;
   private Runnable cancelLook = () -> {};
 
   /**
@@ -36,8 +39,12 @@ final class ConnectionHold extends ChannelInboundHandlerAdapter {
    * @param next takes this handler's place, and all that was held
    */
   ConnectionHold(
-      BooleanSupplier joined, ByteBuf held, BiConsumer<ChannelHandlerContext, ByteBuf> next) {
+      BooleanSupplier joined,
+      long maxMillis,
+      ByteBuf held,
+      BiConsumer<ChannelHandlerContext, ByteBuf> next) {
     this.joined = joined;
+    this.looksLeft = maxMillis / LOOK_MILLIS;
     this.held = held;
     this.next = next;
   }

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.port;
 
+import dev.keelson.server.api.grpc.ShedClients;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandler;
@@ -38,6 +39,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   private final Consumer<ChannelPipeline> http1;
   private final long timeoutMillis;
   private final BooleanSupplier joined;
+  private final ShedClients shed;
   private ByteBuf seen = Unpooled.EMPTY_BUFFER;
   private Runnable cancelTimeout = () -> {};
 
@@ -50,11 +52,13 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
       Supplier<ChannelHandler> http2,
       Consumer<ChannelPipeline> http1,
       long timeoutMillis,
-      BooleanSupplier joined) {
+      BooleanSupplier joined,
+      ShedClients shed) {
     this.http2 = http2;
     this.http1 = http1;
     this.timeoutMillis = timeoutMillis;
     this.joined = joined;
+    this.shed = shed;
   }
 
   @Override
@@ -79,12 +83,12 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
       case UNKNOWN -> close(context);
       case HTTP2 -> {
         var bytes = seen.retain();
-        if (joined.getAsBoolean()) {
-          speakHttp2(context, bytes);
+        if (!joined.getAsBoolean()) {
+          hold(context, bytes, joined, ConnectionHold.UNTIL_JOINED_MILLIS);
+        } else if (shed.isOn() && shed.isReconnect(context.channel())) {
+          hold(context, bytes, () -> !shed.isOn(), ConnectionHold.UNTIL_REFUSED_MILLIS);
         } else {
-          context
-              .pipeline()
-              .replace(this, null, new ConnectionHold(joined, bytes, this::speakHttp2));
+          speakHttp2(context, bytes);
         }
       }
       case HTTP1 -> {
@@ -95,6 +99,13 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(bytes);
       }
     }
+  }
+
+  private void hold(
+      ChannelHandlerContext context, ByteBuf bytes, BooleanSupplier until, long millis) {
+    context
+        .pipeline()
+        .replace(this, null, new ConnectionHold(until, millis, bytes, this::speakHttp2));
   }
 
   /** In the place of the handler whose context it is. */

@@ -141,7 +141,7 @@ public final class ClientServices implements AutoCloseable {
         new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
         new WatchService(member.watch(), headers, fragmentBytes, access, admission.streaming())
             .methods(),
-        new HealthService().methods());
+        new HealthService(() -> member.monitoring().standstill().get().isEmpty()).methods());
   }
 
   /** Stops the thread of the Inspect service, if a call has started it. */

@@ -16,10 +16,12 @@ import dev.keelson.api.etcdserverpb.MemberRemoveResponse;
 import dev.keelson.api.etcdserverpb.MemberUpdateRequest;
 import dev.keelson.api.etcdserverpb.MemberUpdateResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.OpenStreams;
 import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberPlan;
@@ -73,6 +75,10 @@ final class ClusterService {
   void memberList(MemberListRequest request, CallContext call, Answer<MemberListResponse> answer) {
     if (!request.getLinearizable()) {
       answer.success(list());
+      return;
+    }
+    if (replica.isShedding()) {
+      answer.fail(StatusCode.UNAVAILABLE, OpenStreams.SHEDDING);
       return;
     }
     replica.awaitReadIndex(call.then(answer, unused -> answer.success(list())));

@@ -17,12 +17,12 @@ import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
-/**
- * grpc.health.v1.Health: serving, for as long as it answers. It knows one service, the empty name
- * for all of them.
- */
-final class HealthService {
+/** grpc.health.v1.Health. It knows one service, the empty name for all of them. */
+record HealthService(BooleanSupplier serves) {
+  private static final long LOOK_MILLIS = 100;
+  private static final HealthCheckResponse NOT_SERVING = response(ServingStatus.NOT_SERVING);
   private static final HealthCheckResponse SERVING = response(ServingStatus.SERVING);
   private static final HealthCheckResponse UNKNOWN = response(ServingStatus.SERVICE_UNKNOWN);
 
@@ -31,27 +31,43 @@ final class HealthService {
         unary(HealthGrpc.getCheckMethod(), this::check).needs(NONE),
         unary(UntypedMethod.named("grpc.health.v1.Health/List", MethodType.UNARY), this::list)
             .needs(NONE),
-        stream(HealthGrpc.getWatchMethod(), StandingAnswer::new).needs(NONE));
+        stream(HealthGrpc.getWatchMethod(), sink -> new Changes(this, sink)).needs(NONE));
   }
 
   void check(HealthCheckRequest request, CallContext call, Answer<HealthCheckResponse> answer) {
     if (request.getService().isEmpty()) {
-      answer.success(SERVING);
+      answer.success(present());
     } else {
       answer.fail(StatusCode.NOT_FOUND, "unknown service");
     }
   }
 
   private void list(Message request, CallContext call, Answer<Message> answer) {
-    answer.success(HealthSchema.listOf("", SERVING));
+    answer.success(HealthSchema.listOf("", present()));
   }
 
-  /** Says one thing and then keeps quiet until its client goes: what it says never changes. */
-  private record StandingAnswer(StreamSink<HealthCheckResponse> sink)
+  private HealthCheckResponse present() {
+    return serves.getAsBoolean() ? SERVING : NOT_SERVING;
+  }
+
+  private void report(StreamSink<HealthCheckResponse> sink, HealthCheckResponse last) {
+    var now = sink.isWritable() ? present() : last;
+    if (!now.equals(last)) {
+      sink.send(now);
+    }
+    sink.executeAfter(LOOK_MILLIS, () -> report(sink, now));
+  }
+
+  /** Sends the status, and then each change of it. */
+  private record Changes(HealthService health, StreamSink<HealthCheckResponse> sink)
       implements StreamReceiver<HealthCheckRequest> {
     @Override
     public void message(HealthCheckRequest request) {
-      sink.send(request.getService().isEmpty() ? SERVING : UNKNOWN);
+      if (request.getService().isEmpty()) {
+        health.report(sink, UNKNOWN);
+      } else {
+        sink.send(UNKNOWN);
+      }
     }
 
     @Override

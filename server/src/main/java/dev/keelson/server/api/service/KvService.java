@@ -213,6 +213,7 @@ final class KvService {
                               }
                             }));
     if (request.serializable) {
+      reads.replica().servesSerializableRead();
       begin.run();
     } else {
       reads.begin(call, answer, begin);

@@ -8,10 +8,15 @@ import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** What a caller may do with a lease follows from the keys that are attached to it. */
 record LeaseAccess(Access access, LinearizableReads reads) {
+  /** A renewal waits this long for the store to catch up. The shortest TTL is one second. */
+  private static final long MAX_WAIT_MILLIS = 500;
+
   /** Why the session may not see the lease's keys. */
   static Optional<EtcdError> readRefusal(AuthSession session, long lease, ReadView view) {
     return session.isAdmin()
@@ -31,7 +36,8 @@ record LeaseAccess(Access access, LinearizableReads reads) {
   }
 
   /**
-   * Goes on if the client may renew the lease; judged on the keys as they are now.
+   * Goes on if the client may renew the lease; judged on the keys as they are now. A member that is
+   * behind uses the keys that it has, as etcd does, so that its disk cannot expire a lease.
    *
    * @param refused is told why it may not
    */
@@ -42,7 +48,13 @@ record LeaseAccess(Access access, LinearizableReads reads) {
     }
     access.identify(
         sink.credentials(),
-        sink::executeAfter,
+        (millis, retry) -> {
+          if (reads.replica().isShedding()) {
+            refused.accept(EtcdError.TIMEOUT); // the token is newer than this member's state
+          } else {
+            sink.executeAfter(millis, retry);
+          }
+        },
         refused,
         session -> {
           var refusal = session.anonymousRefusal();
@@ -62,13 +74,30 @@ record LeaseAccess(Access access, LinearizableReads reads) {
       AuthSession session,
       Consumer<EtcdError> refused,
       Runnable then) {
-    reads.read(
-        sink,
+    Function<ReadView, Optional<EtcdError>> check =
         view ->
             access.stillHolds(session)
                 ? session.keyPermissions().mayWriteAll(view.attachedKeys(lease))
-                : Optional.of(EtcdError.AUTH_OLD_REVISION),
-        refusal -> refusal.ifPresentOrElse(refused, then),
-        refused);
+                : Optional.of(EtcdError.AUTH_OLD_REVISION);
+    var decided = new AtomicBoolean();
+    Consumer<Optional<EtcdError>> decide =
+        refusal -> {
+          if (!decided.getAndSet(true)) {
+            refusal.ifPresentOrElse(refused, then);
+          }
+        };
+    Consumer<EtcdError> failed = error -> decide.accept(Optional.of(error));
+    Runnable judgeLocally =
+        () -> {
+          if (!decided.get()) {
+            sink.read(check, decide, failed);
+          }
+        };
+    if (reads.replica().isShedding()) {
+      judgeLocally.run();
+    } else {
+      sink.executeAfter(MAX_WAIT_MILLIS, judgeLocally);
+      reads.read(sink, check, decide, failed);
+    }
   }
 }

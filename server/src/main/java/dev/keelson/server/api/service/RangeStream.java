@@ -255,6 +255,7 @@ final class RangeStream {
       }
       waiting = Optional.of(Position.before(request));
       if (request.getSerializable()) {
+        replica.servesSerializableRead();
         judge();
       } else {
         replica.awaitReadIndex(this);

@@ -45,6 +45,19 @@ record StageMeters(MetricSources sources) {
         "keelson_state_differences_total",
         "Number of reported state hashes that differed from this member's hash.",
         comparison::different);
+    var shedding = stages.replica().shedding();
+    families.gauge(
+        "keelson_member_shedding",
+        "1 while this member sends its clients to other members because it has fallen behind.",
+        () -> shedding.reason().isPresent() ? 1 : 0);
+    families.gauge(
+        "keelson_member_lag_seconds",
+        "Time for which this member's WAL has not synced, or its store has lacked a commit.",
+        shedding::lagSeconds);
+    families.gauge(
+        "keelson_wal_recent_latency_seconds",
+        "Median time until the last nine sampled WAL appends were durable.",
+        inbox::walLatencySeconds);
     families.gauges(
         "keelson_stalled_workers",
         "Number of stalled threads. A stalled core thread prevents serving requests.",

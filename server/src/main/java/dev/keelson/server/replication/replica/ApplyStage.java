@@ -16,6 +16,7 @@ import dev.keelson.server.state.apply.LeaseListener;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.Quota;
 import dev.keelson.server.state.apply.StateComparison;
+import dev.keelson.server.state.apply.WalLead;
 import dev.keelson.storage.mvcc.StateHash;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,7 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   private final StateComparison comparison;
   private final SnapshotInstallation installation;
   private final MemberFailure failure;
+  private volatile boolean walIsComplete;
 
   /** What becomes of a snapshot that has arrived. */
   public interface SnapshotInstallation {
@@ -99,6 +101,12 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     installation.decline();
   }
 
+  /** The WAL has synced every entry, and gets no more. */
+  public void walCompleted() {
+    walIsComplete = true;
+    loop.execute(() -> WalLead.clear(store.current()));
+  }
+
   public ApplyMeasures measures() {
     return loop.measures();
   }
@@ -122,6 +130,14 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
     @Override
     public boolean isAwaited(long requestId) {
       return inbox.pending.isAwaited(requestId);
+    }
+
+    @Override
+    public void committing(LogPosition position) {
+      if (!walIsComplete) {
+        var status = inbox.status();
+        WalLead.record(store.current(), status.id(), position.index(), status.durableIndex());
+      }
     }
 
     @Override

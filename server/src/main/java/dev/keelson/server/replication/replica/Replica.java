@@ -29,4 +29,12 @@ public interface Replica {
 
   /** The node as it stood after its last step. */
   RaftStatus status();
+
+  /** Whether clients should use other members, because this one has fallen behind. */
+  default boolean isShedding() {
+    return false;
+  }
+
+  /** Reports a client's serializable read, which should see commits without a delay. */
+  default void servesSerializableRead() {}
 }

@@ -49,6 +49,13 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   final PendingProposals pending;
   final DurabilityGate gate;
   final Clock clock;
+  final WalLatency walLatency;
+
+  /** Set by a serializable read, and cleared by the loop. */
+  volatile boolean hadSerializableRead;
+
+  volatile boolean shedding;
+
   private final AtomicLong nextRequestId;
   private volatile RaftStatus status;
   private volatile boolean persistedWakes = true;
@@ -77,6 +84,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     this.pending = pending;
     this.gate = gate;
     this.clock = clock;
+    this.walLatency = new WalLatency(clock);
     this.nextRequestId = new AtomicLong(firstRequestId);
     this.messages = new Mailbox<>(limits.maxQueuedMessages(), worker);
     this.proposals = new Mailbox<>(limits.maxPendingProposals(), worker);
@@ -156,6 +164,23 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
     return status;
   }
 
+  @Override
+  public boolean isShedding() {
+    return shedding;
+  }
+
+  @Override
+  public void servesSerializableRead() {
+    if (!hadSerializableRead) { // most reads then share the cache line
+      hadSerializableRead = true;
+    }
+  }
+
+  /** The median time until recent WAL appends were durable. */
+  public double walLatencySeconds() {
+    return walLatency.medianNanos() / 1e9;
+  }
+
   /** Of messages, proposals and reads, so many wait for the loop. */
   public Depth depth() {
     return new Depth(messages.size(), proposals.size(), readers.size());
@@ -208,6 +233,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
   /** All appends up to this sequence are durable; called by the log's thread, in order. */
   public void persisted(long sequence) {
     gate.release(sequence);
+    walLatency.persisted(sequence);
     persisted.set(sequence);
     if (persistedWakes) {
       worker.wake();

@@ -12,6 +12,7 @@ package dev.keelson.server.replication.replica;
  * @param maxQueuedReads reads that wait for the loop
  * @param maxQueuedMessages peers' messages that wait for the loop; the oldest stay, Raft copes with
  *     the loss of the others
+ * @param shedsClients see {@link Shedding}
  */
 public record ReplicaLimits(
     long tickNanos,
@@ -20,10 +21,23 @@ public record ReplicaLimits(
     int maxPendingProposals,
     int maxApplyBacklog,
     int maxQueuedReads,
-    int maxQueuedMessages) {
+    int maxQueuedMessages,
+    boolean shedsClients) {
 
   public long electionNanos() {
     return tickNanos * electionTicks;
+  }
+
+  public ReplicaLimits withShedding(boolean sheds) {
+    return new ReplicaLimits(
+        tickNanos,
+        electionTicks,
+        requestTimeoutNanos,
+        maxPendingProposals,
+        maxApplyBacklog,
+        maxQueuedReads,
+        maxQueuedMessages,
+        sheds);
   }
 
   public static ReplicaLimits of(int heartbeatMillis, int electionMillis) {
@@ -35,6 +49,7 @@ public record ReplicaLimits(
         50_000,
         5_000,
         100_000,
-        8_192);
+        8_192,
+        true);
   }
 }

@@ -35,6 +35,9 @@ public final class ReplicaLoop implements AutoCloseable {
   /** Election timeouts that a leader may go on without applying anything. */
   private static final int APPLY_PATIENCE = 10;
 
+  /** Election timeouts for which a serializable read keeps commit notices prompt. */
+  private static final int SERIALIZABLE_READ_MEMORY = 60;
+
   private final Consensus node;
   private final ReplicaInbox inbox;
   private final ReplicaLimits limits;
@@ -55,6 +58,7 @@ public final class ReplicaLoop implements AutoCloseable {
   private final HeldProposals held;
   private final LogStall stall;
   private final ApplyStall applyStall;
+  private final Shedding shedding;
   private final LeaderlessLog leaderless;
   private final TickSource ticks;
   private final LogRelease logRelease;
@@ -64,6 +68,9 @@ public final class ReplicaLoop implements AutoCloseable {
   private long persistedSeen;
   private long appliedSeen;
   private long handedToApply;
+
+  /** Commit notices must not wait until this has counted down. */
+  private long serializableReadTicks;
 
   /** The highest index that any follower has accepted. */
   private long highestAccepted;
@@ -96,12 +103,17 @@ public final class ReplicaLoop implements AutoCloseable {
     this.stall = new LogStall(limits.electionNanos());
     this.applyStall = new ApplyStall(APPLY_PATIENCE * limits.electionTicks());
     this.leaderless = new LeaderlessLog(limits.electionNanos(), transport::isAside);
+    this.shedding = new Shedding(limits, transport);
     this.ticks = new TickSource(limits, clock.nanoTime());
     this.logRelease = new LogRelease(log, retention);
   }
 
   public ReplicaMeasures measures() {
     return measures;
+  }
+
+  public Shedding shedding() {
+    return shedding;
   }
 
   public void start() {
@@ -279,6 +291,16 @@ public final class ReplicaLoop implements AutoCloseable {
       // A leader that cannot write or answer must not go on by its heartbeats (DK-hang).
       step(new Input.StepDown());
     }
+    shedding
+        .tick(status, stateMachine.steps(), inbox.walLatency.medianNanos())
+        .ifPresent(this::step);
+    inbox.shedding = shedding.reason().isPresent();
+    if (inbox.hadSerializableRead) {
+      inbox.hadSerializableRead = false;
+      serializableReadTicks = (long) SERIALIZABLE_READ_MEMORY * limits.electionTicks();
+    } else if (serializableReadTicks > 0) {
+      serializableReadTicks--;
+    }
     step(new Input.Tick());
     leaderless.tick(status, nowNanos);
     held.tick(nowNanos, status.hasLeader());
@@ -290,7 +312,8 @@ public final class ReplicaLoop implements AutoCloseable {
     }
     reads.expire(nowNanos);
     offerHeld();
-    logRelease.release(inbox.flushed.get(), status.lastIndex(), node.progress());
+    long durable = Math.min(inbox.flushed.get(), status.durableIndex());
+    logRelease.release(durable, status.lastIndex(), node.progress());
   }
 
   private void propose(List<Proposal> gathered) {
@@ -333,8 +356,12 @@ public final class ReplicaLoop implements AutoCloseable {
   private void execute(Output output) {
     for (var effect : output.effects()) {
       switch (effect) {
-        case Effect.Append append ->
-            log.append(append.sequence(), append.entries(), append.hardState(), append.mustSync());
+        case Effect.Append append -> {
+          if (append.mustSync()) {
+            inbox.walLatency.appended(append.sequence());
+          }
+          log.append(append.sequence(), append.entries(), append.hardState(), append.mustSync());
+        }
         case Effect.Send(var message) -> outgoing.send(hinted(message));
         case Effect.SendAfterDurable(var message, var sequence) ->
             gate.send(hinted(message), sequence);
@@ -360,6 +387,8 @@ public final class ReplicaLoop implements AutoCloseable {
   private Message hinted(Message message) {
     if (message instanceof Message.AppendAccepted accepted
         && pending.size() == 0
+        && serializableReadTicks == 0
+        && !inbox.hadSerializableRead
         && !stateMachine.isWatched()) {
       return new Message.AppendAccepted(
           accepted.from(), accepted.to(), accepted.term(), accepted.matchIndex(), true);

@@ -23,6 +23,8 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
   private final ResetListener resetListener;
   private final WalMeasures measures = new WalMeasures();
   private final EntrySizes entrySizes = new EntrySizes();
+  private final ReplicaInbox inbox;
+  private volatile long lastSequence;
 
   /** Hears, on the replica thread, that the log goes on after a snapshot, durably. */
   @FunctionalInterface
@@ -39,6 +41,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
       Clock clock,
       Workers workers) {
     this.resetListener = resetListener;
+    this.inbox = inbox;
     this.writer = new WalWriter(wal, new Reports(inbox, failure), this::synced, clock, workers);
   }
 
@@ -49,6 +52,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
       bytes += entry.bytesInFlight();
     }
     entrySizes.add(entries.size(), bytes);
+    lastSequence = sequence;
     // False if the log has failed: its listener stops the member.
     var unused = writer.submit(sequence, entries, hardState, mustSync);
   }
@@ -88,6 +92,11 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
   @Override
   public void close() throws IOException {
     writer.close();
+  }
+
+  /** Whether every entry that was appended is durable. */
+  public boolean isSynced() {
+    return inbox.persisted.get() >= lastSequence;
   }
 
   public WalMeasures measures() {

@@ -248,6 +248,21 @@ public final class NettyPeerTransport implements MemberTransport {
   }
 
   @Override
+  public void paceIs(Ping.Pace pace) {
+    context.presence().paceIs(pace);
+  }
+
+  @Override
+  public void askPaces() {
+    context.onLoop(() -> Arrays.stream(links).forEach(PeerLink::ping));
+  }
+
+  @Override
+  public Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
+    return link(peer).flatMap(link -> link.pace(maxAgeNanos));
+  }
+
+  @Override
   public boolean isAside() {
     return context.presence().isAside();
   }

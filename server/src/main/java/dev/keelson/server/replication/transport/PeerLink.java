@@ -55,7 +55,7 @@ final class PeerLink implements FrameHandler {
   /** What the peer last told of itself on this connection. */
   private final PeerClock peerClock = new PeerClock();
 
-  private volatile Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
+  private volatile Ping lastPong = Ping.getDefaultInstance();
 
   /** The newest version that the peer speaks, once it is connected. */
   private volatile int spoken = ClusterVersion.AWAY;
@@ -189,7 +189,15 @@ final class PeerLink implements FrameHandler {
 
   /** How the peer is; unspecified without a connection. */
   Ping.Condition condition() {
-    return ready ? condition : Ping.Condition.CONDITION_UNSPECIFIED;
+    return ready ? lastPong.getCondition() : Ping.Condition.CONDITION_UNSPECIFIED;
+  }
+
+  /** The age counts from the ping, because the pong may have waited in a socket. */
+  Optional<Ping.Pace> pace(long maxAgeNanos) {
+    var pong = lastPong;
+    return ready && pong.hasPace() && context.clock().nanoTime() - pong.getStamp() <= maxAgeNanos
+        ? Optional.of(pong.getPace())
+        : Optional.empty();
   }
 
   /** The newest version that the peer speaks; {@link ClusterVersion#AWAY} without a connection. */
@@ -371,7 +379,7 @@ final class PeerLink implements FrameHandler {
 
   private void onPong(Ping pong) {
     counters.roundTrip(context.clock().nanoTime() - pong.getStamp());
-    condition = pong.getCondition();
+    lastPong = pong;
     peerClock.update(pong, context.clock().nanoTime());
   }
 
@@ -385,7 +393,7 @@ final class PeerLink implements FrameHandler {
     forgetQueued(); // what slipped in while the last connection broke
     become(new State.Ready(connection));
     readySinceNanos = context.clock().nanoTime();
-    condition = Ping.Condition.CONDITION_UNSPECIFIED;
+    lastPong = Ping.getDefaultInstance();
     peerClock.reset();
     spoken = Handshake.spokenBy(welcome.getSpeaks());
     capabilities = welcome.getCapabilities();
@@ -466,6 +474,12 @@ final class PeerLink implements FrameHandler {
   private void become(State next) {
     state = next;
     ticksInState = 0;
+  }
+
+  void ping() {
+    if (state instanceof State.Ready(var connection) && connection.isWritable()) {
+      ping(connection);
+    }
   }
 
   private void ping(FrameConnection connection) {

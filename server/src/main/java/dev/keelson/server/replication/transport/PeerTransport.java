@@ -1,6 +1,8 @@
 package dev.keelson.server.replication.transport;
 
+import dev.keelson.api.peer.Ping;
 import dev.keelson.raft.Message;
+import java.util.Optional;
 
 /** The way to the other members. Thread-safe; no method blocks. */
 public interface PeerTransport extends AutoCloseable {
@@ -13,6 +15,17 @@ public interface PeerTransport extends AutoCloseable {
   /** Whether this member takes no part for now, and no peer can connect. */
   default boolean isAside() {
     return false;
+  }
+
+  /** Sets what this member reports to peers that ask. */
+  default void paceIs(Ping.Pace pace) {}
+
+  /** Asks all peers for their pace now. They are also asked once a second. */
+  default void askPaces() {}
+
+  /** The peer's last report, unless it is older than this. */
+  default Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
+    return Optional.empty();
   }
 
   @Override

@@ -54,6 +54,9 @@ public final class ApplyLoop implements AutoCloseable {
     /** Whether a client of this member waits for the result. */
     boolean isAwaited(long requestId);
 
+    /** The batch that ends here is about to be written, and can still take records. */
+    default void committing(LogPosition position) {}
+
     /** These changes are visible to readers already. */
     void leasesChanged(List<LeaseChange> changes);
 
@@ -300,6 +303,7 @@ public final class ApplyLoop implements AutoCloseable {
               store.current().pendingBytes(); // flushed soon, so that a restart need not repeat it
         }
         journal().seal();
+        listener.committing(last);
         var changes = store.current().commitBatch(last);
         store.auth().publish(); // nor readers of the old state against the new permissions (I21)
         measures.committed(clock.nanoTime() - commitNanos);

@@ -55,7 +55,16 @@ public final class FakeReplica implements Replica, AutoCloseable {
 
   public static RaftStatus status(Role role, long leaderId) {
     return new RaftStatus(
-        MEMBER, role, TERM, leaderId, 42, 41, 43, Configuration.ofVoters(Set.of(MEMBER)), false);
+        MEMBER,
+        role,
+        TERM,
+        leaderId,
+        42,
+        41,
+        43,
+        43,
+        Configuration.ofVoters(Set.of(MEMBER)),
+        false);
   }
 
   public void become(Role role, long leaderId) {

@@ -299,7 +299,7 @@ class RejoinTest {
     @Override
     public RaftStatus status() {
       return new RaftStatus(
-          9, Role.FOLLOWER, 5, leader, 9, 9, 9, Configuration.ofVoters(Set.of(1L)), false);
+          9, Role.FOLLOWER, 5, leader, 9, 9, 9, 9, Configuration.ofVoters(Set.of(1L)), false);
     }
   }
 }

@@ -289,7 +289,8 @@ class ReturningMembersTest {
 
     @Override
     public RaftStatus status() {
-      return new RaftStatus(1, role, 5, leader, 9, 9, 9, Configuration.ofVoters(Set.of(1L)), false);
+      return new RaftStatus(
+          1, role, 5, leader, 9, 9, 9, 9, Configuration.ofVoters(Set.of(1L)), false);
     }
   }
 }

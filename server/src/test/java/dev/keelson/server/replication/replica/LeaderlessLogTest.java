@@ -15,7 +15,7 @@ final class LeaderlessLogTest {
 
   private boolean tick(long leader, long seconds) {
     var status =
-        new RaftStatus(1, Role.FOLLOWER, 1, leader, 0, 0, 0, ScriptedMember.votersTo(3), false);
+        new RaftStatus(1, Role.FOLLOWER, 1, leader, 0, 0, 0, 0, ScriptedMember.votersTo(3), false);
     return log.tick(status, seconds * SECOND);
   }
 

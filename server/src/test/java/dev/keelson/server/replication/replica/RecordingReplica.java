@@ -56,6 +56,7 @@ public final class RecordingReplica implements Replica {
   @Override
   public RaftStatus status() {
     long leader = role == Role.LEADER ? 1 : 2;
-    return new RaftStatus(1, role, 1, leader, 0, 0, 0, Configuration.ofVoters(Set.of(1L)), false);
+    return new RaftStatus(
+        1, role, 1, leader, 0, 0, 0, 0, Configuration.ofVoters(Set.of(1L)), false);
   }
 }

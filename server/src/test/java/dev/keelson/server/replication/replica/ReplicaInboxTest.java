@@ -39,7 +39,16 @@ class ReplicaInboxTest {
 
   private static RaftStatus committed(long index) {
     return new RaftStatus(
-        1, Role.LEADER, 7, 1, index, APPLIED, index, Configuration.ofVoters(Set.of(1L)), false);
+        1,
+        Role.LEADER,
+        7,
+        1,
+        index,
+        APPLIED,
+        index,
+        index,
+        Configuration.ofVoters(Set.of(1L)),
+        false);
   }
 
   private void put() {

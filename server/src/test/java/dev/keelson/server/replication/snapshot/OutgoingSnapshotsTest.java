@@ -83,7 +83,7 @@ class OutgoingSnapshotsTest {
     var limits = ReplicaLimits.of(100, 1_000);
     return new ReplicaInbox(
         replica,
-        new RaftStatus(1, Role.LEADER, TERM, 1, 1, 1, 1, ALONE, false),
+        new RaftStatus(1, Role.LEADER, TERM, 1, 1, 1, 1, 1, ALONE, false),
         limits,
         new PendingProposals(limits.maxPendingProposals(), () -> 0),
         new DurabilityGate(transport),
@@ -92,7 +92,7 @@ class OutgoingSnapshotsTest {
   }
 
   private void anotherMemberLeads() {
-    CoreVoice.says(inbox, new RaftStatus(1, Role.FOLLOWER, TERM + 1, 3, 1, 1, 1, ALONE, false));
+    CoreVoice.says(inbox, new RaftStatus(1, Role.FOLLOWER, TERM + 1, 3, 1, 1, 1, 1, ALONE, false));
   }
 
   private int checkpointsOnDisk() {
@@ -171,7 +171,7 @@ class OutgoingSnapshotsTest {
     var shipper = shipper(engines);
     shipper.ship(PEER, 1, TERM);
     worker.run();
-    CoreVoice.says(inbox, new RaftStatus(1, Role.LEADER, TERM + 2, 1, 1, 1, 1, ALONE, false));
+    CoreVoice.says(inbox, new RaftStatus(1, Role.LEADER, TERM + 2, 1, 1, 1, 1, 1, ALONE, false));
 
     shipper.ship(PEER, 1, TERM + 2);
     worker.run();

@@ -1,0 +1,82 @@
+package dev.keelson.server.replication.replica;
+
+import dev.keelson.raft.RaftStatus;
+import java.util.ArrayDeque;
+
+/**
+ * Measures for how long this member has been behind. It counts ticks, so that a pause of the whole
+ * process is not held against the member. Owned by the replica thread.
+ */
+final class LagMeter {
+  /** Bounds the samples. A longer lag is still measured, but may be overstated while it shrinks. */
+  private static final int MAX_SAMPLES = 1_024;
+
+  /** Commit indexes that are not applied yet, with the tick at which each was first seen. */
+  private final ArrayDeque<Sample> unapplied = new ArrayDeque<>();
+
+  private final long[] recent;
+  private long now;
+  private long durableIndex;
+  private long walMovedAt;
+  private long appliedIndex;
+  private long steps;
+
+  private record Sample(long index, long tick) {}
+
+  /** The peak covers this many ticks. */
+  LagMeter(int peakTicks) {
+    this.recent = new long[peakTicks];
+  }
+
+  /**
+   * Takes the next sample.
+   *
+   * @param committed the highest commit index that this member has heard of
+   * @param stepsNow see {@link StateMachine#steps}
+   */
+  void tick(RaftStatus status, long committed, long stepsNow) {
+    now++;
+    if (status.durableIndex() != durableIndex || status.durableIndex() == status.lastIndex()) {
+      durableIndex = status.durableIndex();
+      walMovedAt = now;
+    }
+    // Every member runs a long command, so it is no reason to leave. But peers must know of it.
+    boolean isInLongCommand = stepsNow != steps && status.appliedIndex() == appliedIndex;
+    steps = stepsNow;
+    appliedIndex = status.appliedIndex();
+    while (!unapplied.isEmpty()
+        && (isInLongCommand || unapplied.getFirst().index <= appliedIndex)) {
+      unapplied.removeFirst();
+    }
+    long sampled = unapplied.isEmpty() ? appliedIndex : unapplied.getLast().index;
+    if (committed > sampled && unapplied.size() < MAX_SAMPLES) {
+      unapplied.addLast(new Sample(committed, now));
+    }
+    int slot = (int) (now % recent.length);
+    long before = recent[(slot + recent.length - 1) % recent.length];
+    recent[slot] = isInLongCommand ? before + 1 : ticks();
+  }
+
+  /** For how long the WAL has had entries to sync, and has synced none. */
+  long walTicks() {
+    return now - walMovedAt;
+  }
+
+  /** The age of the oldest committed entry that is not applied. */
+  long applyTicks() {
+    return unapplied.isEmpty() ? 0 : now - unapplied.getFirst().tick;
+  }
+
+  long ticks() {
+    return Math.max(walTicks(), applyTicks());
+  }
+
+  /** The highest recent lag, including long commands. */
+  long peakTicks() {
+    long peak = 0;
+    for (long ticks : recent) {
+      peak = Math.max(peak, ticks);
+    }
+    return peak;
+  }
+}

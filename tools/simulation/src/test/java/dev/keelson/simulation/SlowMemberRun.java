@@ -1,0 +1,296 @@
+package dev.keelson.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.authpb.Permission;
+import dev.keelson.api.etcdserverpb.AuthEnableRequest;
+import dev.keelson.api.etcdserverpb.AuthGrpc;
+import dev.keelson.api.etcdserverpb.AuthRoleAddRequest;
+import dev.keelson.api.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.keelson.api.etcdserverpb.AuthUserAddRequest;
+import dev.keelson.api.etcdserverpb.AuthUserGrantRoleRequest;
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
+import dev.keelson.api.etcdserverpb.LeaseGrpc;
+import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
+import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.PutResponse;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.WatchCreateRequest;
+import dev.keelson.api.etcdserverpb.WatchGrpc;
+import dev.keelson.api.etcdserverpb.WatchRequest;
+import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.simulation.SimulatedCall.Reply;
+import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * A run in which members get slow, with a client that moves as gRPC clients do: it uses every
+ * member that does not shed it. Authentication is on, and a user without the root role keeps a
+ * lease alive through the slow member alone. Checks the bounds of I26 in virtual time.
+ */
+final class SlowMemberRun {
+  private static final long MILLI = 1_000_000;
+  private static final long SECOND = 1_000 * MILLI;
+  private static final long FAULT_AT = 6 * SECOND;
+  private static final long FAULT_NANOS = 14 * SECOND;
+  private static final long BOUND = 3 * SECOND;
+  private static final long FAST = 50 * MILLI;
+  private static final long LEASE = 7_777_777;
+  private static final String APP = "app";
+  private static final ByteString KEY = ByteString.copyFromUtf8("app/session");
+
+  private final Trouble trouble;
+  private final boolean onLeader;
+  private final World world;
+  private final Session app;
+  private final List<Long> latencies = new ArrayList<>();
+  private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
+  private MemberLife victim;
+  private long watched;
+  private int turn;
+  private boolean hasShed;
+
+  /** What happens to one member, or to all. */
+  enum Trouble {
+    SLOW_DISK,
+    HUNG_DISK,
+    HUNG_STORE,
+    ALL_DISKS_HANG,
+    ALL_STORES_HANG;
+
+    boolean isUniform() {
+      return this == ALL_DISKS_HANG || this == ALL_STORES_HANG;
+    }
+  }
+
+  SlowMemberRun(long seed, Trouble trouble, boolean onLeader, Planted planted) {
+    this.trouble = trouble;
+    this.onLeader = onLeader;
+    var settings =
+        new Settings(
+            seed % 3 == 0 ? 5 : 3,
+            Plan.draw(seed).settings().sizes(),
+            new Settings.Speeds(MILLI / 2, MILLI, 50_000, 0, 0),
+            Map.of(),
+            new Settings.Load(3, 1, 0, 0, 100 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
+            Settings.Tasks.ONLY_NEEDED,
+            FAULT_AT + FAULT_NANOS + 6 * SECOND);
+    this.world = new World(new Plan(seed, settings, List.of()), planted);
+    this.app = new Session(world, new Chance(seed), APP);
+  }
+
+  /** Throws a {@link SimulationFailure} if a bound or another invariant is broken. */
+  void run() {
+    at(2 * SECOND, this::addUsers);
+    at(3 * SECOND, () -> List.of(world.session(), app).forEach(Session::renew));
+    at(4 * SECOND, this::begin);
+    at(FAULT_AT, this::strike);
+    at(FAULT_AT + FAULT_NANOS, this::checkTheEnd);
+    at(world.settings().horizonNanos() - 1, () -> check(!isShedding(victim), "never returned"));
+    world.run();
+  }
+
+  private void addUsers() {
+    var life = leader();
+    var everything =
+        Permission.newBuilder().setKey(KEY).setPermType(Permission.Type.READWRITE).build();
+    List<Runnable> steps =
+        List.of(
+            () -> send(life, AuthGrpc.getUserAddMethod(), user(Administrator.ROOT)),
+            () -> send(life, AuthGrpc.getUserAddMethod(), user(APP)),
+            () ->
+                send(
+                    life,
+                    AuthGrpc.getRoleAddMethod(),
+                    AuthRoleAddRequest.newBuilder().setName(APP).build()),
+            () ->
+                send(
+                    life,
+                    AuthGrpc.getRoleGrantPermissionMethod(),
+                    AuthRoleGrantPermissionRequest.newBuilder()
+                        .setName(APP)
+                        .setPerm(everything)
+                        .build()),
+            () -> send(life, AuthGrpc.getUserGrantRoleMethod(), grant(Administrator.ROOT)),
+            () -> send(life, AuthGrpc.getUserGrantRoleMethod(), grant(APP)),
+            () ->
+                send(life, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
+    for (int i = 0; i < steps.size(); i++) {
+      after(i * 100 * MILLI, steps.get(i));
+    }
+  }
+
+  private static AuthUserAddRequest user(String name) {
+    return AuthUserAddRequest.newBuilder()
+        .setName(name)
+        .setPassword(Session.passwordOf(name))
+        .build();
+  }
+
+  private static AuthUserGrantRoleRequest grant(String name) {
+    return AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build();
+  }
+
+  private void begin() {
+    var leader = leader();
+    victim = onLeader ? leader : lives().filter(life -> life != leader).findFirst().orElseThrow();
+    if (!trouble.isUniform()) {
+      send(
+          leader,
+          LeaseGrpc.getLeaseGrantMethod(),
+          LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(5).build());
+      after(
+          100 * MILLI,
+          () ->
+              send(
+                  leader,
+                  KVGrpc.getPutMethod(),
+                  PutRequest.newBuilder().setKey(KEY).setLease(LEASE).build()));
+      after(200 * MILLI, this::keepAlive);
+    }
+    watch();
+    probe();
+  }
+
+  private void keepAlive() {
+    var stream =
+        new SimulatedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
+            world,
+            victim,
+            16,
+            response -> check(response.getTTL() > 0, "the lease expired"),
+            () -> check(isOver(), "the renewals failed"));
+    stream.as(app);
+    stream.open(victim.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
+    for (long at = 0; now() + at < FAULT_AT + FAULT_NANOS; at += SECOND) {
+      after(at, () -> stream.request(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
+    }
+  }
+
+  private void watch() {
+    var stream =
+        new SimulatedStream<WatchRequest, WatchResponse>(
+            world,
+            victim,
+            1_000,
+            response -> watched = response.getHeader().getRevision(),
+            () -> check(isOver(), "the watch failed"));
+    stream.open(victim.stream(WatchGrpc.getWatchMethod()));
+    var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("probe"));
+    stream.request(WatchRequest.newBuilder().setCreateRequest(create).build());
+  }
+
+  private void strike() {
+    switch (trouble) {
+      case SLOW_DISK -> victim.pace().slowDisk(100);
+      case HUNG_DISK -> hangDisk(victim);
+      case HUNG_STORE -> victim.stall("keelson-apply", FAULT_NANOS);
+      case ALL_DISKS_HANG -> lives().forEach(SlowMemberRun::hangDisk);
+      case ALL_STORES_HANG -> lives().forEach(life -> life.stall("keelson-apply", FAULT_NANOS));
+    }
+  }
+
+  private static void hangDisk(MemberLife life) {
+    life.stall("keelson-wal", FAULT_NANOS);
+    life.stall("keelson-upkeep", FAULT_NANOS);
+  }
+
+  private void probe() {
+    if (isOver()) {
+      return;
+    }
+    after(50 * MILLI, this::probe);
+    hasShed |= isShedding(victim);
+    var serving = lives().filter(life -> !isShedding(life)).toList();
+    check(
+        serving.size() >= world.members().size() - (trouble.isUniform() ? 0 : 1),
+        "a member sheds although it is no slower than its peers");
+    if (!trouble.isUniform()) {
+      var due = acknowledged.floorEntry(now() - BOUND);
+      check(due == null || watched >= due.getValue() || isShedding(victim), "the watch is silent");
+    }
+    var life = serving.get(turn++ % serving.size());
+    var key = ByteString.copyFromUtf8("probe");
+    var value = ByteString.copyFromUtf8("probe-" + turn);
+    timed(life, KVGrpc.getPutMethod(), PutRequest.newBuilder().setKey(key).setValue(value).build());
+    timed(life, KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build());
+  }
+
+  private <Q, R> void timed(MemberLife life, MethodDescriptor<Q, R> method, Q request) {
+    long began = now();
+    long grace = trouble == Trouble.SLOW_DISK ? 0 : BOUND;
+    boolean counts = !trouble.isUniform() && began >= FAULT_AT + grace;
+    new SimulatedCall<R>(
+            world,
+            life,
+            reply -> {
+              if (reply instanceof Reply.Success<R>(PutResponse put)) {
+                acknowledged.put(now(), put.getHeader().getRevision());
+              }
+              if (counts) {
+                check(reply instanceof Reply.Success, "a call failed: " + reply);
+                latencies.add(now() - began);
+              }
+            })
+        .begin(method, request);
+  }
+
+  private void checkTheEnd() {
+    victim.pace().slowDisk(1);
+    if (!trouble.isUniform()) {
+      // A change of the leader delays the calls of a fraction of a second.
+      long slow = latencies.stream().filter(nanos -> nanos > FAST).count();
+      check(slow * 50 < latencies.size(), slow + " of " + latencies.size() + " calls were slow");
+      check(leader() != victim, "the slow member still leads");
+      check(hasShed || trouble == Trouble.SLOW_DISK, "the member kept its clients");
+      check(leader().core().store().current().lease(LEASE).isPresent(), "the lease expired");
+    }
+  }
+
+  private <Q, R> void send(MemberLife life, MethodDescriptor<Q, R> method, Q request) {
+    new SimulatedCall<R>(world, life, reply -> assertThat(reply).isInstanceOf(Reply.Success.class))
+        .begin(method, request);
+  }
+
+  private static boolean isShedding(MemberLife life) {
+    return life.core().replica().isShedding();
+  }
+
+  private Stream<MemberLife> lives() {
+    return world.members().stream().map(member -> member.life().orElseThrow());
+  }
+
+  private MemberLife leader() {
+    return world.leader().orElseThrow().life().orElseThrow();
+  }
+
+  private boolean isOver() {
+    return now() >= FAULT_AT + FAULT_NANOS - SECOND;
+  }
+
+  private long now() {
+    return world.timeline().now();
+  }
+
+  private void at(long nanos, Runnable action) {
+    after(nanos - now(), action);
+  }
+
+  private void after(long nanos, Runnable action) {
+    world.timeline().plan(nanos, World.CLIENTS, action);
+  }
+
+  private void check(boolean holds, String message) {
+    if (!holds) {
+      throw new SimulationFailure(
+          "I26", "%s at %d ms: %s".formatted(trouble, now() / MILLI, message));
+    }
+  }
+}
