@@ -389,6 +389,24 @@ public enum Template {
     }
   },
 
+  /** Members lose power while their stores are flushed beyond what their WALs have synced. */
+  POWER_LOSS_AHEAD_OF_THE_WAL {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.voters(3 + 2 * scenario.chance.nextInt(2));
+      scenario.snapshots(5, 50);
+      scenario.busy(20, 0.02);
+      scenario.every(
+          4,
+          beat -> {
+            boolean onLeader = beat.chance(0.5);
+            beat.stall(0, "keelson-wal", onLeader ? Victim.LEADER : Victim.ANY, 2);
+            var loss = onLeader && beat.chance(0.7) ? Kind.POWER_LOSS : Kind.POWER_LOSS_OF_ALL;
+            beat.strike(0.6, loss, Victim.LEADER, 0.3);
+          });
+    }
+  },
+
   /** Members that fill up, are emptied and fill up again, while leaders die. */
   QUOTA {
     @Override

@@ -9,12 +9,12 @@ import dev.keelson.raft.Effect;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.EntryType;
 import dev.keelson.raft.Input;
+import dev.keelson.raft.Message;
 import dev.keelson.raft.Output;
 import dev.keelson.raft.PeerProgress;
 import dev.keelson.raft.RaftNode;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.state.auth.Caller.User;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -68,25 +68,35 @@ final class ApplyBugs {
     return applying(commands -> commands.stream().map(mistake).toList());
   }
 
+  /** Sends acknowledgements without waiting for the WAL, as committed entries are applied. */
+  static Consensus.Factory acknowledgesAtOnce() {
+    return altering(
+        effect ->
+            effect instanceof Effect.SendAfterDurable(Message.AppendAccepted accepted, _)
+                ? new Effect.Send(accepted)
+                : effect);
+  }
+
   private static Consensus.Factory applying(UnaryOperator<List<Command>> mistake) {
+    return altering(
+        effect ->
+            effect instanceof Effect.Apply(var entries) ? Altered.apply(entries, mistake) : effect);
+  }
+
+  private static Consensus.Factory altering(UnaryOperator<Effect> mistake) {
     return (config, state, log, random) ->
         new Altered(RaftNode.restore(config, state, log, random), mistake);
   }
 
-  /** Correct consensus, but the commands applied differ from those committed. */
-  private record Altered(Consensus sound, UnaryOperator<List<Command>> mistake)
-      implements Consensus {
+  /** Correct consensus, but with other effects. */
+  private record Altered(Consensus sound, UnaryOperator<Effect> mistake) implements Consensus {
     @Override
     public Output step(Input input) {
       var output = sound.step(input);
-      var effects = new ArrayList<Effect>();
-      for (var effect : output.effects()) {
-        effects.add(effect instanceof Effect.Apply(var entries) ? apply(entries) : effect);
-      }
-      return new Output(effects, output.status());
+      return new Output(output.effects().stream().map(mistake).toList(), output.status());
     }
 
-    private Effect apply(List<Entry> entries) {
+    private static Effect apply(List<Entry> entries, UnaryOperator<List<Command>> mistake) {
       var commands =
           mistake
               .apply(entries.stream().filter(Altered::isCommand).map(Altered::command).toList())

@@ -1,5 +1,7 @@
 package dev.keelson.simulation;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.raft.Consensus;
@@ -8,6 +10,7 @@ import dev.keelson.server.api.service.ServiceDependencies;
 import dev.keelson.server.lease.TamperedLeases;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
+import dev.keelson.storage.mvcc.engine.Family;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +145,22 @@ class PlantedPartTest {
       @Override
       public EngineFactory engines(SimulatedMember by, EngineFactory sound) {
         return by.number() % 2 == 1 ? new ShuffledEngines(sound) : sound;
+      }
+    },
+    /** ADR 29: the store does not record that it is ahead of the WAL. */
+    THE_LEAD_IS_NOT_RECORDED(Hunt.in(Template.POWER_LOSS_AHEAD_OF_THE_WAL, 0), "restart") {
+      @Override
+      public EngineFactory engines(SimulatedMember by, EngineFactory sound) {
+        return new AlteredEngines(
+            sound, Family.META, key -> new String(key, ISO_8859_1).endsWith("ahead-of-wal"));
+      }
+    },
+    /** ADR 29: a member acknowledges what it has received, as it would apply it. */
+    UNSYNCED_ENTRIES_ARE_ACKNOWLEDGED(
+        Hunt.in(Template.POWER_LOSS_AHEAD_OF_THE_WAL, 0), "I6", "I10") {
+      @Override
+      public Consensus.Factory consensus(SimulatedMember by) {
+        return ApplyBugs.acknowledgesAtOnce();
       }
     },
     /** Mutant 59. */

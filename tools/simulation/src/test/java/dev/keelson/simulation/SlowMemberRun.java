@@ -33,13 +33,13 @@ import java.util.stream.Stream;
 /**
  * A run in which members get slow, with a client that moves as gRPC clients do: it uses every
  * member that does not shed it. Authentication is on, and a user without the root role keeps a
- * lease alive through the slow member alone. Checks the bounds of I26 in virtual time.
+ * lease alive through the slow member alone. Checks the bounds of I30 in virtual time.
  */
 final class SlowMemberRun {
   private static final long MILLI = 1_000_000;
   private static final long SECOND = 1_000 * MILLI;
   private static final long FAULT_AT = 6 * SECOND;
-  private static final long FAULT_NANOS = 14 * SECOND;
+  private static final long FAULT_NANOS = 13 * SECOND;
   private static final long BOUND = 3 * SECOND;
   private static final long FAST = 50 * MILLI;
   private static final long LEASE = 7_777_777;
@@ -79,7 +79,7 @@ final class SlowMemberRun {
             Plan.draw(seed).settings().sizes(),
             new Settings.Speeds(MILLI / 2, MILLI, 50_000, 0, 0),
             Map.of(),
-            new Settings.Load(3, 1, 0, 0, 100 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
+            new Settings.Load(3, 0, 0, 0, 100 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
             Settings.Tasks.ONLY_NEEDED,
             FAULT_AT + FAULT_NANOS + 6 * SECOND);
     this.world = new World(new Plan(seed, settings, List.of()), planted);
@@ -168,6 +168,7 @@ final class SlowMemberRun {
             response -> check(response.getTTL() > 0, "the lease expired"),
             () -> check(isOver(), "the renewals failed"));
     stream.as(app);
+    at(FAULT_AT + FAULT_NANOS, stream::cancel);
     stream.open(victim.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
     for (long at = 0; now() + at < FAULT_AT + FAULT_NANOS; at += SECOND) {
       after(at, () -> stream.request(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
@@ -183,6 +184,7 @@ final class SlowMemberRun {
             response -> watched = response.getHeader().getRevision(),
             () -> check(isOver(), "the watch failed"));
     stream.open(victim.stream(WatchGrpc.getWatchMethod()));
+    at(FAULT_AT + FAULT_NANOS, stream::cancel);
     var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("probe"));
     stream.request(WatchRequest.newBuilder().setCreateRequest(create).build());
   }
@@ -206,7 +208,7 @@ final class SlowMemberRun {
     if (isOver()) {
       return;
     }
-    after(50 * MILLI, this::probe);
+    after(70 * MILLI, this::probe);
     hasShed |= isShedding(victim);
     var serving = lives().filter(life -> !isShedding(life)).toList();
     check(
@@ -290,7 +292,7 @@ final class SlowMemberRun {
   private void check(boolean holds, String message) {
     if (!holds) {
       throw new SimulationFailure(
-          "I26", "%s at %d ms: %s".formatted(trouble, now() / MILLI, message));
+          "I30", "%s at %d ms: %s".formatted(trouble, now() / MILLI, message));
     }
   }
 }

@@ -102,6 +102,7 @@ class TemplateTest {
               "unfinished handshakes");
       case WIPED_DISK -> List.of("starts refused on a wiped disk");
       case LYING_DISK -> List.of("starts refused after the disk had lied");
+      case POWER_LOSS_AHEAD_OF_THE_WAL -> List.of("starts with a store ahead of the WAL");
       case QUOTA ->
           List.of(
               "stores closed by an alarm", "stores opened", "writes rejected for lack of space");
