@@ -128,21 +128,26 @@ final class SavedStream {
    * @param mustRead the writers whose unreadable files are an error; those of others are skipped
    */
   void identify(LongPredicate mustRead) throws IOException {
-    var ends =
-        Stream.concat(
-            changes.reversed().stream().limit(SEARCHED_FILES),
-            changes.stream().limit(SEARCHED_FILES));
-    for (ChangesFile file : ends.distinct().toList()) {
+    identify(changes.reversed(), mustRead);
+    identify(changes, mustRead);
+  }
+
+  /** Files without a part do not count, because a full location can leave many of them. */
+  private void identify(List<ChangesFile> files, LongPredicate mustRead) throws IOException {
+    int searched = 0;
+    for (ChangesFile file : files) {
+      if (identity.hasTimeline() || searched == SEARCHED_FILES) {
+        return;
+      }
       try {
-        var first = PartReader.firstHead(place, file).filter(PartHead::hasTimeline);
-        if (first.isPresent()) {
-          identity = first.get();
-          return;
-        }
+        var first = PartReader.firstHead(place, file);
+        first.filter(PartHead::hasTimeline).ifPresent(head -> identity = head);
+        searched += first.isPresent() ? 1 : 0;
       } catch (IOException e) {
         if (mustRead.test(file.writer())) {
           throw e;
         }
+        searched++;
       }
     }
   }

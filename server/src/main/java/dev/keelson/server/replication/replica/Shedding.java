@@ -30,7 +30,7 @@ public final class Shedding {
   // In multiples of the patience, which is the election timeout.
   private static final int FIRST_STABLE_PERIOD = 3;
   private static final int LONGEST_STABLE_PERIOD = 60;
-  private static final int SLOW_LEADER_PERIOD = 10;
+  private static final int SLOW_LEADER_PERIOD = 5;
   private static final int BETWEEN_TRANSFERS = 60;
 
   private static final long SLOW_WAL_MICROS = 50_000;
@@ -140,8 +140,8 @@ public final class Shedding {
         pace -> keepsUp(pace) && pace.getWalLatencyMicros() * SLOWER_THAN_PEERS <= ownMicros;
     boolean isSlow =
         status.isLeader() && ownMicros >= SLOW_WAL_MICROS && isQuorum(status, known, isFaster);
-    // The count is negative after a transfer.
-    slowLeaderTicks = isSlow || slowLeaderTicks < 0 ? slowLeaderTicks + 1 : 0;
+    // The count is negative after a transfer. A few fast syncs do not restart it.
+    slowLeaderTicks += isSlow || slowLeaderTicks < 0 ? 1 : -Long.signum(slowLeaderTicks);
     if (slowLeaderTicks < (long) SLOW_LEADER_PERIOD * patienceTicks) {
       return Optional.empty();
     }
