@@ -39,7 +39,7 @@ public final class HangingDisk extends ForwardingDisk {
   }
 
   /** The sync that waits fails, and so do all later ones. */
-  void fail() {
+  public void fail() {
     failing = true;
     goOn();
   }

@@ -3,6 +3,7 @@ package dev.keelson.server;
 import static java.util.Objects.requireNonNull;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.server.api.call.OpenStreams;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
@@ -43,9 +44,12 @@ final class Steadfast implements ClientInterceptor {
     if (status.getCode() != Status.Code.UNAVAILABLE) {
       return false;
     }
-    return NOTHING_WAS_DONE.contains(String.valueOf(status.getDescription()))
+    String reason = String.valueOf(status.getDescription());
+    return NOTHING_WAS_DONE.contains(reason)
+        || reason.contains("REFUSED_STREAM")
         || (READS.contains(String.valueOf(method.getBareMethodName()))
-            && String.valueOf(status.getDescription()).startsWith(EtcdError.TIMEOUT.message()));
+            && (reason.startsWith(EtcdError.TIMEOUT.message())
+                || reason.equals(OpenStreams.SHEDDING)));
   }
 
   private static final class Repeated<Q, R> extends ClientCall<Q, R> {

@@ -5,15 +5,19 @@ import static dev.keelson.raft.ScriptedMember.entriesAfter;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Entry;
+import dev.keelson.raft.EntryType;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.InvariantViolation;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.LostEntries;
 import dev.keelson.raft.LostEntries.Where;
 import dev.keelson.raft.Message;
+import dev.keelson.raft.RaftConfig;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
+import dev.keelson.raft.membership.ConfigurationCodec;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -152,6 +156,41 @@ class FollowerRulesTest {
 
     assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L, 2L);
     assertThat(member.takeSent()).isEmpty();
+  }
+
+  @Test
+  @Tag("I14")
+  void configurationWaitsUntilItIsDurableHere() {
+    var member = holding(1);
+    var change = ConfigurationCodec.encode(ScriptedMember.votersTo(2), Bytes.EMPTY);
+    var entries =
+        List.of(entriesAfter(1, 1).getFirst(), new Entry(1, 3, EntryType.CONFIGURATION, change));
+
+    member.receive(append(1, new LogPosition(1, 1), entries, 3));
+    assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L, 2L);
+
+    member.persist();
+    assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(3L);
+  }
+
+  @Test
+  @Tag("DU-apply")
+  void leadOverTheLogIsBoundedInBytes() {
+    var config = RaftConfig.defaults(1, 10, 1).withWaitingBytes(40_000);
+    var member = ScriptedMember.of(config, ScriptedMember.votersTo(3));
+    member.receive(append(1, LogPosition.ZERO, entries(1), 1));
+    member.persist();
+
+    for (long index = 2; index <= 30; index++) {
+      var entry = new Entry(1, index, EntryType.COMMAND, Bytes.wrap(new byte[1_000]));
+      member.receive(append(1, new LogPosition(1, index - 1), List.of(entry), index));
+      member.apply();
+    }
+    assertThat(member.status().appliedIndex()).as("a quarter of the bound").isEqualTo(11);
+
+    member.persist();
+    member.apply();
+    assertThat(member.status().appliedIndex()).isGreaterThan(11);
   }
 
   @Test

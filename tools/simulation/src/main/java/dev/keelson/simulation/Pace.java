@@ -13,6 +13,7 @@ final class Pace {
   private final Chance chance;
   private final Settings.Speeds speeds;
   private long diskFactor = 1;
+  private long extraSyncNanos;
 
   Pace(Chance chance, Settings.Speeds speeds) {
     this.chance = chance;
@@ -24,10 +25,16 @@ final class Pace {
     diskFactor = factor;
   }
 
+  /** Adds this time to each sync from now on. */
+  void delaySyncs(long nanos) {
+    extraSyncNanos = nanos;
+  }
+
   /** Time from a worker's wake-up to the end of its run. */
   long beforeRound(String worker) {
     if (worker.equals(LOG)) {
-      return Math.min(LONGEST_SYNC_NANOS, chance.delay(speeds.syncNanos()) * diskFactor);
+      return extraSyncNanos
+          + Math.min(LONGEST_SYNC_NANOS, chance.delay(speeds.syncNanos()) * diskFactor);
     }
     return 1_000 + chance.delay(speeds.threadNanos());
   }

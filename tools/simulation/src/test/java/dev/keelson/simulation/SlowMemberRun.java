@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /**
  * A run in which members get slow, with a client that moves as gRPC clients do: it uses every
  * member that does not shed it. Authentication is on, and a user without the root role keeps a
- * lease alive through the slow member alone. Checks the bounds of I30 in virtual time.
+ * lease alive through the slow member alone. Checks the bounds of I35 in virtual time.
  */
 final class SlowMemberRun {
   private static final long MILLI = 1_000_000;
@@ -191,7 +191,7 @@ final class SlowMemberRun {
 
   private void strike() {
     switch (trouble) {
-      case SLOW_DISK -> victim.pace().slowDisk(100);
+      case SLOW_DISK -> victim.pace().delaySyncs(200 * MILLI);
       case HUNG_DISK -> hangDisk(victim);
       case HUNG_STORE -> victim.stall("keelson-apply", FAULT_NANOS);
       case ALL_DISKS_HANG -> lives().forEach(SlowMemberRun::hangDisk);
@@ -245,7 +245,7 @@ final class SlowMemberRun {
   }
 
   private void checkTheEnd() {
-    victim.pace().slowDisk(1);
+    victim.pace().delaySyncs(0);
     if (!trouble.isUniform()) {
       // A change of the leader delays the calls of a fraction of a second.
       long slow = latencies.stream().filter(nanos -> nanos > FAST).count();
@@ -292,7 +292,7 @@ final class SlowMemberRun {
   private void check(boolean holds, String message) {
     if (!holds) {
       throw new SimulationFailure(
-          "I30", "%s at %d ms: %s".formatted(trouble, now() / MILLI, message));
+          "I35", "%s at %d ms: %s".formatted(trouble, now() / MILLI, message));
     }
   }
 }

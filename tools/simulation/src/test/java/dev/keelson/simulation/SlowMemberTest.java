@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** One slow member is invisible to clients, and members that are all slow keep theirs. */
-@Tag("I30")
+@Tag("I35")
 @Tag("DK-shed")
 @Tag("full")
 @Tag("safety")

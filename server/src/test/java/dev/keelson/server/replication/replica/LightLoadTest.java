@@ -111,6 +111,21 @@ final class LightLoadTest {
   }
 
   @Test
+  void followerAllowsNoDelayForAMinuteAfterASerializableRead() {
+    replica.following();
+    replica.watched = false;
+
+    replica.inbox.servesSerializableRead();
+    assertThat(acceptanceOfNextEntry().commitMayWait()).isFalse();
+
+    for (int second = 1; second <= 61; second++) {
+      replica.ticks(5);
+      replica.following().ticks(5);
+      assertThat(acceptanceOfNextEntry().commitMayWait()).isEqualTo(second > 60);
+    }
+  }
+
+  @Test
   void ownSyncDoesNotWakeALeaderThatWaitsForItsFollowers() {
     proposeWithoutSync();
 

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Keeps what is sent. For one thread. */
 public final class RecordingTransport implements MemberTransport {
@@ -24,6 +25,16 @@ public final class RecordingTransport implements MemberTransport {
 
   /** What peers tell of themselves. */
   public final Map<Long, Ping.Condition> conditions = new HashMap<>();
+
+  /** The paces of peers, and the age that they all have. */
+  public final Map<Long, Ping.Pace> paces = new HashMap<>();
+
+  public long paceAgeNanos;
+
+  @Override
+  public Optional<Ping.Pace> paceOf(long peer, long maxAgeNanos) {
+    return Optional.ofNullable(paces.get(peer)).filter(_ -> paceAgeNanos <= maxAgeNanos);
+  }
 
   @Override
   public int spokenBy(long peer) {

@@ -1,0 +1,267 @@
+package dev.keelson.server.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.authpb.Permission;
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
+import dev.keelson.api.etcdserverpb.LeaseGrpc;
+import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
+import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.server.HangingDisk;
+import dev.keelson.server.Machine;
+import dev.keelson.server.SignedIn;
+import dev.keelson.server.StartException;
+import dev.keelson.server.TestClient;
+import dev.keelson.server.TestCluster;
+import dev.keelson.server.WatchClient;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.admin.Survivors;
+import dev.keelson.server.datadir.StorageEnvironment;
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.grpc.NameResolverRegistry;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.grpc.netty.NettyChannelBuilder;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower whose WAL hangs, as its clients and its operator see it. */
+@Timeout(300)
+@Tag("full")
+@Tag("safety")
+class StalledFollowerScenarioTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("session");
+
+  @TempDir private Path directory;
+
+  private final List<HangingDisk> disks =
+      IntStream.range(0, 3).mapToObj(_ -> new HangingDisk()).toList();
+  private TestCluster cluster;
+  private int leader;
+  private int stuck;
+
+  private void start(String... flags) throws StartException {
+    cluster = new TestCluster(directory.resolve("cluster"), 3, flags);
+    for (int member = 0; member < 3; member++) {
+      cluster.start(member, disks.get(member).machine(cluster.config(member)));
+    }
+    leader = cluster.awaitLeader();
+    stuck = (leader + 1) % 3;
+    cluster.client(stuck).put("k", "before");
+  }
+
+  @AfterEach
+  void stop() {
+    disks.forEach(HangingDisk::goOn);
+    cluster.close();
+  }
+
+  @Test
+  @Tag("DK-shed")
+  void shedsItsClientsAndAnswersProbesUntilItsDiskWorksAgain() throws Exception {
+    start();
+    var watch = WatchClient.withLeader(cluster.client(stuck).channel(), "k");
+    await().until(watch::isCreated);
+
+    disks.get(stuck).hang();
+    cluster.client(leader).put("k", "during");
+
+    await().until(() -> watch.end().isPresent());
+    assertThat(watch.end().orElseThrow().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+    await().ignoreExceptions().until(() -> health() == ServingStatus.NOT_SERVING);
+    assertThat(get("/readyz").body()).contains("its WAL has not been synced");
+    assertThat(get("/livez").statusCode()).isEqualTo(200);
+    assertThat(get("/metrics").body()).contains("keelson_member_shedding 1");
+    putThroughAllMembers();
+
+    disks.get(stuck).goOn();
+    await().ignoreExceptions().until(() -> health() == ServingStatus.SERVING);
+    assertThat(cluster.client(stuck).get("k")).isEqualTo("after");
+  }
+
+  /** As etcd's clients do: round robin, and a write is repeated only if it was not processed. */
+  private void putThroughAllMembers() {
+    var addresses =
+        IntStream.range(0, 3)
+            .mapToObj(
+                member ->
+                    new EquivalentAddressGroup(
+                        new InetSocketAddress("127.0.0.1", cluster.clientPort(member))))
+            .toList();
+    var provider = new FixedAddresses(addresses);
+    NameResolverRegistry.getDefaultRegistry().register(provider);
+    var channel =
+        NettyChannelBuilder.forTarget(provider.getDefaultScheme() + ":///cluster")
+            .defaultLoadBalancingPolicy("round_robin")
+            .usePlaintext()
+            .build();
+    try {
+      var kv = KVGrpc.newBlockingStub(channel).withWaitForReady();
+      var put =
+          PutRequest.newBuilder()
+              .setKey(ByteString.copyFromUtf8("k"))
+              .setValue(ByteString.copyFromUtf8("after"))
+              .build();
+      var served = IntStream.range(0, 100).mapToObj(_ -> kv.put(put).getHeader().getMemberId());
+      assertThat(served).doesNotContain(cluster.server(stuck).status().id());
+    } finally {
+      channel.shutdownNow();
+      NameResolverRegistry.getDefaultRegistry().deregister(provider);
+    }
+  }
+
+  @Test
+  @Tag("DK-shed")
+  void renewsTheLeaseOfAnOrdinaryUserWhileItCannotApply() throws Exception {
+    start("--bcrypt-cost=4");
+    var root = SignedIn.switchOn(cluster.client(leader).channel());
+    root.addUserWithRole("app");
+    root.grant("app", Permission.Type.READWRITE, KEY.toStringUtf8());
+    var app = SignedIn.as(cluster.client(stuck).channel(), "app").channel();
+    long lease =
+        LeaseGrpc.newBlockingStub(app)
+            .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(600).build())
+            .getID();
+    var _ =
+        KVGrpc.newBlockingStub(app)
+            .put(PutRequest.newBuilder().setKey(KEY).setLease(lease).build());
+    var renewals = LeaseGrpc.newBlockingV2Stub(app).leaseKeepAlive();
+
+    // The member applies nothing of a term that it cannot sync.
+    disks.get(stuck).hang();
+    long successor = cluster.server(3 - leader - stuck).status().id();
+    var _ =
+        MaintenanceGrpc.newBlockingStub(root.channel())
+            .moveLeader(MoveLeaderRequest.newBuilder().setTargetID(successor).build());
+    await().until(() -> get("/readyz/progress").statusCode() == 503);
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(renewals.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build())).isTrue();
+      assertThat(renewals.read().getTTL()).isEqualTo(600);
+    }
+  }
+
+  @Test
+  @Tag("DU-apply")
+  void servesAheadOfItsWalAndRecoversFromThat() throws Exception {
+    start("--shed-clients=false");
+    disks.get(stuck).hang();
+    long revision = 0;
+    for (int i = 1; i <= 5; i++) {
+      revision = cluster.client(stuck).put("k", "ahead-" + i);
+    }
+    assertThat(cluster.client(stuck).get("k")).isEqualTo("ahead-5");
+    long applied = cluster.server(leader).status().commitIndex();
+
+    disks.get(stuck).fail();
+    var _ = cluster.server(stuck).awaitTermination();
+    cluster.stop(stuck);
+    recoverAlone(applied, revision);
+
+    cluster.start(stuck);
+    long next = cluster.client(stuck).put("k", "restarted");
+    assertThat(cluster.client(stuck).hash(next).getHash())
+        .isEqualTo(cluster.client(leader).hash(next).getHash());
+  }
+
+  private void recoverAlone(long applied, long revision) throws IOException, StartException {
+    Path copy =
+        TestCluster.copy(
+            cluster.dataDir(stuck),
+            Files.createDirectory(directory.resolve("alone")).resolve("m0"));
+    var machine = Machine.own(cluster.config(stuck));
+    var tools = new StorageEnvironment(machine.disk(), machine.engines(), machine.random());
+    try (var member = StoppedMember.open(tools, copy, Optional.empty())) {
+      assertThat(member.last().index()).isGreaterThanOrEqualTo(applied);
+      Survivors.of(List.of(member)).recover(0);
+    }
+    try (var alone = new TestCluster(copy.getParent(), 1).startAll()) {
+      assertThat(alone.client(0).get("k")).isEqualTo("ahead-5");
+      assertThat(alone.client(0).put("k", "alone")).isEqualTo(revision + 1);
+    }
+  }
+
+  private ServingStatus health() {
+    try (var client = new TestClient(cluster.clientPort(stuck))) {
+      return HealthGrpc.newBlockingStub(client.channel())
+          .check(HealthCheckRequest.getDefaultInstance())
+          .getStatus();
+    }
+  }
+
+  private HttpResponse<String> get(String path) throws IOException, InterruptedException {
+    try (var http = HttpClient.newHttpClient()) {
+      var uri = URI.create("http://127.0.0.1:" + cluster.clientPort(stuck) + path);
+      var request = HttpRequest.newBuilder(uri).version(HttpClient.Version.HTTP_1_1).build();
+      return http.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  private static final class FixedAddresses extends NameResolverProvider {
+    private final List<EquivalentAddressGroup> addresses;
+
+    FixedAddresses(List<EquivalentAddressGroup> addresses) {
+      this.addresses = addresses;
+    }
+
+    @Override
+    public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+      return new NameResolver() {
+        @Override
+        public String getServiceAuthority() {
+          return "cluster";
+        }
+
+        @Override
+        public void start(Listener2 listener) {
+          listener.onResult(
+              ResolutionResult.newBuilder()
+                  .setAddressesOrError(StatusOr.fromValue(addresses))
+                  .build());
+        }
+
+        @Override
+        public void shutdown() {}
+      };
+    }
+
+    @Override
+    public String getDefaultScheme() {
+      return "fixed";
+    }
+
+    @Override
+    protected boolean isAvailable() {
+      return true;
+    }
+
+    @Override
+    protected int priority() {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,186 @@
+package dev.keelson.server.replication.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.api.peer.Ping.Pace;
+import dev.keelson.raft.Input;
+import dev.keelson.raft.RaftStatus;
+import dev.keelson.raft.Role;
+import dev.keelson.raft.ScriptedMember;
+import dev.keelson.server.replication.transport.RecordingTransport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Member 1 of three, with ticks of 100 ms and an election timeout of 1 s. */
+@Tag("DK-shed")
+class SheddingTest {
+  private static final Pace WELL = Pace.newBuilder().setWalLatencyMicros(2_000).build();
+  private static final Pace LAGGING = WELL.toBuilder().setLagMillis(600).build();
+
+  private final RecordingTransport transport = new RecordingTransport();
+  private final List<Input> orders = new ArrayList<>();
+  private Shedding shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+  private Role role = Role.FOLLOWER;
+  private long commit;
+  private long applied;
+  private long durable;
+  private long steps;
+  private long walLatencyNanos;
+
+  @BeforeEach
+  void catchUp() {
+    peersAre(WELL, WELL);
+    keepUp(2);
+  }
+
+  @Test
+  void shedsAfterAnElectionTimeoutWithoutASync() {
+    hangWal(10);
+    assertThat(shedding.reason()).isEmpty();
+
+    hangWal(1);
+    assertThat(shedding.reason()).contains("its WAL has not been synced for 1100 ms");
+  }
+
+  @Test
+  void shedsIfOnlyItsPeersKnowOfNewCommits() {
+    peersAre(WELL.toBuilder().setCommitIndex(commit + 1).build(), WELL);
+
+    ticks(12, () -> {});
+
+    assertThat(shedding.reason()).contains("its store is 1100 ms behind the cluster");
+  }
+
+  @Test
+  void staysUnlessAQuorumHasJustReportedThatItKeepsUp() {
+    peersAre(WELL, LAGGING);
+    hangWal(30);
+    peersAre(WELL, WELL.toBuilder().setLeaderless(true).build());
+    hangWal(30);
+    transport.paces.remove(3L); // down, or an earlier release
+    hangWal(30);
+    peersAre(WELL, WELL);
+    transport.paceAgeNanos = 900_000_000;
+    hangWal(30);
+
+    assertThat(shedding.reason()).isEmpty();
+  }
+
+  @Test
+  void staysDuringALongCommand() {
+    durable = ++commit;
+
+    ticks(100, () -> steps++);
+
+    assertThat(shedding.reason()).isEmpty();
+  }
+
+  @Test
+  void staysWhileItCatchesUpAfterAStart() {
+    shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+    commit += 1_000;
+    durable = commit;
+
+    ticks(100, () -> applied++);
+
+    assertThat(shedding.reason()).isEmpty();
+  }
+
+  @Test
+  void staysIfTheFlagIsOff() {
+    shedding = new Shedding(ReplicaLimits.of(100, 1_000).withShedding(false), transport);
+    keepUp(2);
+
+    hangWal(100);
+
+    assertThat(shedding.reason()).isEmpty();
+    assertThat(shedding.lagSeconds()).isEqualTo(10);
+  }
+
+  @Test
+  void stablePeriodDoublesAndIsForgottenAfterAMinute() {
+    assertThat(List.of(ticksUntilReturn(), ticksUntilReturn(), ticksUntilReturn()))
+        .containsExactly(30, 60, 120);
+
+    keepUp(601);
+    assertThat(ticksUntilReturn()).isEqualTo(30);
+  }
+
+  @Test
+  void recoveredMemberReturnsAtOnceIfAnotherFallsBehind() {
+    hangWal(11);
+    peersAre(WELL, LAGGING);
+    hangWal(20);
+    assertThat(shedding.reason()).as("while it is stalled itself").isPresent();
+
+    keepUp(1);
+
+    assertThat(shedding.reason()).isEmpty();
+  }
+
+  @Test
+  void stalledLeaderStepsDown() {
+    role = Role.LEADER;
+
+    hangWal(11);
+
+    assertThat(orders).containsExactly(new Input.StepDown());
+  }
+
+  @Test
+  void leaderWithASlowDiskTransfersToTheFastestPeerAtMostOnceAMinute() {
+    role = Role.LEADER;
+    peersAre(WELL, WELL.toBuilder().setWalLatencyMicros(1_000).build());
+    walLatencyNanos = 200_000_000;
+
+    keepUp(49);
+    assertThat(orders).isEmpty();
+    keepUp(600);
+    assertThat(orders).containsExactly(new Input.TransferLeadership(3));
+  }
+
+  @Test
+  void leaderStaysIfAQuorumIsAboutAsSlow() {
+    role = Role.LEADER;
+    peersAre(WELL, WELL.toBuilder().setWalLatencyMicros(100_000).build());
+    walLatencyNanos = 200_000_000;
+
+    keepUp(600);
+
+    assertThat(orders).isEmpty();
+  }
+
+  private int ticksUntilReturn() {
+    hangWal(11);
+    int ticks = 0;
+    for (; shedding.reason().isPresent() && ticks < 1_000; ticks++) {
+      keepUp(1);
+    }
+    return ticks;
+  }
+
+  private void peersAre(Pace second, Pace third) {
+    transport.paces.putAll(Map.of(2L, second, 3L, third));
+  }
+
+  private void keepUp(int count) {
+    ticks(count, () -> durable = applied = ++commit);
+  }
+
+  private void hangWal(int count) {
+    ticks(count, () -> applied = ++commit);
+  }
+
+  private void ticks(int count, Runnable before) {
+    var voters = ScriptedMember.votersTo(3);
+    for (int i = 0; i < count; i++) {
+      before.run();
+      var status = new RaftStatus(1, role, 1, 2, commit, applied, commit, durable, voters, false);
+      shedding.tick(status, steps, walLatencyNanos).ifPresent(orders::add);
+    }
+  }
+}
