@@ -153,6 +153,7 @@ class FollowerRulesTest {
     var member = holding(1);
 
     member.receive(append(1, new LogPosition(1, 1), entriesAfter(1, 1), 2));
+    member.tick(1); // the durable entries are a batch of their own
 
     assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L, 2L);
     assertThat(member.takeSent()).isEmpty();
@@ -167,6 +168,7 @@ class FollowerRulesTest {
         List.of(entriesAfter(1, 1).getFirst(), new Entry(1, 3, EntryType.CONFIGURATION, change));
 
     member.receive(append(1, new LogPosition(1, 1), entries, 3));
+    member.tick(2);
     assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L, 2L);
 
     member.persist();
@@ -199,6 +201,7 @@ class FollowerRulesTest {
     var member = holding(1);
 
     member.receive(append(2, new LogPosition(1, 1), entriesAfter(1, 2), 2));
+    member.tick(1);
     assertThat(member.takeHanded()).extracting(Entry::index).containsExactly(1L);
 
     member.persist();

@@ -97,7 +97,7 @@ class LeaderRulesTest {
     leader.acknowledge(3, 2);
 
     assertThat(leader.status().commitIndex()).isEqualTo(2);
-    assertThat(leader.takeHanded()).as("applied before it is durable here").isEmpty();
+    assertThat(leader.takeHanded()).extracting(Entry::index).containsExactly(2L);
   }
 
   @ParameterizedTest(name = "{0} members, {1} acknowledge: commit {2}")

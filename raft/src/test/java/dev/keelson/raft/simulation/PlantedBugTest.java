@@ -106,20 +106,20 @@ public class PlantedBugTest {
   static Stream<Conviction> convictions() {
     return Stream.of(
         of(RaftMutant.VOTES_BEFORE_DURABLE, 0, "I2"),
-        of(RaftMutant.COUNTS_OLD_TERMS, 146, "I7"),
+        of(RaftMutant.COUNTS_OLD_TERMS, 434, "I7"),
         of(RaftMutant.ACKNOWLEDGES_BEFORE_DURABLE, 0, "I10"),
         of(RaftMutant.BELIEVES_ITS_DISK, 0, "I6"),
         of(RaftMutant.READS_ON_BELIEF, 2, "I17"),
         of(RaftMutant.READS_IN_ANY_TERM, 2, "I17"),
-        of(RaftMutant.REUSES_READ_ROUNDS, 3251, "I17"),
-        of(RaftMutant.KEEPS_WHAT_WAS_BEHIND_A_SNAPSHOT, 95, "I3"),
+        of(RaftMutant.REUSES_READ_ROUNDS, 2806, "I17"),
+        of(RaftMutant.KEEPS_WHAT_WAS_BEHIND_A_SNAPSHOT, 28, "I3"),
         of(RaftMutant.TRUNCATES_TO_EACH_MESSAGE, 0, "I9"),
         of(RaftMutant.ACKNOWLEDGES_ITS_OWN_END, 0, "I10"),
         of(RaftMutant.COUNTS_LATE_VOTES, 121, "I1"),
-        of(RaftMutant.VOTES_FOR_SHORT_LOGS, 0, "I7"),
-        of(RaftMutant.SKIPS_THE_MATCH_CHECK, 23, "I3"),
-        of(RaftMutant.COMMITS_UNVERIFIED, 9, "I5"),
-        of(RaftMutant.FORGETS_ITS_VOTE, 113, "I2"),
+        of(RaftMutant.VOTES_FOR_SHORT_LOGS, 4, "I7"),
+        of(RaftMutant.SKIPS_THE_MATCH_CHECK, 3, "I3"),
+        of(RaftMutant.COMMITS_UNVERIFIED, 5, "I5"),
+        of(RaftMutant.FORGETS_ITS_VOTE, 40, "I2"),
         of(RaftMutant.FORGETS_ITS_TERM, 4, "I2"),
         of(RaftMutant.ONE_LESS_THAN_A_MAJORITY, 1, "I6"),
         of(RaftMutant.APPLIES_THE_LAST_AGAIN, 2, "I16"),
@@ -129,7 +129,7 @@ public class PlantedBugTest {
         whileChanging(RaftMutant.NEW_VOTERS_DECIDE_ALONE, 8, "I6"),
         whileChanging(RaftMutant.COUNTS_ITSELF_THOUGH_GONE, 2, "I6"),
         new Conviction(RaftMutant.COUNTS_LEARNERS, Group.WITH_A_LEARNER, 0, "I6"),
-        new Conviction(RaftMutant.STANDS_THOUGH_A_LEARNER, Group.WITH_A_LEARNER, 6, "I12"));
+        new Conviction(RaftMutant.STANDS_THOUGH_A_LEARNER, Group.WITH_A_LEARNER, 5, "I12"));
   }
 
   @ParameterizedTest(name = "{0}")

@@ -1,5 +1,6 @@
 package dev.keelson.simulation;
 
+import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.replication.replica.ReplicaLimits;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,7 +10,6 @@ import java.util.List;
  * end (I26).
  */
 final class Budgets {
-  private static final int MAX_INFLIGHT_APPENDS = 256;
 
   private Budgets() {}
 
@@ -28,7 +28,7 @@ final class Budgets {
     bound(life, "watchers", watches.watchers(), bounds.maxWatchers());
     bound(life, "bytes for watchers", watches.waitingBytes(), bounds.maxWaitingBytes());
     for (var peer : core.progress()) {
-      bound(life, "appends in flight", peer.inflightAppends(), MAX_INFLIGHT_APPENDS);
+      bound(life, "appends in flight", peer.inflightAppends(), RaftConfig.MAX_INFLIGHT_APPENDS);
     }
   }
 

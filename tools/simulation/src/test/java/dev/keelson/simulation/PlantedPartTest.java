@@ -42,7 +42,7 @@ class PlantedPartTest {
       }
     },
     /** Mutant 43. */
-    CATCH_UP_ENDS_ONE_EARLY(1, "I19", "liveness") {
+    CATCH_UP_ENDS_ONE_EARLY(2, "I19", "liveness") {
       @Override
       public ServiceDependencies parts(MemberLife by, ServiceDependencies sound) {
         return HubBugs.plant(by, sound, HubBugs::endsOneEarly, hub -> hub);
@@ -71,7 +71,7 @@ class PlantedPartTest {
       }
     },
     /** Mutant 49. */
-    REVISIONS_ARE_MIXED(1, "I19", "liveness") {
+    REVISIONS_ARE_MIXED(7, "I19", "liveness") {
       @Override
       public ServiceDependencies parts(MemberLife by, ServiceDependencies sound) {
         return HubBugs.plant(by, sound, history -> history, HubBugs::mixesRevisions);
@@ -141,7 +141,7 @@ class PlantedPartTest {
       }
     },
     /** 58: the changes of a revision are in an order that differs by member. */
-    CHANGES_COME_IN_AN_ORDER_OF_ITS_OWN(1, "I13") {
+    CHANGES_COME_IN_AN_ORDER_OF_ITS_OWN(0, "I13") {
       @Override
       public EngineFactory engines(SimulatedMember by, EngineFactory sound) {
         return by.number() % 2 == 1 ? new ShuffledEngines(sound) : sound;
