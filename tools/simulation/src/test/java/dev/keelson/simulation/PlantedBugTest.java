@@ -32,7 +32,7 @@ public class PlantedBugTest {
   /** A bug, the first seed that shows it, and the invariants one of which must find it. */
   public enum Bug implements Planted {
     /** 12, and worse: every request for a vote is granted. */
-    EVERY_VOTE_IS_GRANTED(0, "I1", "I2", "I7") {
+    EVERY_VOTE_IS_GRANTED(1, "I1", "I2", "I7") {
       @Override
       public Message said(MemberLife by, Message message) {
         return message instanceof Message.VoteResponse(var from, var to, var term, var pre, _)
@@ -116,7 +116,7 @@ public class PlantedBugTest {
       }
     },
     /** W14: a client that resumes after the last header it got would miss events. */
-    HEADERS_ARE_AHEAD_OF_THEIR_WATCHERS(0, "I19") {
+    HEADERS_ARE_AHEAD_OF_THEIR_WATCHERS(1, "I19") {
       @Override
       public StreamHandler<WatchRequest, WatchResponse> watch(
           MemberLife by, StreamHandler<WatchRequest, WatchResponse> sound) {
