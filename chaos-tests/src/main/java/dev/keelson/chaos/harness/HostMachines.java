@@ -177,6 +177,12 @@ final class HostMachines implements Machines, AutoCloseable {
   }
 
   @Override
+  public boolean hangWal(int member, boolean hangs) {
+    machines.get(member).hangWal(hangs);
+    return true;
+  }
+
+  @Override
   public long slowSyncs() {
     return machines.stream().mapToLong(Machine::slowSyncs).sum();
   }

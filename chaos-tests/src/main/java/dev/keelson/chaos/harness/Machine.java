@@ -29,7 +29,8 @@ final class Machine implements AutoCloseable {
   private static final int DELAY = 8;
   private static final int WRONG_TIMES = 16;
   private static final int SLOW_SYNCS = 24;
-  private static final int BYTES = 32;
+  private static final int WAL_HANGS = 32;
+  private static final int BYTES = 40;
 
   private final Path library;
   private final Path file;
@@ -86,6 +87,10 @@ final class Machine implements AutoCloseable {
 
   void slowSyncs(Duration by) {
     write(DELAY, by.toNanos());
+  }
+
+  void hangWal(boolean hangs) {
+    write(WAL_HANGS, hangs ? 1 : 0);
   }
 
   long wrongTimes() {

@@ -23,6 +23,11 @@ public interface Machines {
   /** Delays each sync of a member; zero ends that. */
   void slowSyncs(int member, Duration by);
 
+  /** Blocks or releases the syncs of a member's WAL, but not of its store. False if unsupported. */
+  default boolean hangWal(int member, boolean hangs) {
+    return false;
+  }
+
   /** The number of delayed syncs so far, over all members. */
   long slowSyncs();
 

@@ -21,7 +21,7 @@ public enum FaultKind {
   KILL_ALL,
   /** The leader loses power, and with it everything that it has not synced. */
   POWER_LOSS_LEADER,
-  /** Every member loses power at once. */
+  /** Every member loses power at once, while the store of one is ahead of its WAL. */
   POWER_LOSS_ALL,
   /** One member after the other, each after a leader is known again. */
   ROLLING_RESTART,

@@ -19,6 +19,7 @@ final class MachineFaults {
   /** A member checks its disk every second: until then it may still report it as full. */
   private static final Duration STAYS_WIDE = Duration.ofSeconds(3);
 
+  private static final Duration UNTIL_A_FLUSH = Duration.ofSeconds(4);
   private static final Duration FOR_EVER = Duration.ofDays(1);
   private static final List<Duration> JUMPS =
       List.of(Duration.ofHours(1), Duration.ofDays(1), Duration.ofDays(3_650));
@@ -125,9 +126,15 @@ final class MachineFaults {
         });
   }
 
+  /** If several members lose power, one of them first flushes its store ahead of its WAL. */
   Holding losePower(FaultKind kind, List<Integer> victims) {
     long since = recorder.now();
+    int ahead = victims.getLast();
+    if (victims.size() > 1 && environment.machines().hangWal(ahead, true)) {
+      environment.time().rest(UNTIL_A_FLUSH);
+    }
     victims.forEach(environment::kill);
+    environment.machines().hangWal(ahead, false);
     long lost = victims.stream().mapToLong(environment.machines()::losePower).sum();
     return new Holding(
         kind,

@@ -10,7 +10,9 @@
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
+#include <sys/prctl.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -23,6 +25,7 @@ struct machine {
   volatile int64_t sync_delay_nanos;
   int64_t wrong_times;
   int64_t slow_syncs;
+  volatile int64_t wal_hangs;
 };
 
 static struct machine sound;
@@ -67,13 +70,21 @@ static int64_t now(void) {
   return time.tv_sec * SECOND + time.tv_nsec;
 }
 
+static int is_wal_thread(void) {
+  char name[16] = "";
+  return prctl(PR_GET_NAME, name) == 0 && strcmp(name, "keelson-wal") == 0;
+}
+
 /* Ends sooner when the disk is sound again. */
 static void be_slow(void) {
+  struct timespec a_while = {0, LOOK_AGAIN};
+  while (machine->wal_hangs && is_wal_thread()) {
+    nanosleep(&a_while, 0);
+  }
   if (machine->sync_delay_nanos == 0) {
     return;
   }
   __atomic_fetch_add(&machine->slow_syncs, 1, __ATOMIC_RELAXED);
-  struct timespec a_while = {0, LOOK_AGAIN};
   for (int64_t since = now(); now() - since < machine->sync_delay_nanos;) {
     nanosleep(&a_while, 0);
   }
