@@ -26,6 +26,7 @@ public final class ApplyWindow {
   private final ArrayDeque<Batch> lead = new ArrayDeque<>();
   private long outstandingBytes;
   private long leadBytes;
+  private long waitingChange;
   private long handedIndex;
   private long appliedIndex;
 
@@ -57,7 +58,10 @@ public final class ApplyWindow {
     while (!lead.isEmpty() && lead.getFirst().lastIndex() <= durable) {
       leadBytes -= lead.removeFirst().bytes();
     }
-    boolean mayLead = log.durability().isBallotDurable() && leadBytes < maxBytes / LEAD_SHARE;
+    boolean mayLead =
+        log.durability().isBallotDurable()
+            && waitingChange <= durable
+            && leadBytes < maxBytes / LEAD_SHARE;
     long end = mayLead ? log.commit() : Math.min(log.commit(), durable);
     if (handedIndex >= end || isFull()) {
       return List.of();
@@ -75,6 +79,7 @@ public final class ApplyWindow {
     for (var entry : entries) {
       if (entry.index() > durable) {
         if (entry.type() == EntryType.CONFIGURATION) {
+          waitingChange = entry.index();
           break; // it can stop the member, or make it the only voter
         }
         ahead += entry.bytesInFlight();

@@ -1,6 +1,7 @@
 package dev.keelson.server.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -33,6 +34,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -60,7 +62,10 @@ class StalledFollowerScenarioTest {
 
   private final List<HangingDisk> disks =
       IntStream.range(0, 3).mapToObj(_ -> new HangingDisk()).toList();
+
+  @SuppressWarnings("NullAway.Init") // each test starts it
   private TestCluster cluster;
+
   private int leader;
   private int stuck;
 
@@ -110,7 +115,8 @@ class StalledFollowerScenarioTest {
             .mapToObj(
                 member ->
                     new EquivalentAddressGroup(
-                        new InetSocketAddress("127.0.0.1", cluster.clientPort(member))))
+                        new InetSocketAddress(
+                            InetAddress.getLoopbackAddress(), cluster.clientPort(member))))
             .toList();
     var provider = new FixedAddresses(addresses);
     NameResolverRegistry.getDefaultRegistry().register(provider);
@@ -163,6 +169,11 @@ class StalledFollowerScenarioTest {
       assertThat(renewals.write(LeaseKeepAliveRequest.newBuilder().setID(lease).build())).isTrue();
       assertThat(renewals.read().getTTL()).isEqualTo(600);
     }
+
+    var grant = LeaseGrantRequest.newBuilder().setTTL(600).build();
+    long newer = LeaseGrpc.newBlockingStub(root.channel()).leaseGrant(grant).getID();
+    assertThat(renewals.write(LeaseKeepAliveRequest.newBuilder().setID(newer).build())).isTrue();
+    assertThatThrownBy(renewals::read).hasMessageContaining("UNAVAILABLE");
   }
 
   @Test
@@ -199,7 +210,7 @@ class StalledFollowerScenarioTest {
       assertThat(member.last().index()).isGreaterThanOrEqualTo(applied);
       Survivors.of(List.of(member)).recover(0);
     }
-    try (var alone = new TestCluster(copy.getParent(), 1).startAll()) {
+    try (var alone = new TestCluster(directory.resolve("alone"), 1).startAll()) {
       assertThat(alone.client(0).get("k")).isEqualTo("ahead-5");
       assertThat(alone.client(0).put("k", "alone")).isEqualTo(revision + 1);
     }

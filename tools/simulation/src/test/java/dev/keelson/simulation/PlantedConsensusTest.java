@@ -56,10 +56,7 @@ class PlantedConsensusTest {
       case APPLIES_THE_LAST_AGAIN -> by(Hunt.MEMBER, 0, dyingLeaders(3, 2_000, 400));
       case APPLIES_UNCOMMITTED -> by("I14", 0, lonelyLeaders());
       case CHANGES_AT_ONCE ->
-          by(
-              "I11",
-              0,
-              dyingLeaders(3, 1_500, 400).slow(50, 2).withChanges(30).withoutPatience(30));
+          by("I11", 0, dyingLeaders(3, 1_500, 400).slow(50, 2).withChanges(30).withoutPatience(30));
       case REFUSES_WITHOUT_TEACHING -> by("liveness", 9, powerFailures(3).slow(10, 200));
       case STARTS_WITH_FORMER_MEMBERS ->
           by("I11", 8, dyingLeaders(3, 1_500, 400).slow(20, 20).withChanges(100));

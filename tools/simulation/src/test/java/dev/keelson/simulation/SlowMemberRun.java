@@ -52,7 +52,10 @@ final class SlowMemberRun {
   private final Session app;
   private final List<Long> latencies = new ArrayList<>();
   private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
+
+  @SuppressWarnings("NullAway.Init") // chosen once there is a leader
   private MemberLife victim;
+
   private long watched;
   private int turn;
   private boolean hasShed;
@@ -123,7 +126,7 @@ final class SlowMemberRun {
             () ->
                 send(life, AuthGrpc.getAuthEnableMethod(), AuthEnableRequest.getDefaultInstance()));
     for (int i = 0; i < steps.size(); i++) {
-      after(i * 100 * MILLI, steps.get(i));
+      after(100 * MILLI * i, steps.get(i));
     }
   }
 

@@ -17,6 +17,9 @@ record LeaseAccess(Access access, LinearizableReads reads) {
   /** A renewal waits this long for the store to catch up. The shortest TTL is one second. */
   private static final long MAX_WAIT_MILLIS = 500;
 
+  /** A lease that is newer than this member's state may have keys that it cannot check. */
+  private static final Optional<EtcdError> UNKNOWN_LEASE = Optional.of(EtcdError.TIMEOUT);
+
   /** Why the session may not see the lease's keys. */
   static Optional<EtcdError> readRefusal(AuthSession session, long lease, ReadView view) {
     return session.isAdmin()
@@ -90,7 +93,14 @@ record LeaseAccess(Access access, LinearizableReads reads) {
     Runnable judgeLocally =
         () -> {
           if (!decided.get()) {
-            sink.read(check, decide, failed);
+            sink.read(
+                view -> view.lease(lease).isPresent() ? check.apply(view) : UNKNOWN_LEASE,
+                refusal -> {
+                  if (!refusal.equals(UNKNOWN_LEASE) || reads.replica().isShedding()) {
+                    decide.accept(refusal);
+                  }
+                },
+                failed);
           }
         };
     if (reads.replica().isShedding()) {

@@ -92,6 +92,11 @@ public final class ApplyStage implements StateMachine, AutoCloseable {
   }
 
   @Override
+  public long runningIndex() {
+    return loop.runningIndex();
+  }
+
+  @Override
   public boolean isWatched() {
     return store.isWatched();
   }

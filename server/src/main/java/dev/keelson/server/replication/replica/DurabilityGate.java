@@ -1,6 +1,7 @@
 package dev.keelson.server.replication.replica;
 
 import dev.keelson.raft.Message;
+import dev.keelson.raft.RaftConfig;
 import dev.keelson.server.replication.transport.PeerTransport;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * adds, the log's thread releases, so that an acknowledgement leaves without a further hand-over.
  */
 public final class DurabilityGate {
+  /** On a hung disk, the oldest messages are dropped beyond this. Raft tolerates their loss. */
+  static final int MAX_HELD = 2 * RaftConfig.MAX_INFLIGHT_APPENDS;
+
   private final PeerTransport transport;
   // The lock guards the queue and the sequence, for the time of a few sends.
   private final Object lock = new Object();
@@ -25,6 +29,9 @@ public final class DurabilityGate {
       if (afterSequence <= durableSequence) {
         transport.send(message);
       } else {
+        if (held.size() == MAX_HELD) {
+          held.removeFirst();
+        }
         held.add(new Held(message, afterSequence));
       }
     }

@@ -18,7 +18,7 @@ final class LagMeter {
   private long now;
   private long durableIndex;
   private long walMovedAt;
-  private long appliedIndex;
+  private long runningIndex;
   private long steps;
 
   private record Sample(long index, long tick) {}
@@ -33,17 +33,19 @@ final class LagMeter {
    *
    * @param committed the highest commit index that this member has heard of
    * @param stepsNow see {@link StateMachine#steps}
+   * @param running see {@link StateMachine#runningIndex}
    */
-  void tick(RaftStatus status, long committed, long stepsNow) {
+  void tick(RaftStatus status, long committed, long stepsNow, long running) {
     now++;
     if (status.durableIndex() != durableIndex || status.durableIndex() == status.lastIndex()) {
       durableIndex = status.durableIndex();
       walMovedAt = now;
     }
     // Every member runs a long command, so it is no reason to leave. But peers must know of it.
-    boolean isInLongCommand = stepsNow != steps && status.appliedIndex() == appliedIndex;
+    boolean isInLongCommand = stepsNow != steps && running == runningIndex;
     steps = stepsNow;
-    appliedIndex = status.appliedIndex();
+    runningIndex = running;
+    long appliedIndex = status.appliedIndex();
     while (!unapplied.isEmpty()
         && (isInLongCommand || unapplied.getFirst().index <= appliedIndex)) {
       unapplied.removeFirst();

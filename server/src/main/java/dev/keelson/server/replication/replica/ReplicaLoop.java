@@ -292,7 +292,11 @@ public final class ReplicaLoop implements AutoCloseable {
       step(new Input.StepDown());
     }
     shedding
-        .tick(status, stateMachine.steps(), inbox.walLatency.medianNanos())
+        .tick(
+            status,
+            stateMachine.steps(),
+            stateMachine.runningIndex(),
+            inbox.walLatency.medianNanos())
         .ifPresent(this::step);
     inbox.shedding = shedding.reason().isPresent();
     if (inbox.hadSerializableRead) {

@@ -71,13 +71,14 @@ public final class Shedding {
   }
 
   /** Returns what a leader must do to give up its leadership, if it must. */
-  Optional<Input> tick(RaftStatus status, long applySteps, long walLatencyNanos) {
+  Optional<Input> tick(
+      RaftStatus status, long applySteps, long runningIndex, long walLatencyNanos) {
     var known = paces(status, 3L * patienceTicks);
     long committed = status.commitIndex();
     for (var pace : known.values()) {
       committed = Math.max(committed, pace.getCommitIndex());
     }
-    lag.tick(status, committed, applySteps);
+    lag.tick(status, committed, applySteps, runningIndex);
     lagSeconds = lag.ticks() * tickNanos / 1e9;
     leaderlessTicks = status.hasLeader() ? 0 : leaderlessTicks + 1;
     // A member that has just started is behind, and has no clients to lose yet.
@@ -137,7 +138,10 @@ public final class Shedding {
   private Optional<Long> fasterLeader(RaftStatus status, Pace own, Map<Long, Pace> known) {
     long ownMicros = own.getWalLatencyMicros();
     Predicate<Pace> isFaster =
-        pace -> keepsUp(pace) && pace.getWalLatencyMicros() * SLOWER_THAN_PEERS <= ownMicros;
+        pace ->
+            keepsUp(pace)
+                && pace.getWalLatencyMicros() > 0 // measured
+                && pace.getWalLatencyMicros() * SLOWER_THAN_PEERS <= ownMicros;
     boolean isSlow =
         status.isLeader() && ownMicros >= SLOW_WAL_MICROS && isQuorum(status, known, isFaster);
     // The count is negative after a transfer. A few fast syncs do not restart it.

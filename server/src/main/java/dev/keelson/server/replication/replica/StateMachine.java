@@ -16,6 +16,11 @@ public interface StateMachine {
     return 0;
   }
 
+  /** The entry that is being applied, which may be ahead of the last one that was reported. */
+  default long runningIndex() {
+    return 0;
+  }
+
   /** Whether a watcher on this member waits for changes. */
   default boolean isWatched() {
     return true;

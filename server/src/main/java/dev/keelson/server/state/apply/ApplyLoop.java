@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ public final class ApplyLoop implements AutoCloseable {
   private final Worker worker;
   private final long slowNanos;
   private volatile boolean open = true;
+  private final AtomicLong runningIndex = new AtomicLong();
   private final ApplyMeasures measures = new ApplyMeasures();
   private @Nullable JournalWriter journal;
   private @Nullable TimelineWriter timeline;
@@ -101,6 +103,11 @@ public final class ApplyLoop implements AutoCloseable {
 
   public ApplyMeasures measures() {
     return measures;
+  }
+
+  /** The entry that is being applied, or was applied last. */
+  public long runningIndex() {
+    return runningIndex.get();
   }
 
   /** Batches of committed entries that wait to be applied. */
@@ -232,6 +239,7 @@ public final class ApplyLoop implements AutoCloseable {
           "cannot apply entry %d after entry %d",
           entry.index(),
           last.index());
+      runningIndex.lazySet(entry.index());
       switch (entry.type()) {
         case COMMAND -> {
           var command = CommandCodec.decode(entry.payload());

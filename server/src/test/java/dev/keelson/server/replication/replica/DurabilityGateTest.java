@@ -16,6 +16,21 @@ class DurabilityGateTest {
   private final DurabilityGate gate = new DurabilityGate(transport);
 
   @Test
+  void keepsOnlyTheNewestMessagesWhileTheDiskHangs() {
+    var peers = new RecordingTransport();
+    var hung = new DurabilityGate(peers);
+    for (int round = 0; round <= DurabilityGate.MAX_HELD; round++) {
+      hung.send(new Message.HeartbeatResponse(1, 2, 1, round), 1);
+    }
+
+    hung.release(1);
+
+    assertThat(peers.sent)
+        .hasSize(DurabilityGate.MAX_HELD)
+        .startsWith(new Message.HeartbeatResponse(1, 2, 1, 1));
+  }
+
+  @Test
   void nothingLeavesBeforeItsAppendIsDurable() {
     gate.send(FIRST, 1);
     gate.send(SECOND, 2);

@@ -29,6 +29,7 @@ class SheddingTest {
   private long applied;
   private long durable;
   private long steps;
+  private long running;
   private long walLatencyNanos;
 
   @BeforeEach
@@ -77,6 +78,17 @@ class SheddingTest {
     ticks(100, () -> steps++);
 
     assertThat(shedding.reason()).isEmpty();
+  }
+
+  @Test
+  void shedsIfOneBatchOfOrdinaryCommandsTakesLong() {
+    running = applied;
+    commit += 100;
+    durable = commit;
+
+    ticks(12, () -> steps = ++running);
+
+    assertThat(shedding.reason()).isPresent();
   }
 
   @Test
@@ -150,6 +162,8 @@ class SheddingTest {
     walLatencyNanos = 200_000_000;
 
     keepUp(600);
+    peersAre(WELL, WELL.toBuilder().clearWalLatencyMicros().build()); // not measured yet
+    keepUp(600);
 
     assertThat(orders).isEmpty();
   }
@@ -180,7 +194,9 @@ class SheddingTest {
     for (int i = 0; i < count; i++) {
       before.run();
       var status = new RaftStatus(1, role, 1, 2, commit, applied, commit, durable, voters, false);
-      shedding.tick(status, steps, walLatencyNanos).ifPresent(orders::add);
+      shedding
+          .tick(status, steps, Math.max(running, applied), walLatencyNanos)
+          .ifPresent(orders::add);
     }
   }
 }
