@@ -71,13 +71,19 @@ groups:
       - alert: KeelsonSlowLogDisk
         expr: >-
           histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
+          or (keelson_wal_recent_latency_seconds > 0.05
+          and keelson_wal_recent_latency_seconds > 4 * scalar(min(keelson_wal_recent_latency_seconds > 0)))
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "WAL writes are slow on {{ $labels.instance }}"
           description: >-
-            The 99th percentile of WAL fsync latency on {{ $labels.instance }} is above 500 ms.
+            WAL latency on {{ $labels.instance }} is above 500 ms at the 99th percentile, or its
+            median is far above that of another member. Recent medians:
+            {{- range printf "keelson_wal_recent_latency_seconds{job=%q,keelson_cluster=%q}"
+            $labels.job $labels.keelson_cluster | query | sortByLabel "instance" }}
+            {{ .Labels.instance }} has {{ .Value | humanizeDuration }}.{{ end }}
           runbook: docs/operate/runbooks.md#keelsonslowlogdisk
       - alert: KeelsonSlowStore
         expr: >-
@@ -265,14 +271,19 @@ groups:
       - alert: KeelsonMemberLags
         expr: >-
           scalar(max(etcd_server_proposals_applied_total)) - etcd_server_proposals_applied_total > 10000
+          or keelson_member_lag_seconds > 3
+          or max_over_time(keelson_member_shedding[1m]) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
           summary: "Member {{ $labels.instance }} is lagging"
           description: >-
-            {{ $labels.instance }} has been more than 10,000 entries behind the most advanced member
-            for 5 minutes.
+            For 5 minutes, {{ $labels.instance }} has been shedding its clients, or has been more
+            than 3 seconds or 10,000 entries behind. Current lag:
+            {{- range printf "keelson_member_lag_seconds{job=%q,keelson_cluster=%q}"
+            $labels.job $labels.keelson_cluster | query | sortByLabel "instance" }}
+            {{ .Labels.instance }} has {{ .Value | humanizeDuration }}.{{ end }}
           runbook: docs/operate/runbooks.md#keelsonmemberlags
       - alert: KeelsonFewFilesLeft
         expr: process_open_fds{job="keelson"} / process_max_fds{job="keelson"} > 0.8

@@ -81,3 +81,45 @@ tests:
       - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         eval_time: 140m
         exp_samples: []
+  # Only m2 is slow. Later all members are, and none is blamed.
+  - interval: 1m
+    input_series:
+      - {series: 'keelson_wal_recent_latency_seconds{job="keelson",instance="m1"}', values: 0.002x9 0.15x10}
+      - {series: 'keelson_wal_recent_latency_seconds{job="keelson",instance="m2"}', values: 0.2x20}
+      - {series: 'keelson_wal_recent_latency_seconds{job="keelson",instance="m3"}', values: 0.003x9 0x10}
+    alert_rule_test:
+      - alertname: KeelsonSlowLogDisk
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {job: keelson, instance: m2, severity: warning}
+            exp_annotations:
+              summary: WAL writes are slow on m2
+              description: >-
+                WAL latency on m2 is above 500 ms at the 99th percentile, or its median is far above
+                that of another member. Recent medians: m1 has 2ms. m2 has 200ms. m3 has 3ms.
+              runbook: docs/operate/runbooks.md#keelsonslowlogdisk
+      - {alertname: KeelsonSlowLogDisk, eval_time: 20m, exp_alerts: []}
+  # m2 sheds its clients, with short breaks. Later m3 lags, with shedding turned off.
+  - interval: 30s
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1x40}
+      - {series: 'keelson_member_shedding{job="keelson",instance="m2"}', values: 1x4 0 1x4 0 1x4 0x23}
+      - {series: 'keelson_member_lag_seconds{job="keelson",instance="m1"}', values: 0x40}
+      - {series: 'keelson_member_lag_seconds{job="keelson",instance="m2"}', values: 2x16 0x23}
+      - {series: 'keelson_member_lag_seconds{job="keelson",instance="m3"}', values: 0x19 30x20}
+    alert_rule_test:
+      - alertname: KeelsonMemberLags
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {job: keelson, instance: m2, severity: warning}
+            exp_annotations:
+              summary: Member m2 is lagging
+              description: >-
+                For 5 minutes, m2 has been shedding its clients, or has been more than 3 seconds or
+                10,000 entries behind. Current lag: m1 has 0s. m2 has 2s. m3 has 0s.
+              runbook: docs/operate/runbooks.md#keelsonmemberlags
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KeelsonMemberLags",instance="m3"}', value: 1}
