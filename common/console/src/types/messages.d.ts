@@ -140,6 +140,8 @@ declare namespace Api {
     connected: boolean;
     round_trip_micros: Int64;
     lag_entries: Int64;
+    lag_millis: Int64;
+    shedding: boolean;
     version: string;
     status: Response<{ dbSize: Int64; raftTerm: Int64 }>;
     started_millis: Int64;

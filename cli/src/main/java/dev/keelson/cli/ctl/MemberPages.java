@@ -10,6 +10,7 @@ import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -81,7 +82,19 @@ public record MemberPages(Settings settings) {
     }
   }
 
+  /** Calls the JSON API. */
+  Page post(String endpoint, String path, String json, Duration timeout)
+      throws IOException, CtlException {
+    String headers = "Content-Length: " + json.getBytes(UTF_8).length + "\r\n";
+    return exchange(endpoint, "POST " + path, headers + "\r\n" + json, timeout);
+  }
+
   private Page request(String endpoint, String path, String headers)
+      throws IOException, CtlException {
+    return exchange(endpoint, "GET " + path, headers + "\r\n", settings.commandTimeout());
+  }
+
+  private Page exchange(String endpoint, String target, String rest, Duration timeout)
       throws IOException, CtlException {
     String authority = Security.bare(endpoint);
     if (Address.of(endpoint).socket().isPresent()) {
@@ -89,7 +102,8 @@ public record MemberPages(Settings settings) {
     }
     try (var plain = connect(authority);
         var socket = secured(plain, authority, settings.security().of(endpoint))) {
-      String request = "GET %s HTTP/1.0\r\nHost: %s\r\n%s\r\n".formatted(path, authority, headers);
+      socket.setSoTimeout(Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
+      String request = "%s HTTP/1.0\r\nHost: %s\r\n%s".formatted(target, authority, rest);
       socket.getOutputStream().write(request.getBytes(UTF_8));
       String response = new String(socket.getInputStream().readNBytes(MAX_BYTES), UTF_8);
       var status = STATUS_LINE.matcher(response);

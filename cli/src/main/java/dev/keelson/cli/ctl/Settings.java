@@ -54,17 +54,13 @@ public record Settings(
   }
 
   /** The same settings without a password or token. */
-  Settings withoutLogin() {
+  public Settings withoutLogin() {
+    return withLogin(Optional.empty());
+  }
+
+  Settings withLogin(Optional<Login> other) {
     return new Settings(
-        endpoints,
-        format,
-        hex,
-        dialTimeout,
-        commandTimeout,
-        keepAlive,
-        security,
-        Optional.empty(),
-        proxy);
+        endpoints, format, hex, dialTimeout, commandTimeout, keepAlive, security, other, proxy);
   }
 
   /** The same settings with another limit for a call. */

@@ -13,6 +13,7 @@ import dev.keelson.api.usage.UsageRequest;
 import dev.keelson.cli.ctl.AnonymousCheck;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Endpoints;
+import dev.keelson.cli.ctl.GatewayLogin;
 import dev.keelson.cli.ctl.MemberPages;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.client.KeelsonException;
@@ -109,7 +110,7 @@ final class EndpointProbe {
    * user only reveals its member ID, and one that waits to join may have new IDs.
    */
   private static boolean isOfOtherCluster(Probe probe, List<Probe> given) {
-    if (probe.pages().health().waitsFor().isPresent()) {
+    if (probe.pages().isWaiting()) {
       return false;
     }
     if (probe.status().isPresent()) {
@@ -172,14 +173,32 @@ final class EndpointProbe {
       return withoutHttp(ConnectionFailures.of(health, endpoint, http));
     }
     var pages = pages(reasonIn(health.body()));
+    if (pages.sheds() && GatewayLogin.isNeeded(session.settings())) {
+      return callWhileShedding(pages);
+    }
     boolean holdsCalls =
-        pages.health().waitsFor().isPresent()
+        pages.isWaiting()
             && reasonIn(http.getOrEmpty(endpoint, HEALTH + "&exclude=STALLED"))
                 .waitsFor()
                 .isPresent();
     return holdsCalls
         ? new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.empty())
         : call(pages);
+  }
+
+  /**
+   * A member that sheds its clients refuses gRPC logins. If the user has named it, it may be the
+   * only source of the member list. Otherwise its pages are enough.
+   */
+  private Probe callWhileShedding(Probe.Pages pages) throws CtlException {
+    var given = session.settings();
+    try (var own =
+        session.with(clusterId == 0 ? GatewayLogin.at(endpoint, given) : given.withoutLogin())) {
+      var probe = new EndpointProbe(endpoint, clusterId, own).call(pages);
+      return probe.failure().filter(failure -> failure.kind() == Kind.NO_CREDENTIALS).isPresent()
+          ? new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.empty())
+          : probe;
+    }
   }
 
   /** A port may serve only gRPC, as with {@code --listen-client-http-urls}. */
@@ -217,7 +236,7 @@ final class EndpointProbe {
     Failure failure;
     try {
       if (clusterId != 0 && AnonymousCheck.forbidsLogin(session, clusterId)) {
-        return pages.health().waitsFor().isPresent()
+        return pages.isWaiting()
             ? new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.empty())
             : Probe.failed(endpoint, FOREIGN);
       }

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 record DoctorReport(Run run, List<Entry> entries) {
   /** What depends on the machine that runs the tests. */
   private static final Pattern OF_THE_MACHINE =
-      Pattern.compile("slow disk|too little memory|CPUs|low limit on open files|nearly full");
+      Pattern.compile(
+          "slow disk|does not keep up|too little memory|CPUs|low limit on open files|nearly full");
 
   /**
    * A finding.

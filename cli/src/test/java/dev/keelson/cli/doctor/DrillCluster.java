@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.server.KeelsonServer;
+import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
@@ -18,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -59,6 +61,10 @@ final class DrillCluster implements AutoCloseable {
 
   /** Later flags replace earlier ones. Numbers above the size are processes on other ports. */
   KeelsonServer start(int member, String... flags) {
+    return start(member, Machine::own, flags);
+  }
+
+  KeelsonServer start(int member, Function<ServerConfig, Machine> machine, String... flags) {
     var all = new ArrayList<>(identity(member));
     all.add("--listen-client-urls=" + clientPort(member).url());
     all.add("--advertise-client-urls=" + clientPort(member).url());
@@ -67,7 +73,8 @@ final class DrillCluster implements AutoCloseable {
     all.add("--election-timeout=" + (size == 1 ? 20_000 : 1_000));
     all.addAll(List.of(flags));
     try {
-      var server = KeelsonServer.start(ServerConfig.of(all.toArray(String[]::new)));
+      var config = ServerConfig.of(all.toArray(String[]::new));
+      var server = KeelsonServer.start(config, machine.apply(config));
       running.put(member, server);
       return server;
     } catch (StartException | ConfigException e) {

@@ -98,7 +98,7 @@ public record ClusterView(long id, List<ExaminedMember> members) {
   String endpoints() {
     String all =
         members.stream()
-            .filter(member -> member.votes() && member.serves())
+            .filter(member -> member.votes() && member.serves() && !member.sheds())
             .flatMap(member -> member.probe().stream())
             .map(Probe::endpoint)
             .collect(Collectors.joining(","));

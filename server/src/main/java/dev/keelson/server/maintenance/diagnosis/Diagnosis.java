@@ -67,6 +67,7 @@ public final class Diagnosis {
 
   private static List<Finding> ofRunning(ClusterView cluster) {
     var found = new ArrayList<>(Alarms.of(cluster));
+    found.addAll(SlowMembers.of(cluster));
     found.addAll(ClusterChecks.of(cluster));
     found.addAll(QuotaChecks.of(cluster));
     Growth.of(cluster).ifPresent(found::add);

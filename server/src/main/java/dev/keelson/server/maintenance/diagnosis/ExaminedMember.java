@@ -28,6 +28,10 @@ public record ExaminedMember(Member member, Optional<Probe> probe) {
     return !member.getIsLearner();
   }
 
+  boolean sheds() {
+    return probe.filter(one -> one.pages().sheds()).isPresent();
+  }
+
   public boolean serves() {
     return probe.filter(Probe::serves).isPresent();
   }

@@ -9,7 +9,6 @@ import java.util.Optional;
 
 /** Checks the resources of one running member. Metrics that it does not have are skipped. */
 final class MemberChecks {
-  private static final double SLOW_SYNC_SECONDS = 0.01;
   private static final double NEARLY_FULL = 0.8;
   private static final double FULL = 0.95;
   private static final double DAYS_TO_RENEW = 14;
@@ -35,7 +34,6 @@ final class MemberChecks {
     var checks = new MemberChecks(name, probe.metrics());
     probe.status().ifPresent(checks::checkQuota);
     checks.checkResponses(probe);
-    checks.checkDisk();
     checks.checkBackups(leader);
     checks.checkAuditLog();
     checks.checkCertificates();
@@ -62,7 +60,7 @@ final class MemberChecks {
           Level.ACT_NOW,
           "has a stalled thread",
           NotReadyReason.Code.STALLED.advice().orElseThrow());
-    } else if (probe.serves() && !unhealthy.isEmpty()) {
+    } else if (probe.serves() && !unhealthy.isEmpty() && !probe.pages().sheds()) {
       find(Level.ACT_NOW, "fails its health check: " + unhealthy, "Check its server log.");
     }
     // A learner refuses to authenticate users, so it cannot return its status to them.
@@ -86,19 +84,6 @@ final class MemberChecks {
           share > FULL ? Level.ACT_NOW : Level.WARNING,
           "has used %d%% of its quota".formatted(Math.round(share * 100)),
           "Delete keys and compact, or raise --quota-backend-bytes.");
-    }
-  }
-
-  private void checkDisk() {
-    double syncs = metrics.values("etcd_disk_wal_fsync_duration_seconds_count").sum();
-    double mean = metrics.values("etcd_disk_wal_fsync_duration_seconds_sum").sum() / syncs;
-    if (syncs > 0 && mean > SLOW_SYNC_SECONDS) {
-      find(
-          Level.WARNING,
-          "has a slow disk: a WAL sync takes %s ms on average"
-              .formatted(Words.number(mean * 1_000)),
-          "Move other programs off this disk. Or stop the member, move the files of its WAL"
-              + " (member/wal by default) to a faster disk, and start it with --wal-dir.");
     }
   }
 

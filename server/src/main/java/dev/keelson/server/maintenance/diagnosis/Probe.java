@@ -37,6 +37,20 @@ public record Probe(
       boolean allowsAnyOrigin,
       double clockSkewSeconds) {
     public static final Pages NONE = new Pages(new Health("", ""), MetricsPage.EMPTY, "", false, 0);
+
+    /** Whether it sends its clients away. In {@code /health}, a stalled thread hides that. */
+    public boolean sheds() {
+      return health.code.equals(NotReadyReason.Code.SHEDDING.id())
+          || metrics.values("keelson_member_shedding").sum() > 0;
+    }
+
+    /** Whether it is not part of its cluster. A member that sheds its clients still is. */
+    public boolean isWaiting() {
+      return health
+          .waitsFor()
+          .filter(one -> one.code() != NotReadyReason.Code.SHEDDING)
+          .isPresent();
+    }
   }
 
   /**
@@ -45,7 +59,7 @@ public record Probe(
    * @param reason empty if the process is healthy
    */
   public record Health(String reason, String code) {
-    /** Why the process is not part of its cluster; empty if it is. */
+    /** What the process waits for before it serves clients; empty if nothing. */
     public Optional<NotReadyReason> waitsFor() {
       return NotReadyReason.parseHealth(code, reason)
           .filter(one -> one.code() != NotReadyReason.Code.STALLED);
@@ -108,7 +122,7 @@ public record Probe(
   }
 
   boolean isWaiting() {
-    return pages.health.waitsFor().isPresent();
+    return pages.isWaiting();
   }
 
   private boolean hasLeader() {

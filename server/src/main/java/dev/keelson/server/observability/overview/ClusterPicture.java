@@ -236,15 +236,10 @@ final class ClusterPicture {
       return url.map(endpoint -> Probe.failed(endpoint, new Failure(kind, "")));
     }
     var report = heard.report.get();
-    // With a sample that is always there, so that pending metrics do not count as missing.
-    String links =
-        report.getLinksMap().keySet().stream()
-            .map(peer -> "etcd_network_active_peers{Remote=\"%x\"} 1\n".formatted(peer))
-            .collect(Collectors.joining("", "", "up 1\n"));
     var pages =
         new Probe.Pages(
             new Probe.Health(report.getUnhealthy(), report.getUnhealthyCode()),
-            MetricsPage.parse(report.getMetrics() + links),
+            MetricsPage.parse(report.getMetrics() + currentMetrics(report)),
             report.getState().getVersion(),
             report.getAllowsAnyOrigin(),
             heard.skewSeconds);
@@ -256,6 +251,23 @@ final class ClusterPicture {
             pages,
             Optional.empty(),
             report.hasForecast() ? Optional.of(report.getForecast()) : Optional.empty()));
+  }
+
+  /** Never empty, so that pending metrics do not count as missing. */
+  private static String currentMetrics(MemberReport report) {
+    var state = report.getState();
+    return report.getLinksMap().keySet().stream()
+            .map(peer -> "etcd_network_active_peers{Remote=\"%x\"} 1\n".formatted(peer))
+            .collect(Collectors.joining())
+        + """
+        keelson_member_shedding %s
+        keelson_member_lag_seconds %s
+        keelson_wal_recent_latency_seconds %s
+        """
+            .formatted(
+                state.getShedding() ? 1 : 0,
+                state.getLagMillis() / 1e3,
+                state.getWalSyncMicros() / 1e6);
   }
 
   private List<dev.keelson.api.etcdserverpb.Member> memberList() {

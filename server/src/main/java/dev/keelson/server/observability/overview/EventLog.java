@@ -31,6 +31,7 @@ final class EventLog {
     CONNECTED("Connected to ", Level.NOTE, "Lost the connection to ", Level.WARNING),
     ALARM("Alarm raised: ", Level.ACT_NOW, "Alarm cleared: ", Level.NOTE),
     STALL("Thread stalled: ", Level.ACT_NOW, "Thread resumed: ", Level.NOTE),
+    SHEDDING("Shedding clients", Level.ACT_NOW, "Serving clients again", Level.NOTE),
     BACKUPS("Backups are failing", Level.WARNING, "Backups have recovered", Level.NOTE);
 
     private final String begins;
@@ -95,6 +96,9 @@ final class EventLog {
     }
     for (var stall : sources.stalls().get()) {
       found.put(new Condition(Kind.STALL, stall.worker()), stall.worker());
+    }
+    if (sources.stages().inbox().isShedding()) {
+      found.put(new Condition(Kind.SHEDDING, ""), "");
     }
     if (sources.backups().filter(backups -> backups.failingSinceEpochSeconds() > 0).isPresent()) {
       found.put(new Condition(Kind.BACKUPS, ""), "");

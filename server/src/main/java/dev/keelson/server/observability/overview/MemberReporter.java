@@ -12,27 +12,17 @@ import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.version.BuildVersion;
 import dev.keelson.server.config.HttpPolicy;
 import dev.keelson.server.observability.metrics.MetricSources;
-import java.io.IOException;
-import java.util.Arrays;
 
 /** Samples this member once a second, and reports its state. Confined to one thread. */
 final class MemberReporter {
-  private static final long SYNC_WINDOW_MILLIS = 60_000;
-
   private final OverviewSources sources;
   private final MetricSources member;
   private final long startedMillis;
   private final LoadSeries load = new LoadSeries();
   private final EventLog events;
   private final RecentMetrics metrics;
+  private final RecentVolume volume;
   private String build = "";
-
-  /** The WAL syncs up to the beginning of the present window, and of the one before it. */
-  private Syncs windowStart = new Syncs(0, 0, 0);
-
-  private Syncs previousStart = windowStart;
-
-  private record Syncs(long millis, long count, double seconds) {}
 
   MemberReporter(OverviewSources sources) {
     this.sources = sources;
@@ -40,6 +30,7 @@ final class MemberReporter {
     this.startedMillis = sources.epochMillis().getAsLong();
     this.events = new EventLog(member, startedMillis);
     this.metrics = new RecentMetrics(sources.metrics(), sources.clock());
+    this.volume = new RecentVolume(sources.disk());
   }
 
   /** Closes the second that has just ended. */
@@ -51,18 +42,6 @@ final class MemberReporter {
             .sum();
     load.sample(nowMillis / 1_000 - 1, reads, member.stages().pending().durations().counts());
     events.sample(nowMillis);
-    if (Math.abs(nowMillis - windowStart.millis) >= SYNC_WINDOW_MILLIS) {
-      var now = syncs(nowMillis);
-      if (now.count > windowStart.count) {
-        previousStart = windowStart;
-      }
-      windowStart = now;
-    }
-  }
-
-  private Syncs syncs(long nowMillis) {
-    var syncs = member.stages().wal().measures().syncs();
-    return new Syncs(nowMillis, Arrays.stream(syncs.counts()).sum(), syncs.sum());
   }
 
   MemberReport report(ClusterRequest request) {
@@ -75,7 +54,7 @@ final class MemberReporter {
     var notReady = sources.unhealthy().get();
     var report =
         MemberReport.newBuilder()
-            .setState(state(request, now).setStatus(status))
+            .setState(state(request).setStatus(status))
             .setNowMillis(now)
             .setLeaderSinceMillis(events.leaderSinceMillis())
             .setMetrics(text.orElse(""))
@@ -93,21 +72,25 @@ final class MemberReporter {
     return report.build();
   }
 
-  private MemberState.Builder state(ClusterRequest request, long nowMillis) {
+  private MemberState.Builder state(ClusterRequest request) {
     if (build.isEmpty()) {
       var current = BuildVersion.current();
       build = "%s (%s)".formatted(current.version(), current.commit());
     }
-    var syncs = syncs(nowMillis);
-    double syncSeconds =
-        (syncs.seconds - previousStart.seconds) / Math.max(1, syncs.count - previousStart.count);
+    var shedding = member.stages().replica().shedding();
     var state =
         MemberState.newBuilder()
             .setVersion(build)
             .setStartedMillis(startedMillis)
-            .setWalSyncMicros(Math.round(syncSeconds * 1e6))
+            .setWalSyncMicros(Math.round(member.stages().inbox().walLatencySeconds() * 1e6))
+            .setLagMillis(Math.round(shedding.lagSeconds() * 1e3))
+            .setShedding(shedding.reason().isPresent())
             .addAllEvents(events.events());
-    addDisk(state);
+    volume
+        .get()
+        .ifPresent(
+            disk ->
+                state.setDiskFreeBytes(disk.usableBytes()).setDiskTotalBytes(disk.totalBytes()));
     for (var side : member.certificates().sides()) {
       for (var certificate : side.certificates()) {
         state.addCertificates(
@@ -120,15 +103,6 @@ final class MemberReporter {
     }
     member.backups().ifPresent(backups -> state.setBackups(backups(backups, request)));
     return state;
-  }
-
-  private void addDisk(MemberState.Builder state) {
-    try {
-      var volume = sources.disk().volumes().getFirst();
-      state.setDiskFreeBytes(volume.usableBytes()).setDiskTotalBytes(volume.totalBytes());
-    } catch (IOException e) {
-      // The size stays unknown. The thread that watches the disk logs the failure.
-    }
   }
 
   private BackupState backups(Backups backups, ClusterRequest request) {

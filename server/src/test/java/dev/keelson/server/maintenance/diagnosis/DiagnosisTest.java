@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.DowngradeInfo;
@@ -257,14 +258,79 @@ class DiagnosisTest {
         .extracting(Finding::problem)
         .containsExactly(
             "refuses writes: m2 has raised the NOSPACE alarm",
+            "has a slow disk: a WAL sync takes 30 ms",
             "has an unfinished upgrade: 3.6.0 on m2; 3.7.1 on m1, m3",
             "is 19995 Raft log entries behind",
             "has used 90% of its quota",
-            "has a slow disk: a WAL sync takes 30 ms on average",
             "has a backup location that lacks the changes of the last 300 s",
             "has a certificate that expires in 7.5 days",
             "has detected, since it started, that another member's data differed",
             "has a low limit on open files and connections");
+  }
+
+  private static String pace(double recentMillis, double lagSeconds) {
+    return "keelson_wal_recent_latency_seconds %s\nkeelson_member_lag_seconds %s\n"
+        .formatted(recentMillis / 1_000, lagSeconds);
+  }
+
+  private static String meanSync(int millis) {
+    return "etcd_disk_wal_fsync_duration_seconds_count 1000\n"
+        + "etcd_disk_wal_fsync_duration_seconds_sum %d\n".formatted(millis);
+  }
+
+  private List<String> problems(String first, String second, String third) {
+    return diagnose(with(1, first), with(2, second), with(3, third)).stream()
+        .map(one -> one.level() + " " + one.about() + " " + one.problem())
+        .toList();
+  }
+
+  @Test
+  void slowDiskIsComparedWithPeersOfAnyBuild() {
+    assertThat(problems(pace(2, 0), pace(200, 0) + meanSync(2), meanSync(3)))
+        .containsExactly(
+            "WARNING m2 has a slow disk: a WAL sync takes 200 ms, compared with 2.0 ms on m1,"
+                + " 3.0 ms on m3");
+  }
+
+  @Test
+  void briefOrPastSlownessIsNotReported() {
+    assertThat(problems(pace(2, 0), pace(30, 2) + meanSync(2), pace(2, 0) + meanSync(90)))
+        .isEmpty();
+  }
+
+  @Test
+  void noMemberIsBlamedIfAllAreSlow() {
+    assertThat(problems(pace(90, 4), pace(200, 9), pace(70, 5)))
+        .containsExactly(
+            "WARNING cluster does not keep up: the lag is 4.0 s on m1, 9.0 s on m2, 5.0 s on m3",
+            "WARNING cluster has slow disks: a WAL sync takes 90 ms on m1, 200 ms on m2, 70 ms on"
+                + " m3");
+    assertThat(problems(meanSync(9), meanSync(12), meanSync(8)))
+        .singleElement(STRING)
+        .startsWith("WARNING cluster has slow disks");
+  }
+
+  @Test
+  void memberFarSlowerThanItsSlowPeersIsNamed() {
+    assertThat(problems(meanSync(12), meanSync(200), meanSync(11)))
+        .singleElement(STRING)
+        .startsWith("WARNING m2 has a slow disk");
+  }
+
+  @Test
+  void laggingMemberIsNamedWhetherOrNotItSheds() {
+    String sheds = "keelson_member_shedding 1\n";
+    String peers = ", compared with 0.0 s on m1, 0.1 s on m3";
+
+    assertThat(problems(pace(2, 0), pace(2, 12), pace(2, 0.1)))
+        .containsExactly("WARNING m2 does not keep up: its lag is 12 s" + peers);
+    assertThat(problems(pace(2, 0), pace(2, 12) + sheds, pace(2, 0.1)))
+        .containsExactly("ACT_NOW m2 sheds its clients: its lag is 12 s" + peers);
+    assertThat(problems(pace(2, 0), pace(900, 0.2) + sheds, pace(2, 0.1)))
+        .containsExactly(
+            "WARNING m2 sheds its clients: its lag is 0.2 s"
+                + peers
+                + "; a WAL sync takes 900 ms, compared with 2.0 ms on m1, 2.0 ms on m3");
   }
 
   @Test

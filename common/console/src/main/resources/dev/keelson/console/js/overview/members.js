@@ -9,30 +9,34 @@ import { safe } from '../parts/text.js';
 const CARD_HEIGHT = 88;
 const ROW_HEIGHT = 112;
 const LAGGING_ENTRIES = 1000;
+const LAGGING_MILLIS = 1000;
 const ROLES = { LEADER: 'Leader', FOLLOWER: 'Follower', CANDIDATE: 'No leader', LEARNER: 'Learner' };
 
 /** A member has no name until it has started. @param {Api.Member} member */
 export const memberName = (member) => safe(member.name || hexId(member.id));
 
 /** @param {Api.Member} member */
-export function roleTag({ role, contact }) {
+export function roleTag({ role, contact, shedding }) {
   if (contact === 'NO_RESPONSE') return tag('No response', 'bad');
+  if (shedding) return tag('Shedding', 'bad');
   return tag(role ? ROLES[role] : 'Voter', role === 'LEADER' ? 'accent' : role === 'CANDIDATE' ? 'warn' : 'quiet');
 }
 
 /** @param {Api.Member} member */
-function linkState({ connected, contact, lag_entries, round_trip_micros }) {
+function linkState({ connected, contact, lag_entries, lag_millis, round_trip_micros }) {
   if (!connected) return { tone: 'bad', text: 'Disconnected' };
   if (contact === 'NO_RESPONSE') return { tone: 'bad', text: 'No response' };
+  const trip = round_trip_micros && latency(num(round_trip_micros) / 1000);
+  if (num(lag_millis) >= LAGGING_MILLIS) return { tone: 'warn', text: `${latency(num(lag_millis))} behind`, trip };
   const lag = num(lag_entries);
   const text = contact ? 'Connected' : lag ? `${count(lag)} behind` : 'Up to date';
-  return { tone: lag >= LAGGING_ENTRIES && 'warn', text, trip: round_trip_micros && latency(num(round_trip_micros) / 1000) };
+  return { tone: lag >= LAGGING_ENTRIES && 'warn', text, trip };
 }
 
 /** @param {{member: Api.Member, leads: boolean, top?: number}} props */
 function Member({ member, leads, top }) {
   const used = 1 - num(member.disk_free_bytes) / num(member.disk_total_bytes);
-  const tone = member.contact === 'NO_RESPONSE' ? 'bad' : member.role === 'CANDIDATE' ? 'warn' : 'good';
+  const tone = member.contact === 'NO_RESPONSE' || member.shedding ? 'bad' : member.role === 'CANDIDATE' ? 'warn' : 'good';
   const figures = () => html`
     <dl>
       <dt>WAL sync</dt><dd>${member.wal_sync_micros ? latency(num(member.wal_sync_micros) / 1000) : '–'}</dd>

@@ -1,0 +1,55 @@
+package dev.keelson.cli.doctor;
+
+import static dev.keelson.cli.doctor.DrillCluster.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.server.HangingDisk;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Doctor names a member whose disk hangs, although that member refuses most calls. */
+@Timeout(300)
+@Tag("full")
+class DoctorSheddingTest {
+  @TempDir private Path folder;
+
+  @Test
+  void sheddingMemberIsComparedWithItsPeersFromAnyEndpoint() {
+    var disk = new HangingDisk();
+    try (var cluster = new DrillCluster(folder, 3)) {
+      cluster.start(1, "--bcrypt-cost=4");
+      cluster.start(2, "--bcrypt-cost=4");
+      cluster.start(3, disk::machine, "--bcrypt-cost=4");
+      String healthy = " --endpoints=" + cluster.endpoint(1);
+      String shedding = " --endpoints=" + cluster.endpoint(3);
+      soon().untilAsserted(() -> cluster.run("put k v" + shedding));
+      cluster.run("user add root:secret");
+      cluster.run("user grant-role root root");
+      disk.hang();
+      try {
+        soon().untilAsserted(() -> cluster.run("put k w" + healthy));
+        cluster.awaitFinding(shedding.strip(), "m3", "sheds its clients");
+        soon().untilAsserted(() -> cluster.run("auth enable" + healthy));
+
+        for (String endpoints : List.of(shedding, healthy, "")) {
+          var report = cluster.doctor("--user=root:secret" + endpoints);
+          var finding = report.about("m3", "sheds its clients");
+
+          assertThat(finding.level()).isEqualTo("ACT NOW");
+          assertThat(finding.text()).containsPattern("compared with \\S+ s on m1, \\S+ s on m2");
+          assertThat(report.problems())
+              .allMatch(one -> one.equals(finding) || one.text().equals("m3 has a stalled thread"));
+        }
+        var refused = cluster.doctor("--user=root:wrong" + shedding);
+        assertThat(refused.about(cluster.endpoint(3), "sheds its clients").advice())
+            .endsWith("add them to --endpoints.");
+      } finally {
+        disk.goOn();
+      }
+    }
+  }
+}
