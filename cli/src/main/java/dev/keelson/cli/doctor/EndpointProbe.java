@@ -248,7 +248,7 @@ final class EndpointProbe {
           status.getIsLearner() ? List.of() : members(session).getMembersList(),
           pages,
           Optional.empty(),
-          forecast());
+          pages.sheds() ? Optional.empty() : forecast()); // It may wait for the disk.
     } catch (KeelsonException e) {
       failure = ConnectionFailures.of(e);
     } catch (CtlException e) {

@@ -69,12 +69,12 @@ class RunbooksTest {
                         "**Meaning:**", "**Impact:**", "**Diagnosis:**", "**Fix:**", "\n1. "));
   }
 
-  /** Matches by prefix, because runbooks grep for the beginning of a name. */
+  /** Matches by prefix, because runbooks grep for prefixes. keelson_cluster is a label. */
   @Test
   void metricsInAlertsAndEntriesExist() throws IOException {
     String reference = read("docs/reference/metrics.md").split("does not export", -1)[0];
     var names =
-        Pattern.compile("\\b(etcd|keelson|process|jvm)_\\w+")
+        Pattern.compile("\\b(?!keelson_cluster\\b)(etcd|keelson|process|jvm)_\\w+")
             .matcher(read(ALERTS) + read(RUNBOOKS))
             .results()
             .map(found -> found.group().replaceFirst("_bucket$", ""));
