@@ -50,6 +50,12 @@ class HungDiskOverviewTest {
       cluster.start(1);
       cluster.start(2);
       soon(() -> cluster.client(0).put("before", "1"));
+      // A member sheds only after Raft ticks have shown that it has caught up once.
+      soon(
+          () -> {
+            var now = overview(cluster);
+            assertThat(now.getLeaderSinceMillis()).isBetween(1L, now.getNowMillis() - 1_000);
+          });
       sizeResponds = new CompletableFuture<>();
       disk.hang();
       try {
