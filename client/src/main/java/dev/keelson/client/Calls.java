@@ -72,6 +72,10 @@ final class Calls implements AutoCloseable {
     return pool;
   }
 
+  Failover failover() {
+    return pool.failover();
+  }
+
   TokenSource tokens() {
     return tokens;
   }
@@ -181,8 +185,15 @@ final class Calls implements AutoCloseable {
   }
 
   /** Creates a stream to a member, not started yet. */
-  <Q, R> ClientCall<Q, R> stream(Endpoint endpoint, MethodDescriptor<Q, R> method) {
-    return endpoint.channel().newCall(method, CallOptions.DEFAULT);
+  <Q, R> ClientCall<Q, R> stream(Link link, MethodDescriptor<Q, R> method) {
+    return link.channel().newCall(method, CallOptions.DEFAULT);
+  }
+
+  /** Completes with the token for a stream that needs a leader, once a member can be chosen. */
+  CompletableFuture<String> prepareStream() {
+    return tokens
+        .current()
+        .thenCompose(token -> failover().search(false, Long.MAX_VALUE).thenApply(over -> token));
   }
 
   /** Waits for the token of a stream; empty if there is none. */

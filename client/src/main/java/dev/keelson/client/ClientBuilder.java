@@ -14,6 +14,7 @@ public final class ClientBuilder {
   private @Nullable Credentials credentials;
   private @Nullable String fixedToken;
   private Timing timing = Timing.standard();
+  private boolean replaceConnections = true;
   private @Nullable Supplier<Transport> transport;
   private @Nullable Executor executor;
   private ClientObserver observer = ClientObserver.NONE;
@@ -89,8 +90,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the timeout of a single read attempt, after which the client tries another member. The
-   * default is 5 seconds.
+   * Sets the timeout of a single read attempt, after which the client cancels it and tries again. The
+   * default is 5 seconds. The client asks another member earlier if the first one fails a health check,
+   * or has used a third of the call's timeout.
    */
   public ClientBuilder readAttemptTimeout(Duration limit) {
     timing =
@@ -119,6 +121,16 @@ public final class ClientBuilder {
             positive(silence),
             positive(timeout),
             timing.endpointRefresh());
+    return this;
+  }
+
+  /**
+   * Sets whether the client replaces a connection whose member stalls, has no leader or does not
+   * serve. A new connection may reach another member, through a load balancer or another address of
+   * the host name. The default is true. Disable this to examine one particular member.
+   */
+  public ClientBuilder replaceConnections(boolean replace) {
+    this.replaceConnections = replace;
     return this;
   }
 
@@ -176,7 +188,7 @@ public final class ClientBuilder {
     }
     var config =
         new ClientConfig(
-            endpoints, tls, credentials, fixedToken, timing, source, callbacks, observer);
+            endpoints, tls, credentials, fixedToken, timing, replaceConnections, source, callbacks, observer);
     return new KeelsonClient(new Calls(config), namespace);
   }
 

@@ -12,6 +12,7 @@ record ClientConfig(
     @Nullable Credentials credentials,
     @Nullable String fixedToken,
     Timing timing,
+    boolean replaceConnections,
     Supplier<Transport> transport,
     Executor executor,
     ClientObserver observer) {

@@ -1,58 +1,116 @@
 package dev.keelson.client;
 
-import io.grpc.ManagedChannel;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 
-/** One member's client port, with its connection and its recent failures. Thread-safe. */
+/**
+ * One {@code host:port} and its current link. A name or a load balancer may lead to several members,
+ * so a bad link races against new ones, and the first healthy link is kept. Confined to the loop;
+ * thread-safe methods say so.
+ */
 final class Endpoint {
-  private static final long FIRST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  /** The delay between the starts of two connections in a race, as in RFC 8305. */
+  static final long STAGGER_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** So many rivals start without a growing pause. */
+  private static final int QUICK_RIVALS = 3;
+
   private static final int MOST_DOUBLINGS = 6;
+  private static final int MOST_URGENT_DOUBLINGS = 3;
+
+  /** While another endpoint serves the calls, a short pause of a member causes no connections. */
+  private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final String name;
-  private final ManagedChannel channel;
-  private final AtomicInteger failures = new AtomicInteger();
-  private volatile long restsUntil;
+  private final IntFunction<Link> dialer;
+  private final List<Link> rivals = new ArrayList<>();
+  private volatile Link link;
 
-  Endpoint(String name, ManagedChannel channel, long now) {
+  /** Selects the address at which the next link starts. */
+  private int dials;
+
+  private boolean racing;
+  private int rivalsStarted;
+  private long lastStart;
+
+  /**
+   * @param dialer creates a link that starts at the address with the given index
+   */
+  Endpoint(String name, IntFunction<Link> dialer) {
     this.name = name;
-    this.channel = channel;
-    this.restsUntil = now;
+    this.dialer = dialer;
+    this.link = dialer.apply(0);
   }
 
+  /** Thread-safe. */
   String name() {
     return name;
   }
 
-  /** The connection. If it waits after a failure, it tries again at once. */
-  ManagedChannel channel() {
-    if (failures.get() > 0) {
-      channel.resetConnectBackoff();
+  /** Thread-safe. */
+  Link link() {
+    return link;
+  }
+
+  /** Whether a check is in progress that may show the endpoint to be healthy. */
+  boolean isChecking() {
+    return link.isChecking() || !rivals.isEmpty();
+  }
+
+  /** Replaces a bad link if a rival is healthy, and closes the rivals that have lost. */
+  void settle() {
+    for (Link rival : List.copyOf(rivals)) {
+      if (rival.isHealthy() && link.isBad()) {
+        link.drain();
+        link = rival;
+        rivals.remove(rival);
+      } else if (!rival.isChecking() || link.isHealthy()) {
+        rival.close();
+        rivals.remove(rival);
+      }
     }
-    return channel;
+    racing &= !link.isHealthy();
   }
 
-  /** How long other endpoints should be preferred; not positive if this one may be used. */
-  long restNanos(long now) {
-    return restsUntil - now;
-  }
-
-  void succeeded() {
-    if (failures.get() != 0) {
-      failures.set(0);
+  /**
+   * Starts another rival for a bad link, if one is due.
+   *
+   * @param urgent whether the client has no healthy link
+   */
+  void race(long now, boolean urgent) {
+    if (!link.isBad()) {
+      return;
+    }
+    if (!racing) {
+      racing = true;
+      rivalsStarted = 0;
+      lastStart = now;
+    }
+    if (now - lastStart >= pause(urgent)) {
+      lastStart = now;
+      rivalsStarted++;
+      // A member that has just recovered responds first on the connection that it already has.
+      link.check();
+      Link rival = dialer.apply(++dials);
+      rivals.add(rival);
+      rival.check();
     }
   }
 
-  /** Records a failure: other endpoints are preferred for a time that grows with each one. */
-  void failed(long now) {
-    int doublings = Math.min(failures.getAndIncrement(), MOST_DOUBLINGS);
-    long rest = FIRST_REST_NANOS << doublings;
-    restsUntil = now + rest / 2 + ThreadLocalRandom.current().nextLong(rest);
+  private long pause(boolean urgent) {
+    if (!urgent) {
+      return Math.max(GRACE_NANOS, STAGGER_NANOS << Math.min(rivalsStarted, MOST_DOUBLINGS));
+    }
+    int doublings = Math.max(0, Math.min(rivalsStarted - QUICK_RIVALS, MOST_URGENT_DOUBLINGS));
+    return rivalsStarted == 0 ? 0 : STAGGER_NANOS << doublings;
   }
 
-  void close() {
-    channel.shutdownNow();
+  /** Closes the links after the application's calls have finished. */
+  void drain() {
+    link.drain();
+    rivals.forEach(Link::close);
   }
 
   @Override

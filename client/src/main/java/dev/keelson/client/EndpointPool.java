@@ -10,19 +10,28 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The members' endpoints, used in turn. Those with recent failures are used only if no other is
- * left. Thread-safe.
+ * The members' endpoints. The healthy ones are used in turn, and the others only if no healthy one
+ * is left. Thread-safe.
  */
 final class EndpointPool implements AutoCloseable {
   private final ClientConfig config;
   private final IoLoop loop;
   private final Transport transport;
   private final AtomicInteger turn = new AtomicInteger();
+  private final Failover failover;
+
+  /** Includes the channels that were replaced and still have calls. */
+  private final Set<ManagedChannel> channels = ConcurrentHashMap.newKeySet();
+
   private volatile List<Endpoint> endpoints;
   private volatile boolean closed;
 
@@ -30,6 +39,7 @@ final class EndpointPool implements AutoCloseable {
     this.config = config;
     this.transport = transport;
     this.loop = loop;
+    this.failover = new Failover(this, loop);
     List<String> names = config.endpoints().endpoints();
     if (names.isEmpty()) {
       throw new IllegalArgumentException("at least one endpoint is required");
@@ -50,22 +60,56 @@ final class EndpointPool implements AutoCloseable {
     return endpoints;
   }
 
-  /**
-   * The next endpoint without recent failures. If there is none, the one whose waiting time ends
-   * first.
-   */
-  Endpoint next() {
+  Failover failover() {
+    return failover;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  boolean replacesLinks() {
+    return config.replaceConnections();
+  }
+
+  /** Whether a call could go elsewhere. If not, health checks are useless. */
+  boolean hasChoice() {
+    return replacesLinks() || size() > 1;
+  }
+
+  /** Whether there is only one endpoint, and nothing is known about it. */
+  boolean isNew() {
     List<Endpoint> all = endpoints;
-    long now = loop.nanoTime();
-    int start = turn.getAndIncrement();
-    Endpoint best = all.get(Math.floorMod(start, all.size()));
-    for (int i = 0; i < all.size() && best.restNanos(now) > 0; i++) {
-      Endpoint candidate = all.get(Math.floorMod(start + i, all.size()));
-      if (candidate.restNanos(now) < best.restNanos(now)) {
-        best = candidate;
+    return all.size() == 1 && all.get(0).link().state() == Link.State.UNKNOWN;
+  }
+
+  /** The next healthy endpoint. If there is none, the next of those that are most promising. */
+  Endpoint next() {
+    failover.wake();
+    List<Endpoint> all = endpoints;
+    var best = new ArrayList<Endpoint>(all.size());
+    Link.State bestState = Link.State.DOWN;
+    for (Endpoint one : all) {
+      Link.State state = one.link().state();
+      if (state.compareTo(bestState) < 0) {
+        bestState = state;
+        best.clear();
+      }
+      if (state == bestState) {
+        best.add(one);
       }
     }
-    return best;
+    return best.get(Math.floorMod(turn.getAndIncrement(), best.size()));
+  }
+
+  /** A healthy link that is not excluded; null if there is none. */
+  @Nullable Link healthyExcept(Predicate<Link> excluded) {
+    List<Link> links =
+        endpoints.stream()
+            .map(Endpoint::link)
+            .filter(link -> link.isHealthy() && !excluded.test(link))
+            .toList();
+    return links.isEmpty() ? null : links.get(Math.floorMod(turn.getAndIncrement(), links.size()));
   }
 
   /** The endpoint of this name, for a call to a particular member. */
@@ -109,10 +153,7 @@ final class EndpointPool implements AutoCloseable {
         List<Endpoint> before = endpoints;
         List<Endpoint> after = merged(before, names);
         endpoints = after;
-        // Their calls under way may finish.
-        before.stream()
-            .filter(one -> !after.contains(one))
-            .forEach(one -> one.channel().shutdown());
+        before.stream().filter(one -> !after.contains(one)).forEach(Endpoint::drain);
       }
     } catch (IllegalArgumentException e) {
       log().log(Level.WARNING, "failed to refresh endpoints: {0}", e.getMessage());
@@ -128,7 +169,7 @@ final class EndpointPool implements AutoCloseable {
     for (Address address : names.stream().map(this::address).toList()) {
       Endpoint one = byName.get(address.authority());
       if (one == null) {
-        one = new Endpoint(address.authority(), connect(address), loop.nanoTime());
+        one = new Endpoint(address.authority(), first -> connect(address, first));
         byName.put(one.name(), one);
       }
       if (!result.contains(one)) {
@@ -149,15 +190,22 @@ final class EndpointPool implements AutoCloseable {
     return address;
   }
 
-  private ManagedChannel connect(Address address) {
+  private Link connect(Address address, int firstAddress) {
     var timing = config.timing();
     var keepAlive = new KeepAlive(timing.keepAlive(), timing.keepAliveTimeout());
+    ManagedChannel channel;
     try {
-      return transport.connect(address.authority(), keepAlive);
+      channel = transport.connect(address.authority(), keepAlive, firstAddress);
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
           invalid(address.authority()) + " (" + e.getMessage() + ")", e);
     }
+    channels.removeIf(ManagedChannel::isTerminated);
+    channels.add(channel);
+    if (closed) {
+      channel.shutdownNow();
+    }
+    return new Link(address.authority(), channel, loop, failover::advance);
   }
 
   private static String invalid(String endpoint) {
@@ -169,17 +217,18 @@ final class EndpointPool implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    endpoints.forEach(Endpoint::close);
+    channels.forEach(ManagedChannel::shutdownNow);
+    failover.close();
   }
 
   /** Waits until the connections are closed, or the time is over. */
   void awaitClosed(Duration limit) {
     long deadline = loop.nanoTime() + limit.toNanos();
     try {
-      for (Endpoint one : endpoints) {
+      for (ManagedChannel one : channels) {
         long left = Math.max(0, deadline - loop.nanoTime());
-        if (!one.channel().awaitTermination(left, TimeUnit.NANOSECONDS)) {
-          log().log(Level.WARNING, "timed out closing the connection to {0}", one);
+        if (!one.awaitTermination(left, TimeUnit.NANOSECONDS)) {
+          log().log(Level.WARNING, "timed out closing the connection to {0}", one.authority());
         }
       }
     } catch (InterruptedException e) {

@@ -6,7 +6,7 @@ import java.time.Duration;
  * A client for a Keelson or etcd cluster. This class is thread-safe, so create one client and share
  * it within your application.
  *
- * <p>The client holds one I/O thread and one connection to each member until it is closed.
+ * <p>The client holds one I/O thread and one connection to each endpoint until it is closed.
  *
  * <pre>{@code
  * try (var client = KeelsonClient.connect("10.0.0.1:2379", "10.0.0.2:2379", "10.0.0.3:2379")) {

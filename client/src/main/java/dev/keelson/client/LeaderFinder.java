@@ -28,6 +28,7 @@ final class LeaderFinder {
   // Confined to the loop.
   private final Map<Long, Endpoint> byMember = new HashMap<>();
   private long term;
+  private int turn;
 
   LeaderFinder(Calls calls) {
     this.calls = calls;
@@ -35,7 +36,7 @@ final class LeaderFinder {
   }
 
   /**
-   * The leader's endpoint if it is known and has no recent failures; otherwise the next in turn.
+   * The leader's endpoint if it is known and healthy; otherwise the next in turn.
    */
   Endpoint forChange() {
     EndpointPool pool = calls.pool();
@@ -48,7 +49,7 @@ final class LeaderFinder {
       calls.loop().later(() -> ask(pool.size()));
     }
     Endpoint known = leader;
-    return known == null || known.restNanos(now) > 0 ? pool.next() : known;
+    return known == null || !known.link().isHealthy() ? pool.next() : known;
   }
 
   /** A change failed: there may be another leader. */
@@ -69,12 +70,15 @@ final class LeaderFinder {
     if (calls.isClosed()) {
       return;
     }
-    Endpoint asked = calls.pool().next();
-    if (asked == leader) {
-      asked = calls.pool().next(); // a hung leader would be the last to report it
+    // A hung leader would be the last to report its successor.
+    List<Endpoint> others =
+        calls.pool().all().stream().filter(one -> one != leader && !one.link().isBad()).toList();
+    if (others.isEmpty()) {
+      return;
     }
+    Endpoint asked = others.get(Math.floorMod(turn++, others.size()));
     var options = CallOptions.DEFAULT.withDeadlineAfter(PATIENCE_NANOS, TimeUnit.NANOSECONDS);
-    var call = asked.channel().newCall(MaintenanceGrpc.getStatusMethod(), options);
+    var call = asked.link().channel().newCall(MaintenanceGrpc.getStatusMethod(), options);
     call.start(new Answer(asked, mostMembers - 1), Calls.headers(token, false));
     call.request(2);
     call.sendMessage(StatusRequest.getDefaultInstance());

@@ -114,6 +114,7 @@ final class LeaseKeepAlives {
       Stream open = stream;
       stream = null;
       if (open != null) {
+        open.guard.stop();
         open.call.cancel("no leases left to keep alive", null);
       }
     }
@@ -182,8 +183,7 @@ final class LeaseKeepAlives {
     opening = true;
     var unused =
         calls
-            .tokens()
-            .current()
+            .prepareStream()
             .whenComplete(
                 (token, failure) ->
                     calls
@@ -203,7 +203,7 @@ final class LeaseKeepAlives {
     if (closed || stream != null || leases.isEmpty()) {
       return;
     }
-    var opened = new Stream(calls.pool().next(), token);
+    var opened = new Stream(calls.pool().next().link(), token);
     stream = opened;
     opened.start();
     long now = now();
@@ -238,6 +238,7 @@ final class LeaseKeepAlives {
       return;
     }
     stream = null;
+    broken.guard.stop();
     KeptLease refused = broken.asked.peek();
     leases.forEach(KeptLease::unanswered);
     if (status.getCode() == Status.Code.PERMISSION_DENIED && refused != null) {
@@ -245,7 +246,7 @@ final class LeaseKeepAlives {
       // others continue on a new stream.
       lose(refused, KeptLease.End.NOT_RENEWED);
     } else {
-      broken.endpoint.failed(now());
+      broken.link.failed();
     }
     if (Failures.wantsToken(status)) {
       calls.tokens().refused(broken.token);
@@ -260,22 +261,25 @@ final class LeaseKeepAlives {
 
   /** One call of LeaseKeepAlive; answers come in the order of the requests. */
   private final class Stream extends ClientCall.Listener<LeaseKeepAliveResponse> {
-    private final Endpoint endpoint;
+    private final Link link;
+    private final StreamGuard guard;
     private final String token;
     private final ClientCall<LeaseKeepAliveRequest, LeaseKeepAliveResponse> call;
     private final Queue<KeptLease> asked = new ArrayDeque<>();
     private long waitingSince;
     private long patience = MOST_PATIENCE_NANOS;
 
-    Stream(Endpoint endpoint, String token) {
-      this.endpoint = endpoint;
+    Stream(Link link, String token) {
+      this.link = link;
+      this.guard = new StreamGuard(calls, link, this::abandon);
       this.token = token;
-      this.call = calls.stream(endpoint, LeaseGrpc.getLeaseKeepAliveMethod());
+      this.call = calls.stream(link, LeaseGrpc.getLeaseKeepAliveMethod());
     }
 
     void start() {
       call.start(this, Calls.headers(token, true));
       call.request(1);
+      guard.start();
     }
 
     void ask(KeptLease lease, long now) {
@@ -286,15 +290,20 @@ final class LeaseKeepAlives {
       long fits = Math.max(LEAST_PATIENCE_NANOS, lease.interval() / 2);
       patience = Math.min(patience, fits);
       asked.add(lease);
+      guard.expect();
       lease.asked(now);
       call.sendMessage(LeaseKeepAliveRequest.newBuilder().setID(lease.id()).build());
     }
 
     void checkPatience(long now) {
       if (!asked.isEmpty() && now - waitingSince > patience) {
-        call.cancel("lease renewal timed out", null);
-        broken(this, Status.CANCELLED);
+        abandon();
       }
+    }
+
+    private void abandon() {
+      call.cancel("lease renewal timed out", null);
+      broken(this, Status.CANCELLED);
     }
 
     @Override
@@ -314,7 +323,8 @@ final class LeaseKeepAlives {
       KeptLease lease = answered(message.getID());
       waitingSince = now();
       failures = 0;
-      endpoint.succeeded();
+      link.succeeded();
+      guard.heard(!asked.isEmpty());
       if (lease == null || lease.hasEnded()) {
         return;
       }

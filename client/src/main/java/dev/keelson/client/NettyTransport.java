@@ -50,6 +50,12 @@ final class NettyTransport implements Transport {
 
   @Override
   public ManagedChannel connect(String authority, KeepAlive keepAlive) {
+    return connect(authority, keepAlive, 0);
+  }
+
+  @Override
+  @SuppressWarnings("deprecation") // The replacement is a registry for the whole JVM.
+  public ManagedChannel connect(String authority, KeepAlive keepAlive, int firstAddress) {
     var builder =
         NettyChannelBuilder.forTarget(Hosts.grpcTarget(authority))
             .eventLoopGroup(group)
@@ -62,6 +68,9 @@ final class NettyTransport implements Transport {
             .keepAliveTime(keepAlive.silence().toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveTimeout(keepAlive.timeout().toNanos(), TimeUnit.NANOSECONDS)
             .keepAliveWithoutCalls(false);
+    if (firstAddress != 0) {
+      builder.nameResolverFactory(new RotatedAddresses(firstAddress));
+    }
     if (context == null) {
       return builder.usePlaintext().build();
     }

@@ -5,7 +5,6 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.status.StatusCode;
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -30,16 +29,18 @@ final class RangeStreamCall implements AutoCloseable {
   private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
   private final ClientCall<RangeRequest, RangeStreamResponse> call;
   private final Calls calls;
-  private final Endpoint endpoint;
+  private final Link link;
+  private final StreamGuard guard;
   private final String token;
   private final Duration timeout;
 
-  private RangeStreamCall(Calls calls, Endpoint endpoint, String token, Duration timeout) {
+  private RangeStreamCall(Calls calls, Link link, String token, Duration timeout) {
     this.calls = calls;
-    this.endpoint = endpoint;
+    this.link = link;
     this.token = token;
     this.timeout = timeout;
-    this.call = endpoint.channel().newCall(KVGrpc.getRangeStreamMethod(), CallOptions.DEFAULT);
+    this.call = calls.stream(link, KVGrpc.getRangeStreamMethod());
+    this.guard = new StreamGuard(calls, link, () -> call.cancel(link.name() + " does not respond", null));
   }
 
   /**
@@ -52,7 +53,7 @@ final class RangeStreamCall implements AutoCloseable {
       throw new ClientClosedException();
     }
     String token = calls.awaitToken();
-    var opened = new RangeStreamCall(calls, calls.pool().next(), token, timeout);
+    var opened = new RangeStreamCall(calls, calls.pool().next().link(), token, timeout);
     opened.start(request);
     return opened;
   }
@@ -67,6 +68,7 @@ final class RangeStreamCall implements AutoCloseable {
 
           @Override
           public void onClose(Status status, Metadata trailers) {
+            guard.stop();
             arrivals.add(new Arrival.End(status));
           }
         },
@@ -74,11 +76,13 @@ final class RangeStreamCall implements AutoCloseable {
     call.sendMessage(request);
     call.halfClose();
     call.request(1);
+    guard.start();
   }
 
   /** The next message; empty at the end. */
   Optional<RangeResponse> next() {
     Arrival arrival;
+    guard.expect();
     try {
       arrival = arrivals.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
@@ -86,10 +90,11 @@ final class RangeStreamCall implements AutoCloseable {
       throw new UnavailableException(StatusCode.CANCELLED, "interrupted");
     }
     if (arrival == null) {
-      endpoint.failed(calls.loop().nanoTime());
+      link.failed();
       throw new UnavailableException(
           StatusCode.DEADLINE_EXCEEDED, "range stream timed out: no response within " + timeout);
     }
+    guard.heard(false);
     if (arrival instanceof Arrival.Message message) {
       call.request(1);
       return Optional.of(message.response());
@@ -105,13 +110,14 @@ final class RangeStreamCall implements AutoCloseable {
     }
     KeelsonException failure = Failures.of(status, CallKind.LINEARIZABLE_READ, true);
     if (failure instanceof UnavailableException || failure instanceof OverloadedException) {
-      endpoint.failed(calls.loop().nanoTime());
+      link.failed();
     }
     throw failure;
   }
 
   @Override
   public void close() {
+    guard.stop();
     call.cancel("range stream closed by the caller", null);
   }
 }

@@ -45,13 +45,14 @@ public final class RawCalls {
   }
 
   /**
-   * Opens a stream to one member, after waiting for an authentication token if one is required. If
+   * Opens a stream to one member, after waiting for an authentication token if one is required, and
+   * for up to a second if no member is known to be healthy. If
    * the member fails, the stream is closed, and the next stream is opened to another member. The
    * listener runs on the client's I/O thread and must not block.
    */
   public <Q, R> ClientCall<Q, R> open(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
-    return open(calls.pool().next(), method, listener, true);
+    return open(choose(false), method, listener, true);
   }
 
   /**
@@ -60,7 +61,7 @@ public final class RawCalls {
    */
   public <Q, R> ClientCall<Q, R> openLocally(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
-    return open(calls.pool().next(), method, listener, false);
+    return open(choose(true), method, listener, false);
   }
 
   /**
@@ -86,38 +87,46 @@ public final class RawCalls {
     calls.tokens().refused(calls.awaitToken());
   }
 
+  private Endpoint choose(boolean local) {
+    if (!calls.loop().isCurrent()) {
+      calls.failover().search(local, Long.MAX_VALUE).join(); // takes a second at most
+    }
+    return calls.pool().next();
+  }
+
   private <Q, R> ClientCall<Q, R> open(
       Endpoint endpoint,
       MethodDescriptor<Q, R> method,
       ClientCall.Listener<R> listener,
       boolean needsLeader) {
     String token = calls.awaitToken();
-    ClientCall<Q, R> call = calls.stream(endpoint, method);
-    call.start(new Judging<>(listener, endpoint, token), Calls.headers(token, needsLeader));
+    Link link = endpoint.link();
+    ClientCall<Q, R> call = calls.stream(link, method);
+    call.start(new Judging<>(listener, link, token), Calls.headers(token, needsLeader));
     return call;
   }
 
   /** Records whether the member's call succeeded. */
   private final class Judging<R> extends SimpleForwardingClientCallListener<R> {
-    private final Endpoint endpoint;
+    private final Link link;
     private final String token;
 
-    Judging(ClientCall.Listener<R> listener, Endpoint endpoint, String token) {
+    Judging(ClientCall.Listener<R> listener, Link link, String token) {
       super(listener);
-      this.endpoint = endpoint;
+      this.link = link;
       this.token = token;
     }
 
     @Override
     public void onMessage(R message) {
-      endpoint.succeeded();
+      link.succeeded();
       super.onMessage(message);
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (!status.isOk()) {
-        endpoint.failed(calls.loop().nanoTime());
+      if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
+        link.failed();
       }
       if (Failures.wantsToken(status)) {
         calls.tokens().refused(token);

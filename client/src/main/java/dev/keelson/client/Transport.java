@@ -29,6 +29,17 @@ public interface Transport extends AutoCloseable {
   ManagedChannel connect(String authority, KeepAlive keepAlive);
 
   /**
+   * Returns a new channel that tries the addresses of the host name from the given one onwards. The
+   * client calls this method on the event loop to replace a bad connection, so it must not block.
+   * The default implementation ignores the index.
+   *
+   * @param firstAddress an index into the addresses, modulo their number
+   */
+  default ManagedChannel connect(String authority, KeepAlive keepAlive, int firstAddress) {
+    return connect(authority, keepAlive);
+  }
+
+  /**
    * Stops the event loop after its pending tasks have run. Waits for the loop to stop, unless it is
    * called on the loop.
    */

@@ -2,23 +2,28 @@ package dev.keelson.client;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ClientStreamTracer;
+import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One unary call with its attempts, one at a time. A change that may have taken effect is not
- * repeated, unless it has the same effect when it is made twice (LR16).
+ * One unary call with its attempts. A change that may have taken effect is not repeated, unless it
+ * has the same effect when it is made twice (LR16).
+ *
+ * <p>If an attempt at a repeatable call stalls, an attempt at another member overtakes it. The first
+ * one continues, because its request may only be expensive, and the first response wins.
  */
 final class UnaryCall<Q, R, T> {
   private static final int MOST_TOKENS = 3;
+  private static final int MOST_OPEN_ATTEMPTS = 3;
 
   private final Calls calls;
   private final Call<Q, R, T> call;
@@ -39,7 +44,10 @@ final class UnaryCall<Q, R, T> {
   /** Whether an earlier attempt may have taken effect. */
   private volatile boolean mayBeDone;
 
-  private volatile @Nullable ClientCall<Q, R> current;
+  /** The attempts in progress, oldest first. Guarded by this. */
+  private final List<Attempt> open = new ArrayList<>(1);
+
+  private volatile boolean finished;
   private volatile boolean aborted;
 
   UnaryCall(Calls calls, Call<Q, R, T> call, boolean withToken) {
@@ -64,12 +72,12 @@ final class UnaryCall<Q, R, T> {
 
   void start() {
     if (!withToken || !calls.tokens().isConfigured()) {
-      attempt("");
+      prepare("");
       return;
     }
     CompletableFuture<String> token = calls.tokens().current();
     if (token.isDone()) {
-      var unused = token.whenComplete(this::attempt);
+      var unused = token.whenComplete(this::prepare);
       return;
     }
     IoLoop.Timer limit = await(Duration.ofNanos(left()), this::end);
@@ -77,7 +85,7 @@ final class UnaryCall<Q, R, T> {
         token.whenComplete(
             (found, failure) -> {
               limit.cancel();
-              goOn(() -> attempt(found, failure));
+              goOn(() -> prepare(found, failure));
             });
   }
 
@@ -124,17 +132,31 @@ final class UnaryCall<Q, R, T> {
     return deadline - calls.loop().nanoTime();
   }
 
-  private void attempt(@Nullable String token, @Nullable Throwable failure) {
+  private void prepare(@Nullable String token, @Nullable Throwable failure) {
     if (token != null) {
-      attempt(token);
+      prepare(token);
     } else if (failure != null) {
       fail(failure, "");
     }
   }
 
+  /** Waits for the search for a healthy member, if none is known. */
+  private void prepare(String token) {
+    boolean local = call.kind() == CallKind.LOCAL_READ;
+    if (call.endpoint() != null || !calls.failover().needsSearch(local) || calls.pool().isNew()) {
+      attempt(token);
+      return;
+    }
+    calls.waiting().add(this);
+    Runnable next = Context.current().wrap(() -> attempt(token));
+    var unused = calls.failover().search(local, left() / 2).thenRun(() -> goOn(next));
+    if (aborted) {
+      giveUp();
+    }
+  }
+
   private void attempt(String token) {
-    long left = left();
-    if (calls.isClosed() || aborted || left <= 0) {
+    if (finished || calls.isClosed() || aborted || left() <= 0) {
       end();
       return;
     }
@@ -142,43 +164,14 @@ final class UnaryCall<Q, R, T> {
       IoLoop.Timer unused = await(calls.pauseAfter(0), this::start);
       return;
     }
-    int number = begin();
-    Endpoint endpoint;
+    Link link;
     try {
-      endpoint = choose();
+      link = choose().link();
     } catch (IllegalArgumentException e) {
       fail(e, ""); // an exception thrown here would be lost
       return;
     }
-    var probe = new SendProbe();
-    var options =
-        CallOptions.DEFAULT
-            .withDeadlineAfter(attemptNanos(left), TimeUnit.NANOSECONDS)
-            .withStreamTracerFactory(probe);
-    ClientCall<Q, R> attempt = endpoint.channel().newCall(call.method(), options);
-    attempt.start(
-        new Answer(endpoint, probe, token), Calls.headers(token, call.kind().asksForLeader()));
-    attempt.request(2);
-    attempt.sendMessage(call.request());
-    attempt.halfClose();
-    started(attempt, number); // only now, as a cancelled call cannot be started
-    if (aborted) {
-      attempt.cancel("cancelled by the caller", null);
-    }
-  }
-
-  private synchronized int begin() {
-    return ++attempts;
-  }
-
-  /**
-   * Publishes the started attempt. It may have failed by now, and another thread may have started
-   * the next one.
-   */
-  private synchronized void started(ClientCall<Q, R> attempt, int number) {
-    if (number == attempts) {
-      current = attempt;
-    }
+    new Attempt(link, token).start();
   }
 
   private Endpoint choose() {
@@ -188,49 +181,52 @@ final class UnaryCall<Q, R, T> {
     return call.kind().isRead() ? calls.pool().next() : calls.leader().forChange();
   }
 
-  /** The limit for one attempt at a read, which leaves time to ask another member. */
-  private long attemptNanos(long left) {
+  /** The limit for one attempt at a read, which leaves time to ask again. */
+  private long attemptNanos() {
     boolean another = call.kind().isRepeatable() && call.endpoint() == null;
-    long limit =
-        call.kind() == CallKind.PROBE
-            ? call.timeout().toNanos() / 3
-            : calls.config().timing().readAttempt().toNanos();
-    return another ? Math.min(left, limit) : left;
+    return another ? Math.min(left(), calls.config().timing().readAttempt().toNanos()) : left();
   }
 
   private void abort() {
     aborted = true;
     giveUp();
-    ClientCall<Q, R> attempt = current;
-    if (attempt != null) {
-      attempt.cancel("cancelled by the caller", null);
-    }
+    openAttempts().forEach(attempt -> attempt.cancel("cancelled by the caller"));
   }
 
-  /** Completes the call after an attempt, or begins another: with a new token, or after a pause. */
-  private void ended(Status status, @Nullable R response, Answer answer) {
-    if (status.isOk() && response != null) {
-      answer.endpoint.succeeded();
-      succeed(response, answer.endpoint.name());
-      return;
+  private synchronized List<Attempt> openAttempts() {
+    return List.copyOf(open);
+  }
+
+  /** Cancels the remaining attempts. Returns false if the call had finished before. */
+  private boolean finish() {
+    synchronized (this) {
+      if (finished) {
+        return false;
+      }
+      finished = true;
     }
-    blame(answer.endpoint, status);
+    openAttempts().forEach(attempt -> attempt.cancel("the call has finished"));
+    return true;
+  }
+
+  /** Fails the call after an attempt, or begins another: with a new token, or after a pause. */
+  private void failed(Status status, Attempt attempt) {
     if (!call.kind().isRead()) {
       calls.leader().doubt();
     }
-    boolean sent = answer.probe.sent;
+    boolean sent = attempt.delivery.mayBeProcessed(status);
     KeelsonException failure =
-        failureOf(Failures.explainTimeout(status, answer.endpoint.name(), sent, last), sent);
+        failureOf(Failures.explainTimeout(status, attempt.link.name(), sent, last), sent);
     mayBeDone |= failure instanceof IndefiniteException;
-    if (withToken && refusedToken(status, answer.token)) {
+    if (withToken && refusedToken(status, attempt.token)) {
       start();
     } else if (mayRepeat(status, sent)) {
       last = failure;
       IoLoop.Timer unused = await(calls.pauseAfter(attempts), this::start);
     } else if (calls.isClosed() && !sent) {
-      fail(new ClientClosedException(), answer.endpoint.name());
+      fail(new ClientClosedException(), attempt.link.name());
     } else {
-      fail(failure, answer.endpoint.name());
+      fail(failure, attempt.link.name());
     }
   }
 
@@ -278,8 +274,8 @@ final class UnaryCall<Q, R, T> {
     return gone && (!sent || call.kind().isRepeatable());
   }
 
-  /** Prefers other endpoints for a while if this one has caused the failure. */
-  private void blame(Endpoint endpoint, Status status) {
+  /** Prefers other members if this one has caused the failure. */
+  private void blame(Link link, Status status) {
     boolean itsFault =
         switch (status.getCode()) {
           case UNAVAILABLE -> !Failures.is(status, EtcdError.LEADER_CHANGED);
@@ -289,7 +285,7 @@ final class UnaryCall<Q, R, T> {
                   || Failures.is(status, EtcdError.NOT_SUPPORTED_FOR_LEARNER);
         };
     if (itsFault) {
-      endpoint.failed(calls.loop().nanoTime());
+      link.failed();
     }
   }
 
@@ -301,12 +297,18 @@ final class UnaryCall<Q, R, T> {
       fail(e, endpoint); // thrown by a user's codec
       return;
     }
+    if (!finish()) {
+      return;
+    }
     updateConnection(Connection.State.CONNECTED);
     report(StatusCode.OK, false, endpoint);
     future.complete(value);
   }
 
   private void fail(Throwable cause, String endpoint) {
+    if (!finish()) {
+      return;
+    }
     Throwable failure = cause;
     if (mayBeDone && cause instanceof DefiniteException refusal && !dependsOnState(refusal)) {
       failure =
@@ -346,17 +348,95 @@ final class UnaryCall<Q, R, T> {
             call.method().getFullMethodName(), endpoint, code, indefinite, attempts, took));
   }
 
-  /** Receives the answer of one attempt. */
-  private final class Answer extends ClientCall.Listener<R> {
-    private final Endpoint endpoint;
-    private final SendProbe probe;
+  /** One attempt on one link. */
+  private final class Attempt extends ClientCall.Listener<R> implements Failover.Traffic {
+    private final Link link;
     private final String token;
+    private final long begun = calls.loop().nanoTime();
+    private final Delivery delivery = new Delivery();
+    private final ClientCall<Q, R> sending;
     private @Nullable R response;
 
-    Answer(Endpoint endpoint, SendProbe probe, String token) {
-      this.endpoint = endpoint;
-      this.probe = probe;
+    // Guarded by the call.
+    private boolean overtaken;
+    private boolean closed;
+
+    Attempt(Link link, String token) {
+      this.link = link;
       this.token = token;
+      var options =
+          CallOptions.DEFAULT
+              .withDeadlineAfter(attemptNanos(), TimeUnit.NANOSECONDS)
+              .withStreamTracerFactory(delivery);
+      this.sending = link.channel().newCall(call.method(), options);
+    }
+
+    void start() {
+      synchronized (UnaryCall.this) {
+        attempts++;
+      }
+      sending.start(this, Calls.headers(token, call.kind().asksForLeader()));
+      sending.request(2);
+      sending.sendMessage(call.request());
+      sending.halfClose();
+      // Published only now, because a cancelled call cannot be started. It may have ended already.
+      synchronized (UnaryCall.this) {
+        if (closed) {
+          return;
+        }
+        open.add(this);
+        if (call.endpoint() == null) {
+          calls.failover().add(this);
+        }
+      }
+      if (aborted || finished) {
+        cancel("cancelled by the caller");
+      }
+    }
+
+    void cancel(String why) {
+      sending.cancel(why, null);
+    }
+
+    @Override
+    public boolean review(long now) {
+      if (now - begun < Link.STALL_NANOS) {
+        return true;
+      }
+      link.stalled(now);
+      if (!delivery.isSent()) {
+        // Even a write can move. If it is sent at this very moment, it is indefinite as usual.
+        if (link.isBad() && calls.pool().healthyExcept(other -> other == link) != null) {
+          cancel("timed out connecting to " + link.name());
+        }
+      } else if (call.kind().isRepeatable() && isStuck(now)) {
+        overtake();
+      }
+      return true;
+    }
+
+    private boolean isStuck(long now) {
+      // A large response may delay the check, and a repeated write may get a different response.
+      if (delivery.hasResponse() || !call.kind().isRead()) {
+        return link.state() == Link.State.DOWN;
+      }
+      return link.isBad() || now - begun > call.timeout().toNanos() / 3;
+    }
+
+    private void overtake() {
+      Link other;
+      synchronized (UnaryCall.this) {
+        if (overtaken || closed || finished || aborted || open.size() >= MOST_OPEN_ATTEMPTS) {
+          return;
+        }
+        other = calls.pool().healthyExcept(one -> open.stream().anyMatch(at -> at.link == one));
+        if (other == null) {
+          return;
+        }
+        overtaken = true;
+        mayBeDone = !call.kind().isRead();
+      }
+      new Attempt(other, token).start();
     }
 
     @Override
@@ -366,25 +446,29 @@ final class UnaryCall<Q, R, T> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      ended(Failures.explainOutOfMemory(status), response, this);
-    }
-  }
-
-  /**
-   * Records whether an attempt was ever passed to a connection: before that nothing of it was sent.
-   */
-  private static final class SendProbe extends ClientStreamTracer.Factory {
-    private volatile boolean sent;
-
-    @Override
-    public ClientStreamTracer newClientStreamTracer(
-        ClientStreamTracer.StreamInfo info, Metadata headers) {
-      return new ClientStreamTracer() {
-        @Override
-        public void streamCreated(Attributes transport, Metadata sentHeaders) {
-          sent = true;
+      boolean latest;
+      synchronized (UnaryCall.this) {
+        closed = true;
+        latest = !overtaken;
+        open.remove(this);
+        calls.failover().remove(this);
+      }
+      R result = response;
+      if (status.isOk() && result != null) {
+        link.succeeded();
+        for (Attempt slower : openAttempts()) {
+          if (slower.begun - begun < 0) {
+            slower.link.failed();
+          }
         }
-      };
+        succeed(result, link.name());
+        return;
+      }
+      Status explained = Failures.explainOutOfMemory(status);
+      blame(link, explained);
+      if (latest && !finished) {
+        failed(explained, this);
+      }
     }
   }
 }

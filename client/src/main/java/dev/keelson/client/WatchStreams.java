@@ -194,6 +194,7 @@ final class WatchStreams {
     watch.state(to);
     if (to == State.ENDED && all.remove(watch) && all.isEmpty() && open != null) {
       stream = null;
+      open.guard.stop();
       open.call.cancel("no watches left on the stream", null);
     }
   }
@@ -256,8 +257,7 @@ final class WatchStreams {
   private void openWithToken() {
     var unused =
         calls
-            .tokens()
-            .current()
+            .prepareStream()
             .whenComplete(
                 (token, failure) ->
                     loop()
@@ -266,8 +266,8 @@ final class WatchStreams {
                               opening = false;
                               if (failure == null) {
                                 connect(token);
-                              } else if (failure instanceof AccessDeniedException) {
-                                failAll((RuntimeException) failure);
+                              } else if (failure.getCause() instanceof AccessDeniedException denied) {
+                                failAll(denied);
                               } else {
                                 openLater();
                               }
@@ -278,7 +278,7 @@ final class WatchStreams {
     if (closed || stream != null || all.isEmpty()) {
       return;
     }
-    var opened = new Stream(calls.pool().next(), token);
+    var opened = new Stream(calls.pool().next().link(), token);
     stream = opened;
     opened.start();
     for (WatchSubscription watch : all) {
@@ -318,7 +318,8 @@ final class WatchStreams {
     }
     stream = null;
     mayBeRestored = true;
-    broken.endpoint.failed(loop().nanoTime());
+    broken.guard.stop();
+    broken.link.failed();
     if (Failures.wantsToken(status)) {
       calls.tokens().refused(broken.token);
     }
@@ -399,23 +400,26 @@ final class WatchStreams {
    * One call of the Watch service. The server gives each watch a new id, which is never used again.
    */
   private final class Stream extends ClientCall.Listener<WatchResponse> {
-    private final Endpoint endpoint;
+    private final Link link;
+    private final StreamGuard guard;
     private final String token;
     private final ClientCall<WatchRequest, WatchResponse> call;
     private final Map<Long, WatchSubscription> active = new HashMap<>();
     private final Queue<WatchSubscription> creating = new ArrayDeque<>();
     private long lastAnswerNanos;
 
-    Stream(Endpoint endpoint, String token) {
-      this.endpoint = endpoint;
+    Stream(Link link, String token) {
+      this.link = link;
+      this.guard = new StreamGuard(calls, link, () -> abandon(link.name() + " does not respond"));
       this.token = token;
-      this.call = calls.stream(endpoint, WatchGrpc.getWatchMethod());
+      this.call = calls.stream(link, WatchGrpc.getWatchMethod());
     }
 
     void start() {
       lastAnswerNanos = loop().nanoTime();
       call.start(this, Calls.headers(token, true));
       call.request(1);
+      guard.start();
     }
 
     void create(WatchSubscription watch) {
@@ -425,6 +429,7 @@ final class WatchStreams {
       }
       watch.state(State.CREATING);
       creating.add(watch);
+      guard.expect();
       call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watch.createRequest()).build());
     }
 
@@ -462,6 +467,7 @@ final class WatchStreams {
               () -> {
                 if (stream == this) {
                   received(message);
+                  guard.heard(!creating.isEmpty());
                   call.request(1);
                 }
               });
@@ -514,7 +520,7 @@ final class WatchStreams {
         return;
       }
       failures = 0;
-      endpoint.succeeded();
+      link.succeeded();
       if (watch.state() == State.CREATING) {
         active.put(message.getWatchId(), watch);
         watch.active(message.getWatchId(), message.getHeader().getRevision());

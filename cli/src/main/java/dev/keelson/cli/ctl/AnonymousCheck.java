@@ -69,6 +69,35 @@ public final class AnonymousCheck {
     return session.settings().login().isPresent() && isOfOtherCluster(session, clusterId);
   }
 
+  /**
+   * Like {@link #forbidsLogin}, but fails at once if the endpoint refuses the connection, instead of
+   * trying until the dial timeout.
+   */
+  public static boolean forbidsLoginWithoutRetry(Session session, long clusterId)
+      throws CtlException {
+    if (session.settings().login().isPresent()) {
+      requireConnection(session);
+    }
+    return forbidsLogin(session, clusterId);
+  }
+
+  private static void requireConnection(Session session) throws CtlException {
+    try (var anonymous = session.with(session.settings().withoutLogin());
+        var call = Stream.local(anonymous.client().raw(), InspectGrpc.getRightsMethod(), 1)) {
+      call.sendLast(RightsRequest.getDefaultInstance());
+      if (call.next(session.settings().commandTimeout()).isEmpty()) {
+        throw CtlException.failed("request timed out");
+      }
+    } catch (Stream.Ended e) {
+      if (e.status().getCode() == Status.Code.UNAVAILABLE
+          && !EtcdError.NOT_SUPPORTED_FOR_LEARNER.message().equals(e.status().getDescription())) {
+        throw CtlException.failed(String.valueOf(e.status().getDescription()));
+      }
+    } catch (InterruptedException e) {
+      throw CtlException.interrupted();
+    }
+  }
+
   private static long rights(Session session) throws CtlException {
     var request = RightsRequest.getDefaultInstance();
     return session.readLocally(InspectGrpc.getRightsMethod(), request).getHeader().getClusterId();

@@ -30,6 +30,9 @@ public final class Session implements AutoCloseable {
   private final Printer printer;
   private @Nullable Connected connected;
 
+  /** Whether the session addresses particular members, for which no others may stand in. */
+  private boolean pinned;
+
   /** The required cluster; 0 for any. */
   private long clusterId;
 
@@ -92,6 +95,7 @@ public final class Session implements AutoCloseable {
             .endpoints(settings.endpoints().stream().map(Security::bare).toList())
             .callTimeout(settings.commandTimeout())
             .readAttemptTimeout(settings.commandTimeout())
+            .replaceConnections(!pinned)
             .keepAlive(settings.keepAlive().silence(), settings.keepAlive().timeout())
             .transport(() -> transport)
             // Answers only wake the waiting thread, so they need no other one.
@@ -109,9 +113,11 @@ public final class Session implements AutoCloseable {
     return new Connected(transport, builder.build());
   }
 
-  /** The same session with other endpoints. */
+  /** The same session for the particular members at these endpoints. */
   public Session at(List<String> endpoints) {
-    return with(settings.at(endpoints));
+    var session = with(settings.at(endpoints));
+    session.pinned = true;
+    return session;
   }
 
   /** The same session with an advertised endpoint, whose cluster is checked before any call. */
@@ -122,7 +128,9 @@ public final class Session implements AutoCloseable {
   }
 
   public Session with(Settings others) {
-    return new Session(call, others, terminal);
+    var session = new Session(call, others, terminal);
+    session.pinned = pinned;
+    return session;
   }
 
   Invocation call() {

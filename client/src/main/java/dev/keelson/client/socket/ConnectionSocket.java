@@ -103,9 +103,12 @@ final class ConnectionSocket {
       return secure(tunnel.get());
     }
     IOException failure = new IOException("no address");
-    for (InetAddress address : addresses()) {
+    InetAddress[] addresses = addresses();
+    for (int i = 0; i < addresses.length && !closed; i++) {
+      InetAddress address = addresses[Math.floorMod(target.firstAddress() + i, addresses.length)];
       // Looking for the JVM's SOCKS proxy would take as long as the call.
       var candidate = new Socket(Proxy.NO_PROXY);
+      socket = candidate; // so that closing the connection also ends a stalled handshake
       try {
         candidate.setTcpNoDelay(true);
         var where = new InetSocketAddress(address, target.port());

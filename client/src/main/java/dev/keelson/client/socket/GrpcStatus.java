@@ -45,10 +45,17 @@ final class GrpcStatus {
     return message == null ? status : status.withDescription(decoded(message));
   }
 
+  /** The status of a call that may be sent again. The client recognizes it by its first words. */
+  static Status unprocessed(String why) {
+    return Status.UNAVAILABLE.withDescription("the request was not processed: " + why);
+  }
+
   static Status reset(int code) {
+    if (code == REFUSED_STREAM) {
+      return unprocessed("the server refused the stream (HTTP/2 REFUSED_STREAM)");
+    }
     Status status =
         switch (code) {
-          case REFUSED_STREAM -> Status.UNAVAILABLE;
           case CANCEL -> Status.CANCELLED;
           case ENHANCE_YOUR_CALM -> Status.RESOURCE_EXHAUSTED;
           default -> Status.INTERNAL;

@@ -3,6 +3,7 @@ package dev.keelson.client.socket;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ClientStreamTracer.StreamInfo;
 import io.grpc.Deadline;
 import io.grpc.Metadata;
@@ -14,6 +15,8 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
@@ -32,6 +35,11 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   private final MemberChannel channel;
   private final MethodDescriptor<Q, R> method;
   private final CallOptions options;
+
+  private final List<ClientStreamTracer> tracers = new ArrayList<>();
+
+  /** Set at once, so that a call that is cancelled while it waits is never sent. */
+  private volatile @Nullable Status cancelled;
 
   private @Nullable Listener<R> listener;
   private Metadata headers = new Metadata();
@@ -105,7 +113,9 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
 
   @Override
   public void cancel(@Nullable String message, @Nullable Throwable cause) {
-    loop.tryExecute(() -> abort(Status.CANCELLED.withDescription(message).withCause(cause)));
+    Status why = Status.CANCELLED.withDescription(message).withCause(cause);
+    cancelled = why;
+    loop.tryExecute(() -> abort(why));
   }
 
   private byte[] bytes(Q message) {
@@ -138,11 +148,17 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   /** The call has a stream: from now on the member may receive parts of it. */
   void opened(Http2Connection on, int id, int window) {
     stream = id;
+    Status why = cancelled;
+    if (why != null) {
+      end(why);
+      return;
+    }
     sendWindow = window;
     for (var factory : options.getStreamTracerFactories()) {
       var info = StreamInfo.newBuilder().setCallOptions(options).build();
-      factory.newClientStreamTracer(info, headers).streamCreated(Attributes.EMPTY, headers);
+      tracers.add(factory.newClientStreamTracer(info, headers));
     }
+    tracers.forEach(tracer -> tracer.streamCreated(Attributes.EMPTY, headers));
     // The server would apply the deadline to the time that the caller takes to read the response.
     Deadline limit =
         method.getResponseMarshaller() instanceof IncrementalResponses
@@ -194,6 +210,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   }
 
   void headers(Map<String, String> received) {
+    tracers.forEach(ClientStreamTracer::inboundHeaders);
     if (!GrpcStatus.isGrpc(received)) {
       abort(GrpcStatus.http(received));
     }
@@ -214,6 +231,7 @@ final class Http2Call<Q, R> extends ClientCall<Q, R> {
   }
 
   void trailers(Map<String, String> received) {
+    tracers.forEach(tracer -> tracer.inboundTrailers(new Metadata()));
     answered = GrpcStatus.status(received);
     deliver();
   }

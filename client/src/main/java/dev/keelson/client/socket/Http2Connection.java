@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -42,9 +44,10 @@ final class Http2Connection {
   private final Target target;
   private final Consumer<Http2Connection> whenClosed;
   private final ConnectionSocket socket;
-  private final List<Http2Call<?, ?>> waiting = new ArrayList<>();
+  private final Queue<Http2Call<?, ?>> waiting = new ArrayDeque<>();
   private final Map<Integer, Http2Call<?, ?>> calls = new TreeMap<>();
   private State state = State.CONNECTING;
+  private boolean shutdown;
   private int nextStream = 1;
   private long sendWindow = DEFAULT_WINDOW_BYTES;
   private int callSendWindow = DEFAULT_WINDOW_BYTES;
@@ -117,9 +120,12 @@ final class Http2Connection {
 
   private void accepted() {
     state = State.OPEN;
-    List<Http2Call<?, ?>> all = List.copyOf(waiting);
-    waiting.clear();
-    all.forEach(this::open);
+    while (!waiting.isEmpty()) {
+      open(waiting.remove());
+    }
+    if (shutdown) {
+      drain();
+    }
   }
 
   private static void setting(ByteBuffer settings, int name, int value) {
@@ -146,13 +152,20 @@ final class Http2Connection {
   void remove(Http2Call<?, ?> call, int stream) {
     waiting.remove(call);
     calls.remove(stream);
-    if (state == State.DRAINING && calls.isEmpty()) {
+    if ((state == State.DRAINING || shutdown) && calls.isEmpty() && waiting.isEmpty()) {
       close(Status.UNAVAILABLE);
     }
   }
 
-  /** Closes the connection once its calls have ended. */
-  void drain() {
+  /** Closes the connection once its calls have ended, including those that wait for it. */
+  void shutdown() {
+    shutdown = true;
+    if (waiting.isEmpty()) {
+      drain();
+    }
+  }
+
+  private void drain() {
     if (state == State.CLOSED) {
       return;
     }
@@ -249,7 +262,7 @@ final class Http2Connection {
           send(Frame.PING, Frame.ACK, 0, frame.payload());
         }
       }
-      case Frame.GOAWAY -> goAway(frame.payload().getInt() & Integer.MAX_VALUE);
+      case Frame.GOAWAY -> goAway(frame.payload());
       case Frame.WINDOW_UPDATE -> {
         int more = frame.payload().getInt() & Integer.MAX_VALUE;
         if (frame.stream() == 0) {
@@ -323,11 +336,15 @@ final class Http2Connection {
     }
   }
 
-  /** Handles GOAWAY: the server has not processed calls after the last one it names. */
-  private void goAway(int last) {
-    var why =
-        Status.UNAVAILABLE.withDescription(
-            authority() + " is closing the connection (HTTP/2 GOAWAY)");
+  /**
+   * Handles GOAWAY: the server has not processed calls after the last one it names. Netty servers
+   * may name too low a stream after an error, so only a graceful GOAWAY is proof of that.
+   */
+  private void goAway(ByteBuffer payload) {
+    int last = payload.getInt() & Integer.MAX_VALUE;
+    boolean graceful = payload.getInt() == 0;
+    String text = authority() + " is closing the connection (HTTP/2 GOAWAY)";
+    var why = graceful ? GrpcStatus.unprocessed(text) : Status.UNAVAILABLE.withDescription(text);
     Map.copyOf(calls)
         .forEach(
             (stream, call) -> {

@@ -25,6 +25,7 @@ final class MemberChannel extends ManagedChannel {
   // Confined to the loop.
   private final Set<Http2Connection> open = new LinkedHashSet<>();
   private @Nullable Http2Connection current;
+  private boolean draining;
 
   MemberChannel(Loop loop, Target target, LongSupplier clusterId) {
     this.clusterId = clusterId;
@@ -44,7 +45,7 @@ final class MemberChannel extends ManagedChannel {
 
   /** Assigns the call to a connection, or ends it. Runs on the loop. */
   void place(Http2Call<?, ?> call) {
-    if (shutdown) {
+    if (draining) {
       call.end(Status.UNAVAILABLE.withDescription("the connection was shut down"));
       return;
     }
@@ -61,7 +62,7 @@ final class MemberChannel extends ManagedChannel {
 
   private void closed(Http2Connection connection) {
     open.remove(connection);
-    if (shutdown && open.isEmpty()) {
+    if (draining && open.isEmpty()) {
       terminated.countDown();
     }
   }
@@ -71,7 +72,8 @@ final class MemberChannel extends ManagedChannel {
     shutdown = true;
     loop.tryExecute(
         () -> {
-          List.copyOf(open).forEach(Http2Connection::drain);
+          draining = true;
+          List.copyOf(open).forEach(Http2Connection::shutdown);
           endIfIdle();
         });
     return this;
@@ -82,6 +84,7 @@ final class MemberChannel extends ManagedChannel {
     shutdown = true;
     loop.tryExecute(
         () -> {
+          draining = true;
           var why = Status.UNAVAILABLE.withDescription("the connection was shut down");
           List.copyOf(open).forEach(connection -> connection.close(why));
           endIfIdle();

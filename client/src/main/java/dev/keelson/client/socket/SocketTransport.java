@@ -84,10 +84,16 @@ public final class SocketTransport implements Transport {
 
   @Override
   public ManagedChannel connect(String authority, KeepAlive keepAlive) {
+    return connect(authority, keepAlive, 0);
+  }
+
+  @Override
+  public ManagedChannel connect(String authority, KeepAlive keepAlive, int firstAddress) {
     return new MemberChannel(
         loop,
         new Target(
             authority,
+            firstAddress,
             unixSockets.get(authority),
             connectTimeout,
             keepAlive,
@@ -132,9 +138,11 @@ public final class SocketTransport implements Transport {
    * The address of a member, and the time limits of its connection.
    *
    * @param authority {@code host:port}
+   * @param firstAddress the index of the host's address that is tried first
    */
   record Target(
       String authority,
+      int firstAddress,
       @Nullable Path unixSocket,
       Duration connectTimeout,
       KeepAlive keepAlive,
