@@ -23,6 +23,9 @@ final class Endpoint {
   /** While another endpoint serves the calls, a short pause of a member causes no connections. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+  /** Limits the new connections if calls fail on every member. */
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final String name;
   private final IntFunction<Link> dialer;
   private final List<Link> rivals = new ArrayList<>();
@@ -38,9 +41,10 @@ final class Endpoint {
   /**
    * @param dialer creates a link that starts at the address with the given index
    */
-  Endpoint(String name, IntFunction<Link> dialer) {
+  Endpoint(String name, IntFunction<Link> dialer, long now) {
     this.name = name;
     this.dialer = dialer;
+    this.lastStart = now - RETRY_NANOS;
     this.link = dialer.apply(0);
   }
 
@@ -61,26 +65,31 @@ final class Endpoint {
 
   /** Replaces a bad link if a rival is healthy, and closes the rivals that have lost. */
   void settle() {
+    racing &= !link.isHealthy();
     for (Link rival : List.copyOf(rivals)) {
-      if (rival.isHealthy() && link.isBad()) {
+      boolean wanted = link.isBad() || link.isUnreliable();
+      if (rival.isHealthy() && wanted) {
         link.drain();
         link = rival;
+        racing = false;
         rivals.remove(rival);
-      } else if (!rival.isChecking() || link.isHealthy()) {
+      } else if (!rival.isChecking() || !wanted) {
         rival.close();
         rivals.remove(rival);
       }
     }
-    racing &= !link.isHealthy();
   }
 
   /**
-   * Starts another rival for a bad link, if one is due.
+   * Starts another rival, if one is due.
    *
-   * @param urgent whether the client has no healthy link
+   * @param urgent whether no other endpoint is healthy
    */
   void race(long now, boolean urgent) {
     if (!link.isBad()) {
+      if (urgent && link.isHealthy() && link.isUnreliable() && now - lastStart >= RETRY_NANOS) {
+        startRival(now);
+      }
       return;
     }
     if (!racing) {
@@ -89,14 +98,18 @@ final class Endpoint {
       lastStart = now;
     }
     if (now - lastStart >= pause(urgent)) {
-      lastStart = now;
-      rivalsStarted++;
       // A member that has just recovered responds first on the connection that it already has.
       link.check();
-      Link rival = dialer.apply(++dials);
-      rivals.add(rival);
-      rival.check();
+      startRival(now);
     }
+  }
+
+  private void startRival(long now) {
+    lastStart = now;
+    rivalsStarted++;
+    Link rival = dialer.apply(++dials);
+    rivals.add(rival);
+    rival.check();
   }
 
   private long pause(boolean urgent) {

@@ -169,7 +169,7 @@ final class EndpointPool implements AutoCloseable {
     for (Address address : names.stream().map(this::address).toList()) {
       Endpoint one = byName.get(address.authority());
       if (one == null) {
-        one = new Endpoint(address.authority(), first -> connect(address, first));
+        one = new Endpoint(address.authority(), first -> connect(address, first), loop.nanoTime());
         byName.put(one.name(), one);
       }
       if (!result.contains(one)) {

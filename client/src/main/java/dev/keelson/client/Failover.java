@@ -136,11 +136,12 @@ final class Failover {
     long now = loop.nanoTime();
     List<Endpoint> all = pool.all();
     all.forEach(Endpoint::settle);
-    boolean urgent = all.stream().noneMatch(one -> one.link().isHealthy());
+    long healthy = all.stream().filter(one -> one.link().isHealthy()).count();
+    boolean urgent = healthy == 0;
     for (Endpoint one : all) {
       one.link().review(now, urgent);
       if (pool.replacesLinks()) {
-        one.race(now, urgent);
+        one.race(now, urgent || (healthy == 1 && one.link().isHealthy()));
       }
     }
     // A client's only endpoint is tried without a check, which saves a round trip.

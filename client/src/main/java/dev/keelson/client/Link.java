@@ -15,6 +15,7 @@ final class Link {
 
   private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final long FIRST_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final int UNRELIABLE_AFTER = 2;
   private static final int MOST_DOUBLINGS = 8;
   private static final int MOST_URGENT_DOUBLINGS = 4;
 
@@ -39,8 +40,10 @@ final class Link {
   private final Runnable changed;
   private volatile State state = State.UNKNOWN;
 
-  /** The failures since the last successful call. */
+  /** The suspicions and failed checks since the last successful call. */
   private volatile int failures;
+
+  private volatile int failedCallsInARow;
 
   private long restsSince;
   private double jitter;
@@ -87,15 +90,21 @@ final class Link {
     return state == State.UNFIT || state == State.SILENT || state == State.DOWN;
   }
 
+  /** Whether calls keep failing, which they may do although the member passes the checks. */
+  boolean isUnreliable() {
+    return failedCallsInARow >= UNRELIABLE_AFTER;
+  }
+
   boolean isChecking() {
     return checking;
   }
 
   /** Records a successful call. Thread-safe. */
   void succeeded() {
-    if (state == State.UNKNOWN || (state == State.HEALTHY && failures > 0)) {
+    if (state == State.UNKNOWN || failures > 0 || failedCallsInARow > 0) {
       loop.execute(
           () -> {
+            failedCallsInARow = 0;
             if (state == State.UNKNOWN || state == State.HEALTHY) {
               state = State.HEALTHY;
               failures = 0;
@@ -108,6 +117,7 @@ final class Link {
   void failed() {
     loop.execute(
         () -> {
+          failedCallsInARow = Math.min(failedCallsInARow + 1, UNRELIABLE_AFTER);
           if (state == State.UNKNOWN || state == State.HEALTHY) {
             state = State.DOUBTED;
             rest();

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Members fail at random while writes are in progress. No write is executed twice, every outcome is
  * true, and calls succeed while one member is healthy.
  */
-@Timeout(180)
+@Timeout(120)
 @Tag("full")
 @Tag("safety")
 @Tag("LR16")

@@ -153,6 +153,15 @@ class FailoverTest {
 
   @ParameterizedTest
   @EnumSource(names = {"NETTY_BALANCED", "SOCKETS_BALANCED"})
+  void aConnectionThatPassesTheCheckIsReplacedIfItsCallsKeepFailing(Setup setup) {
+    cluster.member(0).become(Mode.HUNG);
+    try (var client = cluster.client(setup).readAttemptTimeout(ofMillis(200)).build()) {
+      assertThat(client.kv().get("a")).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NETTY_BALANCED", "SOCKETS_BALANCED"})
   void aClientForOneMemberKeepsItsConnection(Setup setup) {
     cluster.member(0).become(Mode.LEADERLESS);
     try (var client = cluster.client(setup).replaceConnections(false).build()) {
