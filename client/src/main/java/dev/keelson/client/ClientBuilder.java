@@ -90,9 +90,9 @@ public final class ClientBuilder {
   }
 
   /**
-   * Sets the timeout of a single read attempt, after which the client cancels it and tries again. The
-   * default is 5 seconds. The client asks another member earlier if the first one fails a health check,
-   * or has used a third of the call's timeout.
+   * Sets the timeout of a single read attempt, after which the client cancels it and tries again.
+   * The default is 5 seconds. The client asks another member earlier if the first one fails a
+   * health check, or has used a third of the call's timeout.
    */
   public ClientBuilder readAttemptTimeout(Duration limit) {
     timing =
@@ -188,7 +188,15 @@ public final class ClientBuilder {
     }
     var config =
         new ClientConfig(
-            endpoints, tls, credentials, fixedToken, timing, replaceConnections, source, callbacks, observer);
+            endpoints,
+            tls,
+            credentials,
+            fixedToken,
+            timing,
+            replaceConnections,
+            source,
+            callbacks,
+            observer);
     return new KeelsonClient(new Calls(config), namespace);
   }
 

@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * One {@code host:port} and its current link. A name or a load balancer may lead to several members,
- * so a bad link races against new ones, and the first healthy link is kept. Confined to the loop;
- * thread-safe methods say so.
+ * One {@code host:port} and its current link. A name or a load balancer may lead to several
+ * members, so a bad link races against new ones, and the first healthy link is kept. Confined to
+ * the loop; thread-safe methods say so.
  */
 final class Endpoint {
   /** The delay between the starts of two connections in a race, as in RFC 8305. */

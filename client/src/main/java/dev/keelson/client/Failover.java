@@ -28,7 +28,6 @@ final class Failover {
   private final EndpointPool pool;
   private final IoLoop loop;
   private final Set<Traffic> traffic = ConcurrentHashMap.newKeySet();
-  private final Set<CompletableFuture<Void>> waits = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean ticking = new AtomicBoolean();
 
   // Confined to the loop.
@@ -80,8 +79,6 @@ final class Failover {
       return CompletableFuture.completedFuture(null);
     }
     var over = new CompletableFuture<Void>();
-    waits.add(over);
-    var unused = over.thenRun(() -> waits.remove(over));
     var limit = Duration.ofNanos(Math.min(limitNanos, LONGEST_WAIT_NANOS));
     Runnable begin =
         () -> {
@@ -98,7 +95,7 @@ final class Failover {
 
   /** Ends all searches, because their timers end with the loop. */
   void close() {
-    waits.forEach(over -> over.complete(null));
+    loop.later(() -> release(false));
   }
 
   /** Makes sure that a review follows soon. */

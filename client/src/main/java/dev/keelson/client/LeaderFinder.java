@@ -35,9 +35,7 @@ final class LeaderFinder {
     this.nextLook = new AtomicLong(calls.loop().nanoTime());
   }
 
-  /**
-   * The leader's endpoint if it is known and healthy; otherwise the next in turn.
-   */
+  /** The leader's endpoint if it is known and healthy; otherwise the next in turn. */
   Endpoint forChange() {
     EndpointPool pool = calls.pool();
     if (pool.size() == 1) {

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * One channel to an endpoint, and the health of the member behind it. Only a health check ends a
- * suspicion, because a bad member still serves some calls. Confined to the loop; thread-safe methods
- * say so.
+ * suspicion, because a bad member still serves some calls. Confined to the loop; thread-safe
+ * methods say so.
  */
 final class Link {
   /** How long a response may take before the client checks the member. */
@@ -121,7 +121,7 @@ final class Link {
           if (state == State.UNKNOWN || state == State.HEALTHY) {
             state = State.DOUBTED;
             rest();
-            changed.run();
+            loop.later(changed); // not now: closing or starting a call may have led here
           }
         });
   }

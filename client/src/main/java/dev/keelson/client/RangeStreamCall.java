@@ -40,7 +40,8 @@ final class RangeStreamCall implements AutoCloseable {
     this.token = token;
     this.timeout = timeout;
     this.call = calls.stream(link, KVGrpc.getRangeStreamMethod());
-    this.guard = new StreamGuard(calls, link, () -> call.cancel(link.name() + " does not respond", null));
+    this.guard =
+        new StreamGuard(calls, link, () -> call.cancel(link.name() + " does not respond", null));
   }
 
   /**

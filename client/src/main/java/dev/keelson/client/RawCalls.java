@@ -46,9 +46,9 @@ public final class RawCalls {
 
   /**
    * Opens a stream to one member, after waiting for an authentication token if one is required, and
-   * for up to a second if no member is known to be healthy. If
-   * the member fails, the stream is closed, and the next stream is opened to another member. The
-   * listener runs on the client's I/O thread and must not block.
+   * for up to a second if no member is known to be healthy. If the member fails, the stream is
+   * closed, and the next stream is opened to another member. The listener runs on the client's I/O
+   * thread and must not block.
    */
   public <Q, R> ClientCall<Q, R> open(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {

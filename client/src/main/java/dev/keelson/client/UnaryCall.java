@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * One unary call with its attempts. A change that may have taken effect is not repeated, unless it
  * has the same effect when it is made twice (LR16).
  *
- * <p>If an attempt at a repeatable call stalls, an attempt at another member overtakes it. The first
- * one continues, because its request may only be expensive, and the first response wins.
+ * <p>If an attempt at a repeatable call stalls, an attempt at another member overtakes it. The
+ * first one continues, because its request may only be expensive, and the first response wins.
  */
 final class UnaryCall<Q, R, T> {
   private static final int MOST_TOKENS = 3;

@@ -266,7 +266,8 @@ final class WatchStreams {
                               opening = false;
                               if (failure == null) {
                                 connect(token);
-                              } else if (failure.getCause() instanceof AccessDeniedException denied) {
+                              } else if (failure.getCause()
+                                  instanceof AccessDeniedException denied) {
                                 failAll(denied);
                               } else {
                                 openLater();

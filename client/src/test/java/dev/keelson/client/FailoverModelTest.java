@@ -47,7 +47,7 @@ class FailoverModelTest {
   @ParameterizedTest
   @MethodSource("cases")
   void callsSucceedAndNoWriteIsExecutedTwice(long seed, Setup setup) throws Exception {
-    var random = new SplittableRandom(seed * Setup.values().length + setup.ordinal());
+    var random = new SplittableRandom(seed + setup.name().hashCode());
     try (var cluster = new FaultyCluster();
         var client = cluster.client(setup).build()) {
       for (int step = 0; step < STEPS; step++) {

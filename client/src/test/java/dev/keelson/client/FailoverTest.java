@@ -23,7 +23,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Calls avoid a bad member. The clients' timeouts are an hour, so a stalled call fails the test. */
+/**
+ * Calls avoid a bad member. The clients' timeouts are an hour, so a stalled call fails the test.
+ */
 @Timeout(60)
 @Tag("full")
 class FailoverTest {
@@ -102,14 +104,19 @@ class FailoverTest {
   void onlyHealthChecksProbeASuspectMemberUntilItRecovers(Setup setup) {
     FaultyMember suspect = cluster.member(0);
     try (var client = cluster.client(setup).build()) {
-      eventually(() -> client.kv().get("a").isEmpty() && cluster.members().stream().allMatch(one -> one.calls(FaultyMember.RANGE) > 0));
+      eventually(
+          () ->
+              client.kv().get("a").isEmpty()
+                  && cluster.members().stream().allMatch(one -> one.calls(FaultyMember.RANGE) > 0));
       long healthyReads = suspect.calls(FaultyMember.RANGE);
       suspect.become(Mode.LEADERLESS);
-      eventually(() -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.RANGE) > healthyReads);
+      eventually(
+          () -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.RANGE) > healthyReads);
       long reads = suspect.calls(FaultyMember.RANGE);
       long checks = suspect.calls(FaultyMember.CHECK);
 
-      eventually(() -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.CHECK) >= checks + 3);
+      eventually(
+          () -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.CHECK) >= checks + 3);
 
       assertThat(suspect.calls(FaultyMember.RANGE)).isEqualTo(reads);
       suspect.become(Mode.HEALTHY);
@@ -194,9 +201,13 @@ class FailoverTest {
       FaultyMember paused = serving(FaultyMember.KEEP_ALIVE);
       paused.become(Mode.PAUSED);
 
-      eventually(() -> cluster.calls(FaultyMember.KEEP_ALIVE) > paused.calls(FaultyMember.KEEP_ALIVE) || !lease.isAlive());
+      eventually(
+          () ->
+              cluster.calls(FaultyMember.KEEP_ALIVE) > paused.calls(FaultyMember.KEEP_ALIVE)
+                  || !lease.isAlive());
 
-      assertThat(cluster.calls(FaultyMember.KEEP_ALIVE)).isGreaterThan(paused.calls(FaultyMember.KEEP_ALIVE));
+      assertThat(cluster.calls(FaultyMember.KEEP_ALIVE))
+          .isGreaterThan(paused.calls(FaultyMember.KEEP_ALIVE));
     }
   }
 

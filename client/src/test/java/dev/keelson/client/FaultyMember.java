@@ -210,7 +210,8 @@ final class FaultyMember implements AutoCloseable {
       var header = ResponseHeader.newBuilder().setRevision(1);
       switch (String.valueOf(methods.get(stream))) {
         case CHECK -> {
-          message(stream, ByteString.copyFrom(new byte[] {8, (byte) (now == Mode.SHEDDING ? 2 : 1)}));
+          message(
+              stream, ByteString.copyFrom(new byte[] {8, (byte) (now == Mode.SHEDDING ? 2 : 1)}));
           end(stream, Status.Code.OK, "");
         }
         case RANGE -> respond(stream, RangeResponse.newBuilder().setHeader(header).build());
@@ -221,11 +222,15 @@ final class FaultyMember implements AutoCloseable {
         }
         case "LeaseGrant" -> {
           var grant = LeaseGrantRequest.parseFrom(request);
-          respond(stream, LeaseGrantResponse.newBuilder().setID(grant.getID()).setTTL(grant.getTTL()).build());
+          respond(
+              stream,
+              LeaseGrantResponse.newBuilder().setID(grant.getID()).setTTL(grant.getTTL()).build());
         }
         case KEEP_ALIVE -> {
           long id = LeaseKeepAliveRequest.parseFrom(request).getID();
-          message(stream, LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(6).build().toByteString());
+          message(
+              stream,
+              LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(6).build().toByteString());
         }
         default -> end(stream, Status.Code.UNIMPLEMENTED, "");
       }
@@ -237,7 +242,10 @@ final class FaultyMember implements AutoCloseable {
         case CRASHING -> socket.close();
         case FAILING -> goAway(0, INTERNAL_ERROR);
         case FORWARDING ->
-            end(stream, Status.Code.UNAVAILABLE, "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM");
+            end(
+                stream,
+                Status.Code.UNAVAILABLE,
+                "RST_STREAM closed stream. HTTP/2 error code: REFUSED_STREAM");
         default -> respond(stream, PutResponse.getDefaultInstance());
       }
     }
@@ -261,16 +269,21 @@ final class FaultyMember implements AutoCloseable {
     }
 
     private void end(int stream, Status.Code code, String text) throws IOException, Http2Exception {
-      Http2Headers trailers = responding.remove(stream) ? new DefaultHttp2Headers() : firstHeaders();
+      Http2Headers trailers =
+          responding.remove(stream) ? new DefaultHttp2Headers() : firstHeaders();
       methods.remove(stream);
-      headers(stream, END_STREAM, trailers.addInt("grpc-status", code.value()).add("grpc-message", text));
+      headers(
+          stream,
+          END_STREAM,
+          trailers.addInt("grpc-status", code.value()).add("grpc-message", text));
     }
 
     private Http2Headers firstHeaders() {
       return new DefaultHttp2Headers().status("200").add("content-type", "application/grpc");
     }
 
-    private void headers(int stream, int flags, Http2Headers headers) throws IOException, Http2Exception {
+    private void headers(int stream, int flags, Http2Headers headers)
+        throws IOException, Http2Exception {
       ByteBuf block = Unpooled.buffer();
       encoder.maxHeaderTableSize(0);
       encoder.encodeHeaders(stream, headers, block);

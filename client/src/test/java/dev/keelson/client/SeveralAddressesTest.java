@@ -71,7 +71,10 @@ class SeveralAddressesTest {
         }
         System.out.printf(
             "sockets=%s %s %s %s%n",
-            sockets, cluster.member(0).written(), cluster.member(1).written(), cluster.member(2).written());
+            sockets,
+            cluster.member(0).written(),
+            cluster.member(1).written(),
+            cluster.member(2).written());
       }
     }
   }

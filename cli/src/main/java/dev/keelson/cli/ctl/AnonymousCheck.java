@@ -70,8 +70,8 @@ public final class AnonymousCheck {
   }
 
   /**
-   * Like {@link #forbidsLogin}, but fails at once if the endpoint refuses the connection, instead of
-   * trying until the dial timeout.
+   * Like {@link #forbidsLogin}, but fails at once if the endpoint refuses the connection, instead
+   * of trying until the dial timeout.
    */
   public static boolean forbidsLoginWithoutRetry(Session session, long clusterId)
       throws CtlException {

@@ -186,7 +186,9 @@ public final class StatusCommand implements CtlCommand {
       var unfit = new ArrayList<String>();
       for (var one :
           Endpoints.askAll(
-              endpoints, session, (_, own) -> AnonymousCheck.forbidsLoginWithoutRetry(own, clusterId))) {
+              endpoints,
+              session,
+              (_, own) -> AnonymousCheck.forbidsLoginWithoutRetry(own, clusterId))) {
         if (one.answer().orElse(true)) {
           unfit.add(one.endpoint());
           failures.put(

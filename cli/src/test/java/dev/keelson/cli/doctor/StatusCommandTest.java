@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.ctl.Run;
 import dev.keelson.embedded.EmbeddedCluster;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 @Tag("full")
 class StatusCommandTest {
@@ -24,6 +28,35 @@ class StatusCommandTest {
               () ->
                   assertThat(Run.of("status --command-timeout=30s", environment).said())
                       .containsPattern("no leader +3\\.\\S+ +\\S+ \\S*B +\\d+ +\\d+"));
+    }
+  }
+
+  @Test
+  @Timeout(180)
+  void withAUserItDoesNotWaitForAMemberThatIsDown() {
+    try (var cluster = EmbeddedCluster.start(3)) {
+      var environment = Map.of("ETCDCTL_ENDPOINTS", cluster.endpoints().getFirst());
+      cluster.kill(2);
+
+      // Without authentication, the cluster accepts any user. The command does not know that.
+      var run = Run.of("status --user=ann:pw --dial-timeout=1h --command-timeout=1h", environment);
+
+      assertThat(run.said()).contains(cluster.endpoints().get(2), "Connection refused");
+      assertThat(run.exitCode()).isEqualTo(1);
+    }
+  }
+
+  @Test
+  @Timeout(180)
+  void commandsAvoidAFirstEndpointThatNeverResponds() throws IOException {
+    try (var cluster = EmbeddedCluster.start(1);
+        var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String both = "127.0.0.1:" + paused.getLocalPort() + "," + cluster.endpoints().getFirst();
+      var environment = Map.of("ETCDCTL_ENDPOINTS", both);
+      String patient = " --dial-timeout=1h --command-timeout=1h --keepalive-time=1h";
+
+      assertThat(Run.of("put a value" + patient, environment).exitCode()).isZero();
+      assertThat(Run.of("get a" + patient, environment).said()).contains("value");
     }
   }
 }
