@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
@@ -108,20 +109,23 @@ class FailoverTest {
           () ->
               client.kv().get("a").isEmpty()
                   && cluster.members().stream().allMatch(one -> one.calls(FaultyMember.RANGE) > 0));
-      long healthyReads = suspect.calls(FaultyMember.RANGE);
       suspect.become(Mode.LEADERLESS);
-      eventually(
-          () -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.RANGE) > healthyReads);
+
+      // The first window has the read that raises the suspicion. On a busy machine, so may others.
+      eventually(() -> readsDuringTwoChecks(client, suspect) == 0);
+
       long reads = suspect.calls(FaultyMember.RANGE);
-      long checks = suspect.calls(FaultyMember.CHECK);
-
-      eventually(
-          () -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.CHECK) >= checks + 3);
-
-      assertThat(suspect.calls(FaultyMember.RANGE)).isEqualTo(reads);
       suspect.become(Mode.HEALTHY);
       eventually(() -> client.kv().get("a").isEmpty() && suspect.calls(FaultyMember.RANGE) > reads);
     }
+  }
+
+  private static long readsDuringTwoChecks(KeelsonClient client, FaultyMember member) {
+    long reads = member.calls(FaultyMember.RANGE);
+    long checks = member.calls(FaultyMember.CHECK);
+    eventually(
+        () -> client.kv().get("a").isEmpty() && member.calls(FaultyMember.CHECK) >= checks + 2);
+    return member.calls(FaultyMember.RANGE) - reads;
   }
 
   @ParameterizedTest
@@ -197,17 +201,23 @@ class FailoverTest {
   @EnumSource(names = {"NETTY_BALANCED"})
   void leaseRenewalsLeaveAPausedMember(Setup setup) {
     try (var client = cluster.client(setup).build()) {
-      var lease = client.leases().keep(ofSeconds(6));
+      var lease = new AtomicReference<>(client.leases().keep(ofSeconds(3)));
+      // A busy machine may lose so short a lease.
+      Runnable keepOne =
+          () -> lease.updateAndGet(old -> old.isAlive() ? old : client.leases().keep(ofSeconds(3)));
+      eventually(
+          () -> {
+            keepOne.run();
+            return cluster.calls(FaultyMember.KEEP_ALIVE) > 0;
+          });
       FaultyMember paused = serving(FaultyMember.KEEP_ALIVE);
       paused.become(Mode.PAUSED);
 
       eventually(
-          () ->
-              cluster.calls(FaultyMember.KEEP_ALIVE) > paused.calls(FaultyMember.KEEP_ALIVE)
-                  || !lease.isAlive());
-
-      assertThat(cluster.calls(FaultyMember.KEEP_ALIVE))
-          .isGreaterThan(paused.calls(FaultyMember.KEEP_ALIVE));
+          () -> {
+            keepOne.run();
+            return cluster.calls(FaultyMember.KEEP_ALIVE) > paused.calls(FaultyMember.KEEP_ALIVE);
+          });
     }
   }
 

@@ -230,7 +230,7 @@ final class FaultyMember implements AutoCloseable {
           long id = LeaseKeepAliveRequest.parseFrom(request).getID();
           message(
               stream,
-              LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(6).build().toByteString());
+              LeaseKeepAliveResponse.newBuilder().setID(id).setTTL(3).build().toByteString());
         }
         default -> end(stream, Status.Code.UNIMPLEMENTED, "");
       }
