@@ -135,10 +135,14 @@ final class Failover {
     all.forEach(Endpoint::settle);
     long healthy = all.stream().filter(one -> one.link().isHealthy()).count();
     boolean urgent = healthy == 0;
+    // If several members are unfit, as during an election, new connections would find no better
+    // one.
+    boolean isGeneral =
+        all.stream().filter(one -> one.link().state() == Link.State.UNFIT).count() > 1;
     for (Endpoint one : all) {
       one.link().review(now, urgent);
       if (pool.replacesLinks()) {
-        one.race(now, urgent || (healthy == 1 && one.link().isHealthy()));
+        one.race(now, (urgent && !isGeneral) || (healthy == 1 && one.link().isHealthy()));
       }
     }
     // A client's only endpoint is tried without a check, which saves a round trip.

@@ -95,6 +95,11 @@ final class Link {
     return failedCallsInARow >= UNRELIABLE_AFTER;
   }
 
+  /** Whether the link was replaced, and only finishes its calls. It is not checked any more. */
+  boolean isDrained() {
+    return channel.isShutdown();
+  }
+
   boolean isChecking() {
     return checking;
   }

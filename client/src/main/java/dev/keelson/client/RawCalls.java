@@ -110,6 +110,7 @@ public final class RawCalls {
   private final class Judging<R> extends SimpleForwardingClientCallListener<R> {
     private final Link link;
     private final String token;
+    private boolean responded;
 
     Judging(ClientCall.Listener<R> listener, Link link, String token) {
       super(listener);
@@ -119,13 +120,15 @@ public final class RawCalls {
 
     @Override
     public void onMessage(R message) {
+      responded = true;
       link.succeeded();
       super.onMessage(message);
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      if (!status.isOk() && status.getCode() != Status.Code.CANCELLED) {
+      // A caller that cancels before the first response has usually timed out.
+      if (!status.isOk() && (status.getCode() != Status.Code.CANCELLED || !responded)) {
         link.failed();
       }
       if (Failures.wantsToken(status)) {

@@ -53,7 +53,8 @@ final class StreamGuard implements Failover.Traffic {
       link.stalled(now);
     }
     // Resuming a stream has a cost, so an established one outlasts a short pause of its member.
-    boolean lost = established ? link.state() == Link.State.DOWN : link.isBad();
+    boolean lost =
+        link.isDrained() || (established ? link.state() == Link.State.DOWN : link.isBad());
     if (lost && calls.pool().healthyExcept(other -> other == link) != null) {
       stop();
       leave.run();

@@ -143,7 +143,9 @@ final class UnaryCall<Q, R, T> {
   /** Waits for the search for a healthy member, if none is known. */
   private void prepare(String token) {
     boolean local = call.kind() == CallKind.LOCAL_READ;
-    if (call.endpoint() != null || !calls.failover().needsSearch(local) || calls.pool().isNew()) {
+    // A read is its own check, because it can be repeated elsewhere.
+    boolean skipsCheck = call.kind().isRead() && calls.pool().isNew();
+    if (call.endpoint() != null || !calls.failover().needsSearch(local) || skipsCheck) {
       attempt(token);
       return;
     }

@@ -61,6 +61,17 @@ class FailoverTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"NETTY_BALANCED", "SOCKETS_BALANCED"})
+  void theFirstWriteFollowsACheckEvenWithOneEndpoint(Setup setup) {
+    try (var client = cluster.client(setup).build()) {
+      var _ = client.kv().async().put("a", "1");
+
+      eventually(() -> cluster.calls(FaultyMember.PUT) > 0);
+      assertThat(cluster.calls(FaultyMember.CHECK)).isPositive();
+    }
+  }
+
+  @ParameterizedTest
   @EnumSource(names = {"NETTY", "SOCKETS_BALANCED"})
   void theFirstStreamAvoidsAPausedFirstMember(Setup setup) {
     cluster.member(0).become(Mode.PAUSED);

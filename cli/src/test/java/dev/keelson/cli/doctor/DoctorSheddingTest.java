@@ -17,6 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 class DoctorSheddingTest {
   @TempDir private Path folder;
 
+  private static void assertCompared(DoctorReport report) {
+    var finding = report.about("m3", "sheds its clients");
+
+    assertThat(finding.level()).isEqualTo("ACT NOW");
+    assertThat(finding.text()).containsPattern("compared with \\S+ s on m1, \\S+ s on m2");
+    assertThat(report.problems())
+        .allMatch(one -> one.equals(finding) || one.text().equals("m3 has a stalled thread"));
+  }
+
   @Test
   void sheddingMemberIsComparedWithItsPeersFromAnyEndpoint() {
     var disk = new HangingDisk();
@@ -36,17 +45,19 @@ class DoctorSheddingTest {
         soon().untilAsserted(() -> cluster.run("auth enable" + healthy));
 
         for (String endpoints : List.of(shedding, healthy, "")) {
-          var report = cluster.doctor("--user=root:secret" + endpoints);
-          var finding = report.about("m3", "sheds its clients");
-
-          assertThat(finding.level()).isEqualTo("ACT NOW");
-          assertThat(finding.text()).containsPattern("compared with \\S+ s on m1, \\S+ s on m2");
-          assertThat(report.problems())
-              .allMatch(one -> one.equals(finding) || one.text().equals("m3 has a stalled thread"));
+          soon()
+              .untilAsserted(
+                  () -> assertCompared(cluster.doctor("--user=root:secret" + endpoints)));
         }
-        var refused = cluster.doctor("--user=root:wrong" + shedding);
-        assertThat(refused.about(cluster.endpoint(3), "sheds its clients").advice())
-            .endsWith("add them to --endpoints.");
+        soon()
+            .untilAsserted(
+                () ->
+                    assertThat(
+                            cluster
+                                .doctor("--user=root:wrong" + shedding)
+                                .about(cluster.endpoint(3), "sheds its clients")
+                                .advice())
+                        .endsWith("add them to --endpoints."));
       } finally {
         disk.goOn();
       }
