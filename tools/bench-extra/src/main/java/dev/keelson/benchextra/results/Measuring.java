@@ -57,7 +57,12 @@ final class Measuring {
   }
 
   /** Checks everything that would otherwise fail after many minutes. */
-  void check() throws IOException {
+  void check() throws IOException, InterruptedException {
+    if (sizes.steps().contains(Step.TIMELINE) || sizes.steps().contains(Step.OUTAGES)) {
+      shell.output(
+          "CGO_ENABLED=0 go build -C tools/bench/src/main/go/stall -o \"$PWD\"/"
+              + Sizes.STALL_TOOL);
+    }
     for (var step : sizes.steps()) {
       if (step.stores != Step.Stores.NONE) {
         recorder.requireSizes(step, sizes.command(step));

@@ -5,6 +5,7 @@ import static dev.keelson.benchextra.results.Figures.number;
 import static dev.keelson.benchextra.results.Figures.whole;
 import static java.util.stream.Collectors.joining;
 
+import dev.keelson.bench.suite.Disruptions;
 import dev.keelson.bench.suite.Store;
 import dev.keelson.benchextra.results.Figures.Row;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 final class ResultsMarkdown {
   static final String CLIENT_SCORES = ", ops/s|, µs$";
 
+  private static final String STALLS = "^(healthy|slow|hung|paused) ";
   private static final double QUIET = 0.1;
 
   private final Figures figures;
@@ -69,7 +71,8 @@ final class ResultsMarkdown {
     if (has(Step.TIMELINE)) {
       plot("timeline", "Latency of puts through disruptions", Charts.timeline(figures));
       paragraph(
-          "One steady writer, through six disruptions of three members. [Failover](#failover) has"
+          "One steady writer, through %s disruptions of three members. [Failover](#failover) has"
+                  .formatted(hasSlowDisk() ? "seven" : "six")
               + " the method and the figures.");
     }
   }
@@ -208,7 +211,10 @@ final class ResultsMarkdown {
         latency includes the retries. The killed and the paused leader are unavailable for 3 s.
         The lost disk is the leader's, and a script removes and adds etcd's member. In the flood,
         16 clients list up to 19 MB from the leader. The plot shows one round.
-        """,
+        """
+            + (hasSlowDisk()
+                ? "The slow disk delays one member's writes and syncs by 200 ms for 6 s."
+                : ""),
         Step.TIMELINE,
         "slowest put:");
     table(
@@ -217,6 +223,22 @@ final class ResultsMarkdown {
             + " every 20 ms. A script makes each repair immediately.",
         Step.OUTAGES,
         "outage");
+    if (!figures.rows(Step.OUTAGES, STALLS).isEmpty()) {
+      table(
+          "### One slow or stalled member",
+          """
+          etcd's Go client sends 100 puts and 100 gets per second to three members over mutual TLS,
+          with a deadline of 5 s. A slow disk delays writes and syncs by 200 ms, and a hung disk
+          never completes them. [Benchmarking](internals/benchmarking.md#slow-and-stalled-members)
+          defines the figures.
+          """,
+          Step.OUTAGES,
+          STALLS);
+    }
+  }
+
+  private boolean hasSlowDisk() {
+    return !figures.rows(Step.TIMELINE, Disruptions.SLOW_DISK).isEmpty();
   }
 
   private void resources() {

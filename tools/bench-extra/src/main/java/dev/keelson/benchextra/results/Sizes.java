@@ -10,6 +10,9 @@ import picocli.CommandLine.Option;
 
 /** The options that choose the steps and their sizes. */
 final class Sizes {
+  /** Relative to the source tree, so that recorded commands do not depend on its location. */
+  static final String STALL_TOOL = ".keelson/stall";
+
   @Option(
       names = "--short",
       description =
@@ -160,6 +163,9 @@ final class Sizes {
       case TIMELINE, FLOODS, USAGE, LARGE_REQUESTS, SNAPSHOTS ->
           options.add("--keys=" + keys.orElse(brief ? 300_000 : 1_000_000));
       default -> {}
+    }
+    if (step == Step.TIMELINE || step == Step.OUTAGES) {
+      options.add("--stall-tool=" + STALL_TOOL);
     }
     return new SuiteSession.Request(List.of(step.loads.split(",", -1)), seconds(), options);
   }

@@ -23,7 +23,7 @@ enum Step {
       "quorum loss and a full disk",
       Brief.NEVER,
       Stores.ALL,
-      "faults,disk-lost,quorum-lost,disk-full"),
+      "faults,disk-lost,quorum-lost,disk-full,stalls"),
   MILLION("a store with 1,000,000 keys", Brief.NEVER, Stores.ALL, "million"),
   LARGE_REQUESTS("large requests", Brief.NEVER, Stores.ALL, "deletes,unpaged-range"),
   SNAPSHOTS("snapshots", Brief.NEVER, Stores.ALL, "snapshots,snapshots-paced"),

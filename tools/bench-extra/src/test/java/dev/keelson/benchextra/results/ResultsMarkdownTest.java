@@ -105,6 +105,21 @@ class ResultsMarkdownTest {
   }
 
   @Test
+  void stallsHaveATableOnlyIfTheyWereMeasured() {
+    String failed = "hung leader disk: failed, calls";
+
+    assertThat(
+            page(
+                Runs.of(Step.OUTAGES, 1, ETCD, failed, 800),
+                Runs.of(Step.OUTAGES, 1, KEELSON, failed, 0)))
+        .containsSubsequence(
+            "### One slow or stalled member",
+            "| Hung leader disk: failed, calls | 800 | 0.0 | 0.00 |");
+    assertThat(page(Runs.of(Step.OUTAGES, 1, KEELSON, "write outage, ms", 1)))
+        .doesNotContain("stalled member");
+  }
+
+  @Test
   void lowerRateIsALossWithoutAKnownCause() {
     assertThat(
             page(

@@ -1,5 +1,6 @@
 package dev.keelson.bench.suite;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -57,6 +58,14 @@ final class Conditions {
       paramLabel = "COMMAND",
       description = "The tool that restores the peer's snapshots (default: etcdutl).")
   String etcdutl = "etcdutl";
+
+  @Option(
+      names = "--stall-tool",
+      paramLabel = "PROGRAM",
+      description =
+          "The program built from tools/bench/src/main/go/stall. The load stalls requires it, and"
+              + " it adds a slow disk to disruptions.")
+  Optional<Path> stallTool = Optional.empty();
 
   /** Throws an {@link IllegalArgumentException} that names an invalid option and its limits. */
   void validate() {

@@ -63,6 +63,7 @@ enum Load {
   DISK_LOST("the leader loses its disk"),
   QUORUM_LOST("two members lose their disks"),
   DISK_FULL("the leader runs out of space"),
+  STALLS("one slow or stalled member"),
   UNPAGED_RANGE("one range of all keys"),
   FLOODS("a light client during floods"),
   TREE("levels of the key tree"),

@@ -46,6 +46,7 @@ public final class Members {
   private final Layout layout;
   private final List<String> flags;
   private final Map<Integer, Process> running = new LinkedHashMap<>();
+  private final Map<Integer, List<String>> wrappers = new LinkedHashMap<>();
   private double startMillis = Double.NaN;
 
   /** Members that are not started yet, so that their data directories can be prepared. */
@@ -76,7 +77,14 @@ public final class Members {
 
   /** Starts a member that is not running, with the data that it has. Does not wait for it. */
   void launch(int number, String... more) throws SuiteException {
-    launchBehind(List.of(), number, more);
+    launchBehind(wrappers.getOrDefault(number, List.of()), number, more);
+  }
+
+  /** From its next start, the member's data directory is on a disk that can be slowed. */
+  SlowDisk useSlowDisk(int number, Path tool) {
+    var disk = new SlowDisk(tool, layout.directory().resolve("m" + number + ".delay"));
+    wrappers.put(number, disk.wrapper(layout.data(number)));
+    return disk;
   }
 
   /** The same through a wrapper program that executes its remaining arguments. */

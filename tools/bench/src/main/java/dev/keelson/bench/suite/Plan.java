@@ -74,7 +74,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
     return switch (load) {
       case IDLE, PUT_1000_START -> 0;
       case GET, GET_TLS -> 3 * seconds;
-      case PUT_TLS -> 10 * seconds;
+      case PUT_TLS, STALLS -> 10 * seconds;
       default -> load.isKubernetes() ? 3 * seconds : seconds;
     };
   }
@@ -83,6 +83,8 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
     return switch (load) {
       case PUT_1000_START -> 3 * seconds;
       case PUT_START -> 9 * seconds;
+      // Longer than the 10 s after which a session expires without renewals.
+      case STALLS -> Math.max(15, 5 * seconds);
       case FAN_OUT, MILLION -> 2 * seconds;
       default -> seconds;
     };
@@ -113,6 +115,7 @@ record Plan(List<Load> loads, int stores, int rounds, int seconds) {
       case GET_COMMAND -> START_SECONDS;
       case FAULTS -> 40;
       case DISRUPTIONS -> 65;
+      case STALLS -> 40 + 4 * (10 + warmupSeconds(load) + measuredSeconds(load));
       case DISK_LOST, QUORUM_LOST, DISK_FULL, COMMANDS, UP -> 15;
       case SNAPSHOTS, SNAPSHOTS_PACED -> MILLION_SECONDS + 4 * seconds;
       default ->

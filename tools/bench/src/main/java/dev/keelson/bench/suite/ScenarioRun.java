@@ -61,6 +61,17 @@ final class ScenarioRun {
     return members.get();
   }
 
+  /** Removes all processes and files, and returns three members that are not started yet. */
+  Members replaceMembers(boolean tls) throws SuiteException {
+    workspace.clear();
+    members = Optional.of(new Members(store, workspace, 3, tls, List.of()));
+    return members.get();
+  }
+
+  Optional<Path> stallTool() {
+    return conditions.stallTool.map(Path::toAbsolutePath);
+  }
+
   Members start(int count, String... flags) throws SuiteException {
     return members(count, flags).startAll();
   }

@@ -63,6 +63,7 @@ final class Scenarios {
         case DISK_LOST -> outages.loseDisk();
         case QUORUM_LOST -> outages.loseQuorum();
         case DISK_FULL -> outages.runOutOfSpace();
+        case STALLS -> new Stalls(run, plan).measure();
         case UNPAGED_RANGE -> new UnpagedRange(run).measure();
         case FLOODS -> new Floods(run, plan.seconds()).measure();
         case TREE -> new TreeLevels(run).measure();

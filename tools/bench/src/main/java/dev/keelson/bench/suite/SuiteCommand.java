@@ -194,10 +194,16 @@ public final class SuiteCommand implements Callable<Integer> {
     Conditions.within("--rounds", wanted, 1, 100);
     List<Load> chosen = quick ? Plan.QUICK : Plan.USUAL;
     if (loads.equals(List.of("all"))) {
-      chosen = List.of(Load.values());
+      chosen =
+          Stream.of(Load.values())
+              .filter(load -> load != Load.STALLS || conditions.stallTool.isPresent())
+              .toList();
     } else if (!loads.isEmpty()) {
       var named = loads.stream().map(name -> Load.of(name.strip())).toList();
       chosen = Stream.of(Load.values()).filter(named::contains).toList();
+    }
+    if (chosen.contains(Load.STALLS) && conditions.stallTool.isEmpty()) {
+      throw new IllegalArgumentException("the load stalls requires --stall-tool");
     }
     if (seconds != null) {
       Conditions.within("--seconds", seconds, 1, 360);

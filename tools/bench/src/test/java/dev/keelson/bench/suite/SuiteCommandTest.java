@@ -48,6 +48,7 @@ class SuiteCommandTest {
           --busy 257 | --busy must be from 0 to 256, not 257
           --keys 0 | --keys must be from 1
           --memory -1 | --memory must be from 0
+          --loads stalls | the load stalls requires --stall-tool
           --peer= | --peer must be a command
           """)
   void wrongValueIsNamedBeforeAnythingStarts(String arguments, String message) {

@@ -1,0 +1,32 @@
+// Command stall slows the disk of one member, and records what etcd's Go client sees of it.
+// docs/internals/benchmarking.md describes both subcommands.
+package main
+
+import (
+	"log"
+	"os"
+)
+
+func main() {
+	log.SetFlags(0)
+	log.SetPrefix("stall: ")
+	switch {
+	case len(os.Args) > 4 && os.Args[1] == "disk":
+		os.Exit(disk(os.Args[2], os.Args[3], os.Args[4:]))
+	case len(os.Args) > 2 && os.Args[1] == "clients":
+		clients(os.Args[2:])
+	default:
+		log.Fatal("usage: stall disk CONTROL DIRECTORY COMMAND... | stall clients FLAG...")
+	}
+}
+
+func check(operation string, err error) {
+	if err != nil {
+		log.Fatalf("failed to %s: %v", operation, err)
+	}
+}
+
+func must[T any](value T, err error) T {
+	check("prepare", err)
+	return value
+}
