@@ -43,7 +43,10 @@ shard() {
         "$(extended_classes | every_nth "$extended_shards" "${1#*-}" | as_test_list)"
       ;;
     console-extended) step 'console: all browser tests' common/console/check.sh test --all ;;
-    newest-etcd) step 'comparisons with the newest etcd' newest_etcd ;;
+    newest-etcd)
+      step 'comparisons with the newest etcd' newest_etcd
+      step 'Kubernetes API server with a hung disk' "$scripts/kubernetes-stall-test.sh"
+      ;;
     older-java) step 'the client on an older JVM' older_java ;;
     libraries) step 'all projects that use the libraries' "$scripts/outside-projects.sh" --all "$PWD" ;;
     containers)
