@@ -65,11 +65,11 @@ hang() {
   requests "before-$1" 10 >"$state/requests"
   verify 'healthy members' 0
   [ "$1" != leader ] || [ "$(leader)" = "$victim" ] || fail 'the leader changed without a fault'
-  rm -f "$control.delayed"
+  rm -f "$control".delayed-*
   began=$(millis)
   echo 1h >"$control"
   requests "$1" "$hang_seconds" >"$state/requests"
-  [ -e "$control.delayed" ] || fail "the disk of m$victim delayed no write and no sync"
+  compgen -G "$control.delayed-*" >/dev/null || fail "the disk of m$victim delayed no write and no sync"
   verify "the disk of m$victim, the $1, hung for $hang_seconds s" "$grace_millis"
   kill -0 "${processes[victim]}" || fail "m$victim exited"
   rm "$control"

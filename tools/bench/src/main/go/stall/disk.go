@@ -73,11 +73,11 @@ func (d *slowDisk) followControl() {
 }
 
 // wait returns early if the delay is lowered. A marker file proves that the fault had an effect.
-func (d *slowDisk) wait() bool {
+func (d *slowDisk) wait(kind string) bool {
 	if d.delay.Load() == 0 {
 		return false
 	}
-	check("write a marker", os.WriteFile(d.control+".delayed", nil, 0o600))
+	check("write a marker", os.WriteFile(d.control+".delayed-"+kind, nil, 0o600))
 	for began := time.Now(); time.Since(began) < time.Duration(d.delay.Load()); {
 		time.Sleep(poll)
 	}
@@ -86,41 +86,41 @@ func (d *slowDisk) wait() bool {
 
 type cancel = <-chan struct{}
 
-func (d *slowDisk) Write(c cancel, in *fuse.WriteIn, data []byte) (uint32, fuse.Status) {
+func (d *slowDisk) Writev(c cancel, in *fuse.WriteIn, data [][]byte) (uint32, fuse.Status) {
 	last, found := d.bursts.Load(in.NodeId)
-	if (!found || time.Since(last.(time.Time)) > burst) && d.wait() {
+	if (!found || time.Since(last.(time.Time)) > burst) && d.wait("write") {
 		d.bursts.Store(in.NodeId, time.Now())
 	}
-	return d.RawFileSystem.Write(c, in, data)
+	return d.RawFileSystem.Writev(c, in, data)
 }
 
 func (d *slowDisk) Fsync(c cancel, in *fuse.FsyncIn) fuse.Status {
-	d.wait()
+	d.wait("sync")
 	return d.RawFileSystem.Fsync(c, in)
 }
 
 func (d *slowDisk) FsyncDir(c cancel, in *fuse.FsyncIn) fuse.Status {
-	d.wait()
+	d.wait("sync")
 	return d.RawFileSystem.FsyncDir(c, in)
 }
 
 func (d *slowDisk) Fallocate(c cancel, in *fuse.FallocateIn) fuse.Status {
-	d.wait()
+	d.wait("metadata")
 	return d.RawFileSystem.Fallocate(c, in)
 }
 
 func (d *slowDisk) Create(c cancel, in *fuse.CreateIn, name string, out *fuse.CreateOut) fuse.Status {
-	d.wait()
+	d.wait("metadata")
 	return d.RawFileSystem.Create(c, in, name, out)
 }
 
 func (d *slowDisk) Rename(c cancel, in *fuse.RenameIn, from, to string) fuse.Status {
-	d.wait()
+	d.wait("metadata")
 	return d.RawFileSystem.Rename(c, in, from, to)
 }
 
 func (d *slowDisk) Unlink(c cancel, in *fuse.InHeader, name string) fuse.Status {
-	d.wait()
+	d.wait("metadata")
 	return d.RawFileSystem.Unlink(c, in, name)
 }
 

@@ -35,12 +35,15 @@ record SlowDisk(Path tool, Path control) {
     }
     Members.pause(millis);
     Workspace.delete(control);
-    requireEffect();
+    requireEffect(SLOW);
   }
 
-  void requireEffect() throws SuiteException {
-    if (Files.notExists(Path.of(control + ".delayed"))) {
-      throw new SuiteException("the slow disk delayed no write and no sync");
+  /** A hung disk may stop a member at its first write, so that no sync follows. */
+  void requireEffect(String delay) throws SuiteException {
+    boolean writes = Files.exists(Path.of(control + ".delayed-write"));
+    boolean syncs = Files.exists(Path.of(control + ".delayed-sync"));
+    if (delay.equals(HUNG) ? !(writes || syncs) : !(writes && syncs)) {
+      throw new SuiteException("the disk fault delayed no " + (writes ? "sync" : "write"));
     }
   }
 }

@@ -26,13 +26,13 @@ final class Stalls {
 
   void measure() throws SuiteException {
     for (String role : List.of("follower", "leader")) {
-      var log = observe(role, "--delay=" + SlowDisk.SLOW);
+      var log = observe(role, SlowDisk.SLOW);
       report("healthy " + role + " disk: p99", "ms", log.p99Millis(-warmupSeconds * 500.0, -1_000));
       report("slow " + role + " disk: p99", "ms", log.p99Millis(0, Double.MAX_VALUE));
       report("slow " + role + " disk: failed", "calls", (double) log.failedCalls(0));
     }
     for (String role : List.of("follower", "leader")) {
-      var log = observe(role, "--delay=" + SlowDisk.HUNG, "--auth");
+      var log = observe(role, SlowDisk.HUNG, "--auth");
       String fault = "hung " + role + " disk: ";
       report(fault + "failed", "calls", (double) log.failedCalls(0));
       report(fault + "failed after the first 3 s", "calls", (double) log.failedCalls(GRACE_MILLIS));
@@ -47,7 +47,7 @@ final class Stalls {
   }
 
   /** Each fault gets new members, because a member remembers its earlier stalls. */
-  private StallLog observe(String role, String... flags) throws SuiteException {
+  private StallLog observe(String role, String delay, String... flags) throws SuiteException {
     Path tool = run.stallTool().orElseThrow(() -> new SuiteException("--stall-tool is missing"));
     var members = run.replaceMembers(true);
     var disk = members.useSlowDisk(0, tool);
@@ -56,6 +56,7 @@ final class Stalls {
     arguments.addAll(members.layout().clientFlags());
     arguments.add("--endpoints=" + String.join(",", members.endpoints()));
     arguments.add("--control=" + disk.control());
+    arguments.add("--delay=" + delay);
     arguments.add("--leads=" + role.equals("leader"));
     arguments.addAll(List.of("--warmup=" + warmupSeconds + "s", "--duration=" + seconds + "s"));
     Path output = members.layout().directory().resolve("observations");
@@ -64,7 +65,7 @@ final class Stalls {
             ">%s %s clients"
                 .formatted(Store.quoted(output.toString()), Store.quoted(tool.toString())),
             arguments);
-    disk.requireEffect();
+    disk.requireEffect(delay);
     if (!members.endings().isEmpty()) {
       throw new SuiteException("a member did not survive the disk fault");
     }
