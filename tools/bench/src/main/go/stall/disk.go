@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -54,6 +55,13 @@ func disk(control, directory string, command []string) int {
 	check("mount a FUSE file system", server.WaitMount())
 	go slow.followControl()
 
+	// go-fuse leaves /dev/fuse inheritable. A member that held it could not be killed during a
+	// request, because the kernel aborts requests only when the last descriptor is closed.
+	for _, entry := range must(os.ReadDir("/proc/self/fd")) {
+		if fd := must(strconv.Atoi(entry.Name())); fd > 2 {
+			syscall.CloseOnExec(fd)
+		}
+	}
 	runtime.LockOSThread() // Pdeathsig is sent when the starting thread exits.
 	member := exec.Command(command[0], command[1:]...)
 	member.Stdout, member.Stderr = os.Stdout, os.Stderr
