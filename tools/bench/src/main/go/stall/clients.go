@@ -30,6 +30,7 @@ var background = context.Background()
 type run struct {
 	endpoints []string // The first is the member with the slow disk.
 	tls       *tls.Config
+	control   string
 	fault     time.Time
 }
 
@@ -50,7 +51,8 @@ func clients(arguments []string) {
 	leads := flags.Bool("leads", false, "make that member the leader instead of a follower")
 	check("parse the flags", flags.Parse(arguments))
 
-	r := &run{endpoints: strings.Split(*endpoints, ","), tls: must(files.ClientConfig())}
+	r := &run{endpoints: strings.Split(*endpoints, ","), tls: must(files.ClientConfig()),
+		control: *control}
 	all := r.connect("", r.endpoints...)
 	if r.leads(all, 0) != *leads {
 		r.moveLeader(all, map[bool]int{true: 0, false: 1}[*leads])
@@ -183,6 +185,12 @@ func (r *run) session(kind string, endpoints []string) func() {
 	// The first renewal proves that the stream is open before the endpoints change.
 	<-must(client.KeepAlive(background, session.Lease()))
 	client.SetEndpoints(endpoints...)
+	context.AfterFunc(session.Ctx(), func() {
+		if _, err := os.Stat(r.control); err != nil {
+			log.Fatal("a session expired without a fault")
+		}
+		r.print(kind+"-closed", time.Now(), nil)
+	})
 	return func() {
 		ctx, cancel := context.WithTimeout(background, time.Minute)
 		defer cancel()
