@@ -123,6 +123,12 @@ linters() {
   step 'Java format and Checkstyle' maven -q -N validate
   step 'shell scripts' lint_scripts
   step 'console: lint and types' common/console/check.sh
+  step 'Go: format and vet' lint_go tools/bench/src/main/go/stall
+}
+
+lint_go() {
+  go mod download -C "$1" || return 77
+  ! gofmt -l "$1" | grep . && CGO_ENABLED=0 go vet -C "$1" ./...
 }
 
 released_programs() {
