@@ -64,7 +64,7 @@ class FailoverTest {
   @EnumSource(names = {"NETTY_BALANCED", "SOCKETS_BALANCED"})
   void theFirstWriteFollowsACheckEvenWithOneEndpoint(Setup setup) {
     try (var client = cluster.client(setup).build()) {
-      var _ = client.kv().async().put("a", "1");
+      var unused = client.kv().async().put("a", "1");
 
       eventually(() -> cluster.calls(FaultyMember.PUT) > 0);
       assertThat(cluster.calls(FaultyMember.CHECK)).isPositive();
