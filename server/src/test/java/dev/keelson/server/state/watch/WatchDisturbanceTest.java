@@ -86,7 +86,8 @@ class WatchDisturbanceTest {
 
   private record Watch(ResumingWatcher client, long start, Outcome outcome) {}
 
-  record Case(int members, ThrowingConsumer<WatchDisturbanceTest> disturbance) {}
+  /** Only one case sheds, because members also fall behind in the others. */
+  record Case(int members, boolean sheds, ThrowingConsumer<WatchDisturbanceTest> disturbance) {}
 
   @TempDir Path directory;
   private final FaultyMachine machine = new FaultyMachine();
@@ -126,13 +127,14 @@ class WatchDisturbanceTest {
         row("snapshot install", 3, test -> test.installSnapshot(false)),
         row("snapshot install past a compaction", 3, test -> test.installSnapshot(true)),
         row("full disk", 3, WatchDisturbanceTest::fillDisk),
+        Named.of("stalled store", new Case(3, true, WatchDisturbanceTest::stallStore)),
         row("removal", 3, WatchDisturbanceTest::removeMember),
         row("automatic replacement", 3, WatchDisturbanceTest::replaceMember));
   }
 
   private static Named<Case> row(
       String name, int members, ThrowingConsumer<WatchDisturbanceTest> disturbance) {
-    return Named.of(name, new Case(members, disturbance));
+    return Named.of(name, new Case(members, false, disturbance));
   }
 
   private static Outcome endsWith(String reason) {
@@ -149,7 +151,7 @@ class WatchDisturbanceTest {
   @MethodSource("cases")
   void everyWatcherGetsAllEventsOrSeesItsWatchEnd(Case row, long seed) throws Throwable {
     random.setSeed(seed * 0x9E3779B97F4A7C15L);
-    start(row.members());
+    start(row.members(), row.sheds());
     write();
 
     row.disturbance().accept(this);
@@ -331,6 +333,19 @@ class WatchDisturbanceTest {
     open(revision(), outcome);
   }
 
+  private void stallStore() throws IOException {
+    leadElsewhere();
+    watch(endsWith("fallen behind"));
+    var released = new CountDownLatch(1);
+    machine.workers.hangs("keelson-apply", released);
+    try {
+      write();
+      soon().until(() -> watches.stream().noneMatch(watch -> watch.client().ends().isEmpty()));
+    } finally {
+      released.countDown();
+    }
+  }
+
   private void removeMember() throws IOException {
     watch(ENDS);
     long id = cluster.server(watched).status().id();
@@ -376,9 +391,10 @@ class WatchDisturbanceTest {
 
   // The cluster and its clients
 
-  private void start(int members) throws StartException {
+  private void start(int members, boolean sheds) throws StartException {
     cluster.close();
-    cluster = new TestCluster(directory, members, FLAGS);
+    var flags = Stream.concat(Stream.of(FLAGS), Stream.of("--shed-clients=" + sheds));
+    cluster = new TestCluster(directory, members, flags.toArray(String[]::new));
     watched = random.nextInt(members);
     other = (watched + 1) % members;
     for (int member = 0; member < members; member++) {
