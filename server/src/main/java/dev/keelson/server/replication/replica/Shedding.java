@@ -45,7 +45,7 @@ public final class Shedding {
   private volatile Optional<String> reason = Optional.empty();
   private volatile double lagSeconds;
   private boolean hasCaughtUp;
-  private boolean hadLeader;
+  private boolean knewCommit;
   private long leaderlessTicks;
   private long stableTicks;
   private int stablePeriod = FIRST_STABLE_PERIOD;
@@ -82,8 +82,8 @@ public final class Shedding {
     lagSeconds = lag.ticks() * tickNanos / 1e9;
     leaderlessTicks = status.hasLeader() ? 0 : leaderlessTicks + 1;
     // A member that has just started is behind, and has no clients to lose yet.
-    hasCaughtUp |= hadLeader && lag.ticks() == 0;
-    hadLeader = status.hasLeader();
+    hasCaughtUp |= knewCommit && lag.ticks() == 0;
+    knewCommit = status.hasLeader() && !known.isEmpty();
     var own =
         Pace.newBuilder()
             .setLagMillis(millis(lag.peakTicks()))

@@ -94,6 +94,9 @@ class SheddingTest {
   @Test
   void staysWhileItCatchesUpAfterAStart() {
     shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+    transport.paces.clear();
+    ticks(5, () -> {}); // it has a leader, but does not know yet how far the cluster is
+    peersAre(WELL, WELL);
     commit += 1_000;
     durable = commit;
 
