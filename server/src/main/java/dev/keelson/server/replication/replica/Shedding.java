@@ -113,7 +113,7 @@ public final class Shedding {
         // An older report may be from before a stall that all members share.
         if (isQuorum(status, paces(status, patienceTicks / 2), this::keepsUp)) {
           reason = Optional.of(describeLag());
-          log.error("shedding clients, because the other members keep up: {}", describeLag());
+          log.warn("shedding clients, because the other members keep up: {}", describeLag());
         }
       } else if (stableTicks > (long) LONGEST_STABLE_PERIOD * patienceTicks) {
         stablePeriod = FIRST_STABLE_PERIOD;
