@@ -13,6 +13,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.channels.NotYetConnectedException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -261,6 +262,8 @@ final class FrameConnection extends ByteToMessageDecoder {
       case FrameException bad -> close(Cause.BAD_FRAME, String.valueOf(bad.getMessage()));
       case SSLException refused -> close(Cause.NOT_SECURED, HandshakeFailure.reason(refused));
       case IOException failed -> close(Cause.IO_ERROR, String.valueOf(failed.getMessage()));
+      // Netty's native transport reports ENOTCONN with this unchecked exception.
+      case NotYetConnectedException unused -> close(Cause.IO_ERROR, "the socket is not connected");
       default -> {
         close(Cause.OUR_FAULT, String.valueOf(cause));
         // OV-oom: our own bug must not pass for a bad peer. Netty would swallow it.

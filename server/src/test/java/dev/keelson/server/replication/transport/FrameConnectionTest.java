@@ -8,6 +8,7 @@ import dev.keelson.api.peer.SnapshotChunk;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.nio.channels.NotYetConnectedException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ class FrameConnectionTest {
   private static final int SILENT_TICKS = 2;
 
   private final List<Integer> received = new ArrayList<>();
+  private final List<DisconnectReason.Cause> closed = new ArrayList<>();
 
   private FrameConnection connect(EmbeddedChannel channel) {
     var connection =
@@ -34,11 +36,23 @@ class FrameConnectionTest {
               public void onWritable(FrameConnection from) {}
 
               @Override
-              public void onClosed(FrameConnection from, DisconnectReason reason) {}
+              public void onClosed(FrameConnection from, DisconnectReason reason) {
+                closed.add(reason.cause());
+              }
             });
     connection.allowFrames(64 << 20);
     channel.pipeline().addLast(connection);
     return connection;
+  }
+
+  @Test
+  void aReadFromAnUnconnectedSocketIsANetworkError() {
+    var channel = new EmbeddedChannel();
+    var _ = connect(channel);
+
+    channel.pipeline().fireExceptionCaught(new NotYetConnectedException());
+
+    assertThat(closed).containsExactly(DisconnectReason.Cause.IO_ERROR);
   }
 
   @Test
