@@ -50,15 +50,18 @@ final class SlowMemberRun {
   private final boolean onLeader;
   private final World world;
   private final Session app;
-  private final List<Long> latencies = new ArrayList<>();
+  private final List<Timed> calls = new ArrayList<>();
   private final TreeMap<Long, Long> acknowledged = new TreeMap<>();
 
   @SuppressWarnings("NullAway.Init") // chosen once there is a leader
   private MemberLife victim;
 
   private long watched;
+  private long victimLedAt;
   private int turn;
   private boolean hasShed;
+
+  private record Timed(long began, long nanos) {}
 
   /** What happens to one member, or to all. */
   enum Trouble {
@@ -80,7 +83,8 @@ final class SlowMemberRun {
         new Settings(
             seed % 3 == 0 ? 5 : 3,
             Plan.draw(seed).settings().sizes(),
-            new Settings.Speeds(MILLI / 2, MILLI, 50_000, 0, 0),
+            // So fast that the rare long delays of healthy members stay below FAST.
+            new Settings.Speeds(MILLI / 50, MILLI / 20, 5_000, 0, 0),
             Map.of(),
             new Settings.Load(3, 0, 0, 0, 100 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
             Settings.Tasks.ONLY_NEEDED,
@@ -213,6 +217,7 @@ final class SlowMemberRun {
     }
     after(70 * MILLI, this::probe);
     hasShed |= isShedding(victim);
+    victimLedAt = victim.core().replica().status().isLeader() ? now() : victimLedAt;
     var serving = lives().filter(life -> !isShedding(life)).toList();
     check(
         serving.size() >= world.members().size() - (trouble.isUniform() ? 0 : 1),
@@ -241,7 +246,7 @@ final class SlowMemberRun {
               }
               if (counts) {
                 check(reply instanceof Reply.Success, "a call failed: " + reply);
-                latencies.add(now() - began);
+                calls.add(new Timed(began, now() - began));
               }
             })
         .begin(method, request);
@@ -250,9 +255,12 @@ final class SlowMemberRun {
   private void checkTheEnd() {
     victim.pace().delaySyncs(0);
     if (!trouble.isUniform()) {
-      // A change of the leader delays the calls of a fraction of a second.
-      long slow = latencies.stream().filter(nanos -> nanos > FAST).count();
-      check(slow * 50 < latencies.size(), slow + " of " + latencies.size() + " calls were slow");
+      // After the transfer, the former leader's clients wait until it has synced the new term.
+      long slow =
+          calls.stream()
+              .filter(call -> call.nanos > FAST && Math.abs(call.began - victimLedAt) > SECOND)
+              .count();
+      check(slow * 50 < calls.size(), slow + " of " + calls.size() + " calls were slow");
       check(leader() != victim, "the slow member still leads");
       check(hasShed || trouble == Trouble.SLOW_DISK, "the member kept its clients");
       check(leader().core().store().current().lease(LEASE).isPresent(), "the lease expired");
