@@ -18,6 +18,8 @@ final class LagMeter {
   private long now;
   private long durableIndex;
   private long walMovedAt;
+  private long storeMovedAt;
+  private long appliedIndex;
   private long runningIndex;
   private long steps;
 
@@ -41,11 +43,16 @@ final class LagMeter {
       durableIndex = status.durableIndex();
       walMovedAt = now;
     }
+    if (stepsNow != steps
+        || status.appliedIndex() != appliedIndex
+        || status.appliedIndex() >= status.commitIndex()) {
+      storeMovedAt = now;
+    }
     // Every member runs a long command, so it is no reason to leave. But peers must know of it.
     boolean isInLongCommand = stepsNow != steps && running == runningIndex;
     steps = stepsNow;
     runningIndex = running;
-    long appliedIndex = status.appliedIndex();
+    appliedIndex = status.appliedIndex();
     while (!unapplied.isEmpty()
         && (isInLongCommand || unapplied.getFirst().index <= appliedIndex)) {
       unapplied.removeFirst();
@@ -67,6 +74,11 @@ final class LagMeter {
   /** The age of the oldest committed entry that is not applied. */
   long applyTicks() {
     return unapplied.isEmpty() ? 0 : now - unapplied.getFirst().tick;
+  }
+
+  /** For how long the WAL or the store has had work, and has made no progress. */
+  long stalledTicks() {
+    return Math.max(walTicks(), now - storeMovedAt);
   }
 
   long ticks() {

@@ -44,7 +44,7 @@ public final class Shedding {
 
   private volatile Optional<String> reason = Optional.empty();
   private volatile double lagSeconds;
-  private boolean hasCaughtUp;
+  private boolean hasStarted;
   private boolean knewCommit;
   private long leaderlessTicks;
   private long stableTicks;
@@ -81,8 +81,8 @@ public final class Shedding {
     lag.tick(status, committed, applySteps, runningIndex);
     lagSeconds = lag.ticks() * tickNanos / 1e9;
     leaderlessTicks = status.hasLeader() ? 0 : leaderlessTicks + 1;
-    // A member that has just started is behind, and has no clients to lose yet.
-    hasCaughtUp |= knewCommit && lag.ticks() == 0;
+    // A member that has just started is behind. That is no reason to leave, unless it is stuck.
+    hasStarted |= (knewCommit && lag.applyTicks() == 0) || lag.stalledTicks() > 2L * patienceTicks;
     knewCommit = status.hasLeader() && !known.isEmpty();
     var own =
         Pace.newBuilder()
@@ -92,7 +92,7 @@ public final class Shedding {
             .setLeaderless(leaderlessTicks > patienceTicks)
             .build();
     transport.paceIs(own);
-    if (!enabled || !hasCaughtUp) {
+    if (!enabled || !hasStarted) {
       return Optional.empty();
     }
     decide(status, known);

@@ -106,6 +106,31 @@ class SheddingTest {
   }
 
   @Test
+  void shedsIfItsWalHangsBeforeAPeerHasReported() {
+    shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+    transport.paces.clear();
+    keepUp(1);
+    hangWal(5);
+    peersAre(WELL, WELL);
+
+    hangWal(6);
+
+    assertThat(shedding.reason()).contains("its WAL has not been synced for 1100 ms");
+  }
+
+  @Test
+  void shedsIfItsWalOrItsStoreHangsWhileItCatchesUpAfterAStart() {
+    for (Runnable progress : List.<Runnable>of(() -> applied++, () -> durable++)) {
+      shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
+      commit += 1_000;
+
+      ticks(22, progress);
+
+      assertThat(shedding.reason()).isPresent();
+    }
+  }
+
+  @Test
   void staysIfTheFlagIsOff() {
     shedding = new Shedding(ReplicaLimits.of(100, 1_000).withShedding(false), transport);
     keepUp(2);

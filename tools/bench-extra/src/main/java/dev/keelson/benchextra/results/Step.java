@@ -20,7 +20,7 @@ enum Step {
       Stores.ALL,
       "get-serializable,mixed,range-stream,lease-grant,lease-keepalive,fan-out,put-tls,get-tls"),
   OUTAGES(
-      "quorum loss and a full disk",
+      "outages and stalls",
       Brief.NEVER,
       Stores.ALL,
       "faults,disk-lost,quorum-lost,disk-full,stalls"),
