@@ -13,12 +13,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Load on a cluster, and what is thought of its answers. */
 @Timeout(300)
+@Tag("full")
 class CheckCommandsTest {
   @TempDir private Path scratch;
 

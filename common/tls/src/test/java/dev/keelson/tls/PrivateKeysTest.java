@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.interfaces.ECPrivateKey;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Keys in every form that they come in. */
+@Tag("full")
 class PrivateKeysTest {
   private static final Path PATH = Path.of("server.key");
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whose connections are accepted, and which certificates are shown. */
+@Tag("full")
 class TlsContextsTest {
   private static final List<String> NO_PROTOCOLS = List.of();
 

@@ -9,12 +9,14 @@ import dev.keelson.client.Tls;
 import dev.keelson.client.UnavailableException;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster whose clients and members meet by TLS alone. */
 @KeelsonCluster(members = 3, tls = true)
 @Timeout(240)
+@Tag("full")
 class TlsClusterTest {
   private static final Duration LONG = Duration.ofSeconds(60);
 

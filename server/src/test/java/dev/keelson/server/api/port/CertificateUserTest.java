@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Users who are known by their certificates. */
 @Timeout(180)
+@Tag("full")
 class CertificateUserTest {
   private static final String SERVED = "OK";
   private static final String NOBODY = "INVALID_ARGUMENT: etcdserver: user name is empty";

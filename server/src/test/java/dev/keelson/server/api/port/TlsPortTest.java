@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The client port behind TLS, with clients that must have a certificate. */
 @Timeout(180)
+@Tag("full")
 class TlsPortTest {
   private static final int LONG_VALUE = 1_000_000;
 

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Signed tokens with every method (AU31, AU32). */
+@Tag("full")
 class SignedTokensTest {
   private static final Deque<KeyPair> RSA_PAIRS = new ArrayDeque<>();
   private static final Verdict UNKNOWN = new Verdict.Unknown();
