@@ -64,6 +64,11 @@ final class HealthCheck extends ClientCall.Listener<Boolean> {
     if (Failures.isOverload(status) || Failures.is(status, EtcdError.NOT_SUPPORTED_FOR_LEARNER)) {
       return Link.State.UNFIT;
     }
+    // Both transports describe a response that is not gRPC in this way.
+    if (status.getCode() != Status.Code.UNIMPLEMENTED
+        && String.valueOf(status.getDescription()).startsWith("HTTP status")) {
+      return Link.State.UNCHECKED;
+    }
     return switch (status.getCode()) {
       case OK -> serving ? Link.State.HEALTHY : Link.State.UNFIT;
       case DEADLINE_EXCEEDED -> Link.State.DOWN;

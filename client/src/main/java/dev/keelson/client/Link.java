@@ -26,6 +26,8 @@ final class Link {
     DOUBTED,
     /** The member responds, but it has no leader or does not serve. */
     UNFIT,
+    /** A proxy has responded to the check with an HTTP error, so only a call can show more. */
+    UNCHECKED,
     /** The link has not been used yet. */
     UNKNOWN,
     /** The response to a check is overdue. */
@@ -87,7 +89,7 @@ final class Link {
 
   /** Whether a check has confirmed a problem. */
   boolean isBad() {
-    return state == State.UNFIT || state == State.SILENT || state == State.DOWN;
+    return state != State.HEALTHY && state != State.DOUBTED && state != State.UNKNOWN;
   }
 
   /** Whether calls keep failing, which they may do although the member passes the checks. */
@@ -110,7 +112,7 @@ final class Link {
       loop.execute(
           () -> {
             failedCallsInARow = 0;
-            if (state == State.UNKNOWN || state == State.HEALTHY) {
+            if (state == State.UNKNOWN || state == State.HEALTHY || state == State.UNCHECKED) {
               state = State.HEALTHY;
               failures = 0;
             }

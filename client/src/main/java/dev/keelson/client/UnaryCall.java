@@ -408,7 +408,7 @@ final class UnaryCall<Q, R, T> {
       link.stalled(now);
       if (!delivery.isSent()) {
         // Even a write can move. If it is sent at this very moment, it is indefinite as usual.
-        if (link.isBad() && calls.pool().healthyExcept(other -> other == link) != null) {
+        if (isAvoided() && calls.pool().healthyExcept(other -> other == link) != null) {
           cancel("timed out connecting to " + link.name());
         }
       } else if (call.kind().isRepeatable() && isStuck(now)) {
@@ -422,7 +422,11 @@ final class UnaryCall<Q, R, T> {
       if (delivery.hasResponse() || !call.kind().isRead()) {
         return link.state() == Link.State.DOWN;
       }
-      return link.isBad() || now - begun > call.timeout().toNanos() / 3;
+      return isAvoided() || now - begun > call.timeout().toNanos() / 3;
+    }
+
+    private boolean isAvoided() {
+      return link.isBad() || link.isDrained(); // a drained link is not checked any more
     }
 
     private void overtake() {

@@ -99,6 +99,27 @@ class FailoverTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"NETTY", "SOCKETS"})
+  void aSuccessfulCallReplacesACheckThatAProxyRejects(Setup setup) {
+    cluster.members().forEach(member -> member.become(Mode.PROXIED));
+    try (var client = cluster.client(setup).build()) {
+      client.kv().get("a");
+
+      // Calls stay with the member that is known to work, and no longer wait for its checks.
+      eventually(() -> checksOnlyOtherMembers(client));
+    }
+  }
+
+  private boolean checksOnlyOtherMembers(KeelsonClient client) {
+    FaultyMember working = serving(FaultyMember.RANGE);
+    long own = working.calls(FaultyMember.CHECK);
+    long all = cluster.calls(FaultyMember.CHECK);
+    eventually(
+        () -> client.kv().get("a").isEmpty() && cluster.calls(FaultyMember.CHECK) >= all + 5);
+    return working.calls(FaultyMember.CHECK) == own;
+  }
+
+  @ParameterizedTest
   @EnumSource
   void aReadLeavesAMemberThatIsPausedWhileConnected(Setup setup) {
     try (var client = cluster.client(setup).build()) {

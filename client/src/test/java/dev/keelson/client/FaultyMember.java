@@ -71,6 +71,8 @@ final class FaultyMember implements AutoCloseable {
     SHEDDING,
     /** Passes the health check, but resets other calls with REFUSED_STREAM. */
     REFUSING,
+    /** Serves calls, but a proxy responds to the health check with HTTP 502. */
+    PROXIED,
     /** Closes every connection. */
     DOWN,
     /** Executes a write, and closes the connection. */
@@ -199,6 +201,8 @@ final class FaultyMember implements AutoCloseable {
       lastAccepted = stream;
       if (now == Mode.REFUSING && !method.equals(CHECK)) {
         send(RST_STREAM, 0, stream, ints(REFUSED_STREAM));
+      } else if (now == Mode.PROXIED && method.equals(CHECK)) {
+        headers(stream, END_STREAM, new DefaultHttp2Headers().status("502"));
       } else if (now == Mode.LEADERLESS && (headers.contains("hasleader") || method.equals(PUT))) {
         end(stream, Status.Code.UNAVAILABLE, EtcdError.NO_LEADER.message());
       } else if (now != Mode.HUNG || !method.equals(RANGE)) {

@@ -52,7 +52,9 @@ final class GrpcStatus {
 
   static Status reset(int code) {
     if (code == REFUSED_STREAM) {
-      return unprocessed("the server refused the stream (HTTP/2 REFUSED_STREAM)");
+      return unprocessed(
+          "the server refused the stream (HTTP/2 REFUSED_STREAM); it may be overloaded or behind"
+              + " its cluster, so list all members as endpoints");
     }
     Status status =
         switch (code) {
