@@ -27,6 +27,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code status}: prints the state of each member of the cluster. */
 public final class StatusCommand implements CtlCommand {
@@ -49,24 +51,30 @@ public final class StatusCommand implements CtlCommand {
   public int run(Arguments arguments, Session session) throws CtlException {
     MemberListResponse list = members(session);
     List<Member> members = list.getMembersList();
+    boolean likeEtcdctl = arguments.isGiven("write-out");
     var asked = new Asked(list.getHeader().getClusterId());
     // The user's endpoints are known to work from here; those that the members advertise may not.
-    asked.ask(session, session.settings().endpoints());
+    List<String> given = session.settings().endpoints();
+    var waiting = startWaitingReasons(likeEtcdctl ? List.of() : given, session);
+    asked.ask(session, given);
     List<String> others = new ArrayList<>();
     for (Member member : members) {
       if (!asked.answers.containsKey(member.getID()) && member.getClientURLsCount() > 0) {
         others.add(bare(member.getClientURLs(0)));
       }
     }
+    others.removeAll(asked.failures.keySet());
+    var othersWaiting = startWaitingReasons(likeEtcdctl ? List.of() : others, session);
     others.removeAll(asked.unfitForLogin(session, others));
     if (!others.isEmpty()) {
       try (var rest = session.at(others)) {
         asked.ask(rest, others);
+      } catch (KeelsonException e) { // none of them accepts the login
+        others.forEach(endpoint -> asked.failures.put(endpoint, session.line(e)));
       }
     }
-    boolean likeEtcdctl = arguments.isGiven("write-out");
-    if (!likeEtcdctl) {
-      waitingReasons(List.copyOf(asked.failures.keySet()), session).forEach(asked.failures::put);
+    for (var reasons : List.of(waiting, othersWaiting)) {
+      reasons.join().forEach((endpoint, why) -> asked.waiting.put(bare(endpoint), why));
     }
     int exitCode = print(members, asked, session, likeEtcdctl);
     if (!likeEtcdctl && asked.answers.size() > 1) {
@@ -95,6 +103,14 @@ public final class StatusCommand implements CtlCommand {
                   CtlException.failed(
                       first.getKey() + " is running but not serving: " + first.getValue()));
     }
+  }
+
+  /** In the background, so that a member that does not respond costs only one timeout. */
+  private static CompletableFuture<Map<String, String>> startWaitingReasons(
+      List<String> endpoints, Session session) {
+    var all = List.copyOf(endpoints);
+    return CompletableFuture.supplyAsync(
+        () -> waitingReasons(all, session), task -> new Thread(task, "ask-health").start());
   }
 
   /** What the processes at these endpoints wait for, by endpoint. */
@@ -143,12 +159,14 @@ public final class StatusCommand implements CtlCommand {
       EndpointStatus answer = asked.answers.get(member.getID());
       if (answer != null) {
         known.add(answer);
-        overview.add(member, answer);
+        overview.add(member, answer, Optional.ofNullable(asked.waiting.get(answer.endpoint())));
         continue;
       }
       all = false;
       String endpoint = member.getClientURLsCount() == 0 ? "" : bare(member.getClientURLs(0));
-      String why = asked.failures.getOrDefault(endpoint, "it has not started yet");
+      String why =
+          asked.waiting.getOrDefault(
+              endpoint, asked.failures.getOrDefault(endpoint, "it has not started yet"));
       if (likeEtcdctl) {
         session
             .terminal()
@@ -175,6 +193,7 @@ public final class StatusCommand implements CtlCommand {
   private static final class Asked {
     private final Map<Long, EndpointStatus> answers = new HashMap<>();
     private final Map<String, String> failures = new HashMap<>();
+    private final Map<String, String> waiting = new HashMap<>();
     private final long clusterId;
 
     Asked(long clusterId) {
@@ -233,9 +252,9 @@ public final class StatusCommand implements CtlCommand {
         call.next(timeout)
             .ifPresentOrElse(
                 status -> accept(endpoint, status),
-                () -> failures.put(endpoint, "request timed out"));
+                () -> failures.put(bare(endpoint), "request timed out"));
       } catch (Stream.Ended e) {
-        failures.put(endpoint, String.valueOf(e.status().getDescription()));
+        failures.put(bare(endpoint), String.valueOf(e.status().getDescription()));
       }
     }
   }

@@ -3,9 +3,11 @@ package dev.keelson.cli.doctor;
 import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.server.HangingDisk;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,10 +32,13 @@ class DoctorSheddingTest {
   void sheddingMemberIsComparedWithItsPeersFromAnyEndpoint() {
     var disk = new HangingDisk();
     try (var cluster = new DrillCluster(folder, 3)) {
-      cluster.start(1, "--bcrypt-cost=4");
-      cluster.start(2, "--bcrypt-cost=4");
-      cluster.start(3, disk::machine, "--bcrypt-cost=4");
+      // A member with a hung WAL applies nothing after an election, so m3 must not lead.
+      String[] flags = {"--bcrypt-cost=4", "--shed-clients=true", "--election-timeout=3000"};
+      cluster.start(1, flags);
+      cluster.start(2, flags);
       String healthy = " --endpoints=" + cluster.endpoint(1);
+      soon().untilAsserted(() -> cluster.run("put k v" + healthy));
+      cluster.start(3, disk::machine, flags);
       String shedding = " --endpoints=" + cluster.endpoint(3);
       soon().untilAsserted(() -> cluster.run("put k v" + shedding));
       cluster.run("user add root:secret");
@@ -58,6 +63,14 @@ class DoctorSheddingTest {
                                 .about(cluster.endpoint(3), "sheds its clients")
                                 .advice())
                         .endsWith("add them to --endpoints."));
+        String status = "status --user=root:secret --command-timeout=2s" + healthy + ",";
+        for (int other : List.of(2, 3)) {
+          soon()
+              .untilAsserted(
+                  () ->
+                      assertThat(Run.of(status + cluster.endpoint(other), Map.of()).said())
+                          .containsPattern("m3 .*its WAL has not been synced"));
+        }
       } finally {
         disk.goOn();
       }

@@ -5,6 +5,7 @@ import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.cli.ctl.print.Printer.EndpointStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Prints the state of the members in lines that fit a terminal. */
 public final class Overview {
@@ -19,7 +20,7 @@ public final class Overview {
     rows.add(HEADS);
   }
 
-  public void add(Member member, EndpointStatus answer) {
+  public void add(Member member, EndpointStatus answer, Optional<String> notReady) {
     StatusResponse status = answer.response();
     boolean leads = status.getLeader() == member.getID();
     String state = leads ? "leader" : status.getIsLearner() ? "learner" : "follower";
@@ -32,6 +33,9 @@ public final class Overview {
     row.add(Long.toUnsignedString(status.getRaftTerm()));
     row.add(Long.toUnsignedString(status.getRaftAppliedIndex()));
     row.addAll(status.getErrorsList());
+    if (status.getErrorsCount() == 0) {
+      notReady.ifPresent(row::add);
+    }
     rows.add(row);
   }
 
