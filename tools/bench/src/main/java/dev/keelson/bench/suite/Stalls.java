@@ -29,6 +29,10 @@ final class Stalls {
       var log = observe(role, SlowDisk.SLOW);
       report("healthy " + role + " disk: p99", "ms", log.p99Millis(-warmupSeconds * 500.0, -1_000));
       report("slow " + role + " disk: p99", "ms", log.p99Millis(0, Double.MAX_VALUE));
+      report(
+          "slow " + role + " disk: p99 after the first 10 s",
+          "ms",
+          log.p99Millis(10_000, Double.MAX_VALUE));
       report("slow " + role + " disk: failed", "calls", (double) log.failedCalls(0));
     }
     for (String role : List.of("follower", "leader")) {
