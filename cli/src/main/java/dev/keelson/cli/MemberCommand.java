@@ -123,7 +123,7 @@ final class MemberCommand {
       for (int start = 1; ; start++) {
         MemberStop how;
         try (var server = KeelsonServer.start(run.config())) {
-          member.set(() -> leave(server));
+          member.set(() -> leave(server, log));
           manager.started(server);
           how = end(server, log);
         }
@@ -160,12 +160,29 @@ final class MemberCommand {
    * Reports the failure of a member that a signal was already ending, as the signal's exit code
    * would hide it.
    */
-  private static void leave(KeelsonServer server) {
+  private static void leave(KeelsonServer server, Logger log) {
+    Thread.ofPlatform()
+        .daemon()
+        .name("keelson-shutdown-watch")
+        .start(() -> warnIfSlow(server, log));
     server.close();
     try {
       int exitCode = server.awaitTermination().exitCode();
       if (exitCode != ExitCode.OK) {
         halt(exitCode);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static void warnIfSlow(KeelsonServer server, Logger log) {
+    try {
+      if (!server.awaitClosed(CLOSED_WITHIN)) {
+        log.warn(
+            "shutdown has not finished after {} s: check whether the disk responds; SIGKILL loses"
+                + " no acknowledged write",
+            CLOSED_WITHIN.toSeconds());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -13,6 +13,7 @@ import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.server.HangingDisk;
 import dev.keelson.server.Machine;
 import dev.keelson.server.SignedIn;
@@ -45,6 +46,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,7 +72,11 @@ class StalledFollowerScenarioTest {
   private int stuck;
 
   private void start(String... flags) throws StartException {
-    cluster = new TestCluster(directory.resolve("cluster"), 3, flags);
+    // A member with a hung WAL applies nothing after an election, so a busy machine causes none.
+    var all =
+        Stream.concat(
+            Stream.of("--election-timeout=3000", "--shed-clients=true"), Stream.of(flags));
+    cluster = new TestCluster(directory.resolve("cluster"), 3, all.toArray(String[]::new));
     for (int member = 0; member < 3; member++) {
       cluster.start(member, disks.get(member).machine(cluster.config(member)));
     }
@@ -101,6 +107,12 @@ class StalledFollowerScenarioTest {
     assertThat(get("/readyz").body()).contains("its WAL has not been synced");
     assertThat(get("/livez").statusCode()).isEqualTo(200);
     assertThat(get("/metrics").body()).contains("keelson_member_shedding 1");
+    var maintenance = MaintenanceGrpc.newBlockingStub(cluster.client(stuck).channel());
+    await()
+        .untilAsserted(
+            () ->
+                assertThatThrownBy(maintenance.snapshot(SnapshotRequest.getDefaultInstance())::next)
+                    .hasMessageContaining("has fallen behind"));
     putThroughAllMembers();
 
     disks.get(stuck).goOn();
@@ -186,7 +198,7 @@ class StalledFollowerScenarioTest {
       revision = cluster.client(stuck).put("k", "ahead-" + i);
     }
     assertThat(cluster.client(stuck).get("k")).isEqualTo("ahead-5");
-    long applied = cluster.server(leader).status().commitIndex();
+    long applied = cluster.client(stuck).status().getRaftAppliedIndex();
 
     disks.get(stuck).fail();
     var _ = cluster.server(stuck).awaitTermination();
@@ -195,6 +207,7 @@ class StalledFollowerScenarioTest {
 
     cluster.start(stuck);
     long next = cluster.client(stuck).put("k", "restarted");
+    assertThat(cluster.client(leader).get("k")).isEqualTo("restarted");
     assertThat(cluster.client(stuck).hash(next).getHash())
         .isEqualTo(cluster.client(leader).hash(next).getHash());
   }

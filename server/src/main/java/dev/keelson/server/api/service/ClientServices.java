@@ -136,7 +136,7 @@ public final class ClientServices implements AutoCloseable {
                 new Downgrade(replica, proposals, member.version(), member.quotas(), headers),
                 headers,
                 new SnapshotStream(
-                    new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())))
+                    replica, new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())))
             .methods(),
         new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
         new WatchService(member.watch(), headers, fragmentBytes, access, admission.streaming())

@@ -39,7 +39,7 @@ record LeaseAccess(Access access, LinearizableReads reads) {
   }
 
   /**
-   * Goes on if the client may renew the lease; judged on the keys as they are now. A member that is
+   * Continues if the client may renew the lease, by the keys that it has now. A member that is
    * behind uses the keys that it has, as etcd does, so that its disk cannot expire a lease.
    *
    * @param refused is told why it may not
@@ -66,12 +66,12 @@ record LeaseAccess(Access access, LinearizableReads reads) {
           } else if (session.isAdmin()) {
             then.run();
           } else {
-            judge(lease, sink, session, refused, then);
+            checkKeys(lease, sink, session, refused, then);
           }
         });
   }
 
-  private void judge(
+  private void checkKeys(
       long lease,
       StreamSink<?> sink,
       AuthSession session,
@@ -90,7 +90,7 @@ record LeaseAccess(Access access, LinearizableReads reads) {
           }
         };
     Consumer<EtcdError> failed = error -> decide.accept(Optional.of(error));
-    Runnable judgeLocally =
+    Runnable checkLocally =
         () -> {
           if (!decided.get()) {
             sink.read(
@@ -104,9 +104,9 @@ record LeaseAccess(Access access, LinearizableReads reads) {
           }
         };
     if (reads.replica().isShedding()) {
-      judgeLocally.run();
+      checkLocally.run();
     } else {
-      sink.executeAfter(MAX_WAIT_MILLIS, judgeLocally);
+      sink.executeAfter(MAX_WAIT_MILLIS, checkLocally);
       reads.read(sink, check, decide, failed);
     }
   }

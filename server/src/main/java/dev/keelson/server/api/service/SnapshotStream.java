@@ -5,11 +5,13 @@ import dev.keelson.api.etcdserverpb.SnapshotResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.OpenStreams;
 import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.backup.EtcdImage;
 import dev.keelson.server.backup.ReadRate;
+import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.storage.mvcc.ReadView;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,13 +34,15 @@ final class SnapshotStream implements StreamHandler<SnapshotRequest, SnapshotRes
   private static final int MESSAGES_AT_ONCE = 4;
 
   private final ReadRate rate;
+  private final Replica replica;
 
   /**
    * The method's handler.
    *
    * @param rate of all its calls together
    */
-  SnapshotStream(ReadRate rate) {
+  SnapshotStream(Replica replica, ReadRate rate) {
+    this.replica = replica;
     this.rate = rate;
   }
 
@@ -65,7 +69,11 @@ final class SnapshotStream implements StreamHandler<SnapshotRequest, SnapshotRes
     @Override
     public void message(SnapshotRequest request) {
       asked = true;
-      sink.read(Extent.COPY, this::make, this::finish, sink::fail);
+      if (replica.isShedding()) { // a backup job would keep saving old data
+        sink.fail(StatusCode.UNAVAILABLE, OpenStreams.SHEDDING);
+      } else {
+        sink.read(Extent.COPY, this::make, this::finish, sink::fail);
+      }
     }
 
     @Override

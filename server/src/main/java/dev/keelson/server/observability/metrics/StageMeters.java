@@ -52,7 +52,7 @@ record StageMeters(MetricSources sources) {
         () -> shedding.reason().isPresent() ? 1 : 0);
     families.gauge(
         "keelson_member_lag_seconds",
-        "Time for which this member's WAL has not synced, or its store has lacked a commit.",
+        "Time for which this member's WAL has not synced, or its store has been behind.",
         shedding::lagSeconds);
     families.gauge(
         "keelson_wal_recent_latency_seconds",

@@ -123,7 +123,7 @@ public final class Shedding {
       resume("this member keeps up");
     } else if (!isQuorum(
         status, known, isLagging ? pace -> !pace.getLeaderless() : this::keepsUp)) {
-      resume("the other members are no healthy quorum");
+      resume("the other members do not form a healthy quorum");
     } else {
       reason = Optional.of(isLagging ? describeLag() : describeRecovery());
     }
@@ -131,6 +131,7 @@ public final class Shedding {
 
   private void resume(String why) {
     reason = Optional.empty();
+    stableTicks = 0;
     log.warn("serving clients again, because {}", why);
   }
 

@@ -5,6 +5,7 @@ import dev.keelson.machine.work.Workers;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.server.support.log.LogLimiter;
 import dev.keelson.storage.wal.Wal;
 import dev.keelson.storage.wal.WalListener;
 import dev.keelson.storage.wal.WalWriter;
@@ -24,6 +25,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
   private final WalMeasures measures = new WalMeasures();
   private final EntrySizes entrySizes = new EntrySizes();
   private final ReplicaInbox inbox;
+  private final LogLimiter slowSyncs;
   private volatile long lastSequence;
 
   /** Hears, on the replica thread, that the log goes on after a snapshot, durably. */
@@ -42,6 +44,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
       Workers workers) {
     this.resetListener = resetListener;
     this.inbox = inbox;
+    this.slowSyncs = new LogLimiter(clock);
     this.writer = new WalWriter(wal, new Reports(inbox, failure), this::synced, clock, workers);
   }
 
@@ -110,7 +113,7 @@ public final class WalStage implements ReplicaLog, AutoCloseable {
 
   private void synced(long syncNanos, int appends, long payloadBytes) {
     measures.synced(syncNanos, appends, payloadBytes);
-    if (syncNanos > SLOW_SYNC_NANOS) {
+    if (syncNanos > SLOW_SYNC_NANOS && slowSyncs.admit("slow fsync").isPresent()) {
       log.warn(
           "slow fsync ms={} appends={} bytes={}", syncNanos / 1_000_000, appends, payloadBytes);
     }

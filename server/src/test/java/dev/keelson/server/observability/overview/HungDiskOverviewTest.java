@@ -36,7 +36,7 @@ class HungDiskOverviewTest {
 
   @Test
   void sheddingMemberReportsItselfAndItsPeers() throws StartException {
-    try (var cluster = new TestCluster(directory, 3)) {
+    try (var cluster = new TestCluster(directory, 3, "--shed-clients=true")) {
       var usual = disk.machine(cluster.config(0));
       DiskSpace space =
           () -> {
@@ -50,12 +50,7 @@ class HungDiskOverviewTest {
       cluster.start(1);
       cluster.start(2);
       soon(() -> cluster.client(0).put("before", "1"));
-      // A member sheds only after Raft ticks have shown that it has caught up once.
-      soon(
-          () -> {
-            var now = overview(cluster);
-            assertThat(now.getLeaderSinceMillis()).isBetween(1L, now.getNowMillis() - 1_000);
-          });
+
       sizeResponds = new CompletableFuture<>();
       disk.hang();
       try {

@@ -163,6 +163,16 @@ class SheddingTest {
   }
 
   @Test
+  void longestStablePeriodIsKeptIfTheMemberStallsSoonAfterItsReturn() {
+    for (int i = 0; i < 6; i++) {
+      ticksUntilReturn();
+    }
+    keepUp(10);
+
+    assertThat(ticksUntilReturn()).isEqualTo(600);
+  }
+
+  @Test
   void stalledLeaderStepsDown() {
     role = Role.LEADER;
 
