@@ -3,6 +3,7 @@ package dev.keelson.spring.boot;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.authpb.Permission;
@@ -17,7 +18,11 @@ import dev.keelson.client.RawCalls;
 import dev.keelson.client.Tls;
 import dev.keelson.embedded.EmbeddedCluster;
 import dev.keelson.spring.boot.Applications.Minimal;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,6 +91,28 @@ class SecureStoreTest {
       assertThat(context.getBean(KeelsonClient.class).kv().get("config/greeting")).isPresent();
     }
     assertThat(output).doesNotContain("s3cret");
+  }
+
+  @Test
+  void importAvoidsAFirstEndpointThatNeverResponds() throws IOException {
+    try (var paused = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+      String[] properties =
+          properties("s3cret", "spring.config.import=keelson:config/", "keelson.config.timeout=5s");
+      String first = "keelson.endpoints=https://127.0.0.1:" + paused.getLocalPort() + ",";
+      Arrays.setAll(properties, i -> properties[i].replace("keelson.endpoints=", first));
+
+      // On a busy machine, any start may time out. With one attempt at a time, all of them do.
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .pollInSameThread()
+          .ignoreExceptions()
+          .untilAsserted(
+              () -> {
+                try (var context = Applications.start(Minimal.class, properties)) {
+                  assertThat(context.getEnvironment().getProperty("greeting")).isEqualTo("hello");
+                }
+              });
+    }
   }
 
   @Test
