@@ -10,9 +10,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The notation of endpoints, and their changes. */
+@Tag("full")
 class EndpointPoolTest {
   @Test
   void endpointsAreAskedForAgainThoughOneWasMalformed() {

@@ -32,11 +32,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Watches on members that refuse or forget them. */
 @Timeout(120)
+@Tag("full")
 class WatchStreamsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A mirror has the keys that there were, and follows every change. */
 @Timeout(300)
+@Tag("full")
 class MakeMirrorTest {
   private static final Duration PATIENCE = Duration.ofMinutes(3);
 

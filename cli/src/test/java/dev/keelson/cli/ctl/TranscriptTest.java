@@ -6,12 +6,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keelson's commands print what etcdctl 3.7.1 does for the same lines, byte for byte. */
 @Timeout(300)
+@Tag("full")
 class TranscriptTest {
   @TempDir private static Path scratch;
   private static TestMember member;

@@ -11,10 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Steps among RocksDB's tombstones, which an ordinary seek would cross all at once. */
+@Tag("full")
 class KeyCursorTest {
   private static final int MANY = 13_000;
   private static final int MIN_STOPS = MANY / 4_100;

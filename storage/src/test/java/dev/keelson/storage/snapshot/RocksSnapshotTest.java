@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Snapshots of the real engine on the real file system. */
+@Tag("full")
 class RocksSnapshotTest {
   private static final Bytes MEMBERS = bytes("members");
   private static final int KEYS = 2_000;

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("DK-scrub")
 @Timeout(300)
 @Tag("safety")
+@Tag("full")
 class WalAuditTest {
   private static final Path DIRECTORY = Path.of("/data/wal");
   private static final WalIdentity IDENTITY = new WalIdentity(0xc1, 0x1);

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("safety")
+@Tag("full")
 class BoltWriterTest {
   @TempDir Path folder;
 

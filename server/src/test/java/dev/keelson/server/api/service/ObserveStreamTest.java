@@ -32,6 +32,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("full")
 class ObserveStreamTest {
   private static final Bytes KEY = WireBytes.of(ByteString.copyFromUtf8("e/1"));
 

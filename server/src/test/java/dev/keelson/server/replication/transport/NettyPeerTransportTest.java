@@ -28,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("full")
 class NettyPeerTransportTest {
   private final TestCluster cluster = new TestCluster();
   private final RecordingListener atOne = new RecordingListener();

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The effect of log entries on leases: outdated decisions have none. */
+@Tag("full")
 class LeaseCommandsTest {
   private static final long TERM = 3;
   private static final long LEASE = -7;

@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Crashes and damage under the engine that simulations rely on. */
 @Tag("safety")
+@Tag("full")
 class MemoryEngineTest {
   private static final Path STATE = Path.of("/member/state");
   private static final Path STORE = STATE.resolve("store");
