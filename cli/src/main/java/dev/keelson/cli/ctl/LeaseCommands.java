@@ -11,7 +11,6 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.Hex;
 import dev.keelson.client.KeelsonException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -140,16 +139,16 @@ final class LeaseCommands {
   private static long renew(long id, Session session, Reconnects reconnects)
       throws CtlException, InterruptedException {
     Duration timeout = session.settings().commandTimeout();
-    Duration waited = Duration.ZERO;
+    Duration wait = Duration.ofSeconds(1);
     while (true) {
       try (var stream = new Stream<>(session.client().raw(), LeaseGrpc.getLeaseKeepAliveMethod())) {
         stream.send(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         // A renewal can be repeated. Closing the stream makes the client avoid its member.
-        var wait = Collections.min(List.of(waited.plusSeconds(1), timeout.minus(waited)));
-        var renewed = stream.next(wait);
+        boolean isLast = wait.compareTo(timeout) >= 0;
+        var renewed = stream.next(isLast ? timeout : wait);
         if (renewed.isEmpty()) {
-          waited = waited.plus(wait);
-          if (waited.compareTo(timeout) < 0) {
+          if (!isLast) {
+            wait = wait.multipliedBy(2);
             continue;
           }
           throw new CtlException(

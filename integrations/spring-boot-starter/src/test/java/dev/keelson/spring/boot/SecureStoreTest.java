@@ -3,7 +3,6 @@ package dev.keelson.spring.boot;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.keelson.api.authpb.Permission;
@@ -102,8 +101,7 @@ class SecureStoreTest {
       Arrays.setAll(properties, i -> properties[i].replace("keelson.endpoints=", first));
 
       // On a busy machine, any start may time out. With one attempt at a time, all of them do.
-      await()
-          .atMost(Duration.ofMinutes(1))
+      Applications.await()
           .pollInSameThread()
           .ignoreExceptions()
           .untilAsserted(
