@@ -103,7 +103,7 @@ final class PreparedSegments implements SegmentSource, Round {
       long size = 0;
       while (size < config.segmentBytes() && !stopped) {
         zeros.clear().limit((int) Math.min(zeros.capacity(), config.segmentBytes() - size));
-        file.write(zeros, size);
+        file.preallocate(zeros, size);
         file.syncData();
         size += zeros.limit();
       }

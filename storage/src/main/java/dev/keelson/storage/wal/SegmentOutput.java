@@ -75,7 +75,7 @@ final class SegmentOutput implements AutoCloseable {
     long target = Math.min((allocatedEnd / step + 1) * step, config.segmentBytes());
     while (allocatedEnd < target) {
       int count = (int) Math.min(zeros.capacity(), target - allocatedEnd);
-      file.write(zeros.limit(count).position(0), allocatedEnd);
+      file.preallocate(zeros.limit(count).position(0), allocatedEnd);
       allocatedEnd += count;
     }
   }

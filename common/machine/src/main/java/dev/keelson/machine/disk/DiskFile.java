@@ -17,6 +17,11 @@ public interface DiskFile extends AutoCloseable {
   /** Writes all that remains in the buffer. */
   void write(ByteBuffer source, long position) throws IOException;
 
+  /** As {@link #write}, for zeros that many small synced writes will replace. */
+  default void preallocate(ByteBuffer zeros, long position) throws IOException {
+    write(zeros, position);
+  }
+
   void truncate(long size) throws IOException;
 
   /** Makes content, and the size needed to read it, durable: fdatasync. */

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * happens. An interrupt closes the channel it meets, so threads that use this are not interrupted.
  */
 public final class PosixDisk implements Disk {
+  private static final int PREALLOCATION_BYTES = 16 << 10;
+
   /** Lock files this disk has open, held or refused; guarded by itself, held for one open. */
   private final Map<Path, LockFile> lockFiles = new HashMap<>();
 
@@ -200,6 +202,18 @@ public final class PosixDisk implements Disk {
       long next = position;
       while (source.hasRemaining()) {
         next += channel.write(source, next);
+      }
+    }
+
+    /**
+     * Linux caches a large write in large folios, and a later small write dirties a whole folio.
+     */
+    @Override
+    public void preallocate(ByteBuffer zeros, long position) throws IOException {
+      for (long next = position; zeros.hasRemaining(); next += PREALLOCATION_BYTES) {
+        int length = Math.min(PREALLOCATION_BYTES, zeros.remaining());
+        write(zeros.slice(zeros.position(), length), next);
+        zeros.position(zeros.position() + length);
       }
     }
 
