@@ -107,7 +107,7 @@ final class FrameConnection extends ByteToMessageDecoder {
   }
 
   void flush() {
-    channel.flush();
+    exclusively(channel::flush);
   }
 
   /** The other side waits for us; we do not wait for it. */
@@ -161,7 +161,7 @@ final class FrameConnection extends ByteToMessageDecoder {
     if (open) {
       open = false;
       if (direct != null) {
-        direct.close();
+        direct.stop();
       }
       channel.flush();
       handler.onClosed(

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.peer.FrameKind;
 import dev.keelson.raft.Message;
-import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.tls.CertificateAuthority;
 import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.CertificateProfile;
@@ -44,7 +43,7 @@ class SecurePeersTest {
 
   @BeforeEach
   void startOneMember() throws Exception {
-    one = start(1, contexts("one", authority, "127.0.0.1"), atOne);
+    one = cluster.start(1, contexts("one", authority, "127.0.0.1"), atOne);
     portOfOne = one.boundAddresses().getFirst().getPort();
   }
 
@@ -52,23 +51,6 @@ class SecurePeersTest {
   void closeAll() {
     cluster.close();
     log.close();
-  }
-
-  private NettyPeerTransport start(long id, TlsContexts tls, PeerListener listener)
-      throws IOException {
-    int port = cluster.reservePort();
-    cluster.join(id, List.of("https://127.0.0.1:" + port));
-    var config =
-        new TransportConfig(
-            List.of("https://127.0.0.1:" + port),
-            "3.7.0",
-            1 << 20,
-            1 << 20,
-            0,
-            TestCluster.TIMING,
-            Optional.of(tls),
-            false);
-    return cluster.create(new ServerIdentity(TestCluster.CLUSTER, id), config, listener);
   }
 
   /** Of a member whose certificate another authority may have signed. */
@@ -117,7 +99,7 @@ class SecurePeersTest {
 
   @Test
   void messagesPass() throws Exception {
-    start(2, contexts("two", authority, "127.0.0.1"), atTwo);
+    cluster.start(2, contexts("two", authority, "127.0.0.1"), atTwo);
     assertConnected(atOne, atTwo);
 
     var message = new Message.TimeoutNow(1, 2, 5);
@@ -130,7 +112,7 @@ class SecurePeersTest {
   @Test
   void memberOfAnotherAuthorityIsRefusedAndBothSidesSayWhy() throws Exception {
     var other = CertificateAuthority.create("other", Instant.now(), YEAR);
-    start(2, contexts("two", other, "127.0.0.1"), atTwo);
+    cluster.start(2, contexts("two", other, "127.0.0.1"), atTwo);
 
     await().until(() -> !log.containing("peer handshake failed member=1").isEmpty());
     await()
@@ -146,7 +128,7 @@ class SecurePeersTest {
 
   @Test
   void memberThatComesFromElsewhereIsRefused() throws Exception {
-    start(2, contexts("two", authority, "10.0.0.2"), atTwo);
+    cluster.start(2, contexts("two", authority, "10.0.0.2"), atTwo);
 
     await().until(() -> !log.containing("peer handshake failed member=1").isEmpty());
 
@@ -159,7 +141,7 @@ class SecurePeersTest {
   @Test
   @Tag("TL-member")
   void clientCertificateOfTheSameCaCannotActAsAMember() throws Exception {
-    start(2, connectingAs("alice", "two"), atTwo);
+    cluster.start(2, connectingAs("alice", "two"), atTwo);
 
     await().until(() -> !log.containing("the caller cannot be member member-2").isEmpty());
 
@@ -172,8 +154,8 @@ class SecurePeersTest {
   @Tag("TL-member")
   void membersMayAllConnectWithSeparateCertificates() throws Exception {
     var atThree = new RecordingListener();
-    start(2, connectingAs("client-two", "two"), atTwo);
-    start(3, connectingAs("client-three", "three"), atThree);
+    cluster.start(2, connectingAs("client-two", "two"), atTwo);
+    cluster.start(3, connectingAs("client-three", "three"), atThree);
 
     await()
         .until(
@@ -184,11 +166,11 @@ class SecurePeersTest {
   @Tag("TL-member")
   void allowedCommonNameNeedsNoHost() throws Exception {
     var allowed = List.of("two", "client-two");
-    start(
+    cluster.start(
         3,
         contexts("three", authority, "127.0.0.1", Optional.empty(), allowed),
         new RecordingListener());
-    start(2, connectingAs("client-two", "two"), atTwo);
+    cluster.start(2, connectingAs("client-two", "two"), atTwo);
 
     await().until(() -> atTwo.events.contains("connected 3"));
   }
@@ -211,7 +193,7 @@ class SecurePeersTest {
       for (int i = 0; i <= LinkSecurity.MAX_HANDSHAKES; i++) {
         silent.add(new Socket(InetAddress.getLoopbackAddress(), portOfOne));
       }
-      start(2, contexts("two", authority, "127.0.0.1"), atTwo);
+      cluster.start(2, contexts("two", authority, "127.0.0.1"), atTwo);
 
       assertConnected(atOne, atTwo);
       assertThat(silent.getFirst().getInputStream().read()).isNegative();

@@ -11,6 +11,7 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.datadir.PeerIncarnations;
+import dev.keelson.tls.TlsContexts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -90,6 +91,22 @@ final class TestCluster implements AutoCloseable {
     var transport = create(new ServerIdentity(CLUSTER, id), config, listener, sink);
     join(id, transport.boundAddresses().getFirst().getPort());
     return transport;
+  }
+
+  NettyPeerTransport start(long id, TlsContexts tls, PeerListener listener) throws IOException {
+    int port = reservePort();
+    join(id, List.of("https://127.0.0.1:" + port));
+    var config =
+        new TransportConfig(
+            List.of("https://127.0.0.1:" + port),
+            "3.7.0",
+            1 << 20,
+            1 << 20,
+            0,
+            TIMING,
+            Optional.of(tls),
+            false);
+    return create(new ServerIdentity(CLUSTER, id), config, listener);
   }
 
   /** Starts on a port that was free a moment ago; somebody may hold it for another moment. */
