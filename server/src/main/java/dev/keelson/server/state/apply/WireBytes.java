@@ -11,15 +11,23 @@ import java.nio.ByteBuffer;
 /** Converts between protobuf's byte strings and {@link Bytes}. */
 public final class WireBytes {
   /** From this size on, a copy costs more memory than the rest of the buffer is likely to. */
-  private static final int SHARED_BYTES = 8 << 20;
+  private static final int ALWAYS_SHARED_BYTES = 8 << 20;
+
+  /** A smaller string is copied faster than its array is found. */
+  private static final int MIN_SHARED_BYTES = 1 << 10;
 
   private WireBytes() {}
 
-  /** Copies all but huge strings: protobuf's may be a slice of a larger, short-lived buffer. */
+  /**
+   * Shares the array of a string that fills most of it, such as the value of a single put. Other
+   * strings are copied, because they would keep a larger array in memory.
+   */
   public static Bytes of(ByteString string) {
-    if (string.size() >= SHARED_BYTES) {
+    int size = string.size();
+    if (size >= MIN_SHARED_BYTES) {
       var shared = SharedArray.of(string);
-      if (shared.length() == string.size()) {
+      int arrayBytes = shared.backingArray().length;
+      if (shared.length() == size && (size >= ALWAYS_SHARED_BYTES || size >= arrayBytes / 4 * 3)) {
         return shared;
       }
     }
