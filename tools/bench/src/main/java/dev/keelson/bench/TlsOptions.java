@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The certificates for clusters that speak TLS. */
-final class TlsOptions {
+public final class TlsOptions {
   @Option(
       names = "--cacert",
       paramLabel = "FILE",
@@ -40,15 +40,22 @@ final class TlsOptions {
       return Optional.empty();
     }
     return Optional.of(
-        new TlsSettings(
-            Optional.empty(),
+        client(
             certificate == null || key == null
                 ? Optional.empty()
                 : Optional.of(new CertificateFiles(certificate, key)),
-            Optional.of(authorities),
-            false,
-            Optional.empty(),
-            TlsSettings.Allowed.ALL,
-            TlsSettings.Protocols.DEFAULT));
+            authorities));
+  }
+
+  /** The settings of a client that trusts these CA certificates. */
+  public static TlsSettings client(Optional<CertificateFiles> certificate, Path authorities) {
+    return new TlsSettings(
+        Optional.empty(),
+        certificate,
+        Optional.of(authorities),
+        false,
+        Optional.empty(),
+        TlsSettings.Allowed.ALL,
+        TlsSettings.Protocols.DEFAULT);
   }
 }

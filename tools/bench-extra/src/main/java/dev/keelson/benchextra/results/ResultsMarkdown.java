@@ -308,6 +308,15 @@ final class ResultsMarkdown {
         Step.CONTROL_PLANE,
         "");
     table(
+        "### Large objects with TLS",
+        "Three members with mutual TLS store more data than their caches hold. Times are for one"
+            + " request, or for one complete list.",
+        Step.PRODUCTION,
+        "CPU time",
+        "pages.*elapsed|everything.*elapsed",
+        "memory",
+        "txn p99");
+    table(
         "### Many nodes",
         "The load generator sends the requests of two API servers, for nodes with five pods each. A"
             + " latency of seconds means that the store has a backlog.",
@@ -445,11 +454,11 @@ final class ResultsMarkdown {
   }
 
   /** A table with its heading and method, if the step was measured. */
-  private void table(String heading, String method, Step step, String pattern) {
+  private void table(String heading, String method, Step step, String... patterns) {
     if (has(step)) {
       paragraph(heading);
       paragraph(method);
-      table(step, pattern);
+      table(step, patterns);
     }
   }
 

@@ -24,6 +24,11 @@ enum Step {
       Brief.NEVER,
       Stores.ALL,
       "faults,disk-lost,quorum-lost,disk-full,stalls"),
+  PRODUCTION(
+      "large objects with TLS",
+      Brief.NEVER,
+      Stores.ALL,
+      "production,production-large,floods-cluster"),
   MILLION("a store with 1,000,000 keys", Brief.NEVER, Stores.ALL, "million"),
   LARGE_REQUESTS("large requests", Brief.NEVER, Stores.ALL, "deletes,unpaged-range"),
   SNAPSHOTS("snapshots", Brief.NEVER, Stores.ALL, "snapshots,snapshots-paced"),

@@ -16,18 +16,21 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.SslContext;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Connections to one member on a thread of their own. Responses are received but not decoded. */
+/** Connections on a thread of their own. Responses are received but not decoded. */
 final class FloodConnections implements AutoCloseable {
   /** The same for every store. A shared connection holds this much in front of a small response. */
   private static final int WINDOW_BYTES = 1 << 20;
@@ -36,14 +39,21 @@ final class FloodConnections implements AutoCloseable {
 
   private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private final List<ManagedChannel> channels = new ArrayList<>();
+  private final AtomicInteger sent = new AtomicInteger();
 
   FloodConnections(URI member, int count) {
+    this(List.of(member), Optional.empty(), count);
+  }
+
+  private FloodConnections(List<URI> members, Optional<SslContext> tls, int count) {
     for (int i = 0; i < count; i++) {
+      var member = members.get(i % members.size());
+      var builder = NettyChannelBuilder.forAddress(member.getHost(), member.getPort());
       channels.add(
-          NettyChannelBuilder.forAddress(member.getHost(), member.getPort())
+          tls.map(builder::sslContext)
+              .orElseGet(builder::usePlaintext)
               .eventLoopGroup(loop)
               .channelType(NioSocketChannel.class)
-              .usePlaintext()
               .directExecutor()
               .disableRetry()
               .proxyDetector(_ -> null)
@@ -51,6 +61,16 @@ final class FloodConnections implements AutoCloseable {
               .flowControlWindow(WINDOW_BYTES)
               .build());
     }
+  }
+
+  /** Connections to all members in turn. */
+  static FloodConnections toAll(Members members, int count) throws SuiteException {
+    var urls = members.endpoints().stream().map(URI::create).toList();
+    return new FloodConnections(urls, members.layout().clientContext(), count);
+  }
+
+  List<ManagedChannel> channels() {
+    return List.copyOf(channels);
   }
 
   /** One call. */
@@ -71,11 +91,11 @@ final class FloodConnections implements AutoCloseable {
     }
   }
 
-  /** Sends a request that was due at this {@link System#nanoTime}. */
+  /** Sends a request that was due at this {@link System#nanoTime}, on the connections in turn. */
   Timed send(Message request, long dueNanos) {
     var timed = new Timed();
     send(
-        channels.getFirst(),
+        channels.get(sent.getAndIncrement() % channels.size()),
         request,
         TIMEOUT_MILLIS,
         status -> {

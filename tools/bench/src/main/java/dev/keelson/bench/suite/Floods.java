@@ -57,6 +57,22 @@ record Floods(ScenarioRun run, int seconds) {
     }
   }
 
+  /** Only large ranges, with mutual TLS and both kinds of clients on all three members. */
+  void measureCluster() throws SuiteException {
+    var members = run.replaceMembers(true).startAll();
+    try (var light = FloodConnections.toAll(members, 3);
+        var heavy = FloodConnections.toAll(members, FLOOD_CONNECTIONS)) {
+      fill(light, "/light/", LIGHT_KEYS, 256);
+      fillListed(light, run.keys());
+      var flood = floods().getFirst();
+      for (int warmup = 0; warmup < 2; warmup++) { // compilers run when the members are idle
+        during(flood, heavy, light, 2 * seconds);
+        awaitIdle(members);
+      }
+      report("on three members with " + flood.name, during(flood, heavy, light, 2 * seconds));
+    }
+  }
+
   /** Compilers and compactions continue after the warm-up, and would inflate the baseline. */
   private static void awaitIdle(Members member) {
     var generator = ProcessHandle.current();
@@ -133,7 +149,7 @@ record Floods(ScenarioRun run, int seconds) {
     return new Latencies(p99(txns), p99(lists), failed, Double.NaN);
   }
 
-  private static long sleepUntil(long nanos) {
+  static long sleepUntil(long nanos) {
     for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
       LockSupport.parkNanos(left);
     }

@@ -1,12 +1,17 @@
 package dev.keelson.bench.suite;
 
+import dev.keelson.bench.TlsOptions;
 import dev.keelson.tls.CertificateDirectory;
+import dev.keelson.tls.CertificateFiles;
+import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -86,6 +91,21 @@ record Layout(Path directory, int port, int count, boolean tls) {
           .toList();
     } catch (IOException | TlsException e) {
       throw new SuiteException("cannot create certificates: " + e.getMessage());
+    }
+  }
+
+  /** The TLS context of a client in this process; empty without TLS. */
+  Optional<SslContext> clientContext() throws SuiteException {
+    if (!tls) {
+      return Optional.empty();
+    }
+    Path own = directory.resolve("tls").resolve(CertificateDirectory.CLIENT);
+    var files = new CertificateFiles(Path.of(own + ".crt"), Path.of(own + ".key"));
+    try {
+      var settings = TlsOptions.client(Optional.of(files), own.resolveSibling("ca.crt"));
+      return Optional.of(TlsContexts.open(settings, List.of("h2")).diallingNatively());
+    } catch (TlsException e) {
+      throw new SuiteException("cannot read the client certificate: " + e.getMessage());
     }
   }
 

@@ -1,0 +1,142 @@
+package dev.keelson.bench.suite;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.stream.Gatherers;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The CPU time of three members for the work of a control plane: with mutual TLS, a watcher on
+ * every member, and more data than fits in the caches.
+ */
+final class ProductionLoad {
+  private static final int PEAK_UPDATES = 20_000;
+  private static final int STEADY_UPDATES = 3_000;
+  private static final int STEADY_PER_SECOND = 300;
+
+  private final ScenarioRun run;
+  private final Members members;
+  private final String prefix;
+  private final Pods pods;
+
+  private ProductionLoad(ScenarioRun run, Members members, String prefix, Pods pods) {
+    this.run = run;
+    this.members = members;
+    this.prefix = prefix;
+    this.pods = pods;
+  }
+
+  static void measure(ScenarioRun run, int maxKeys, int valueKibibytes) throws SuiteException {
+    int keys = Math.min(maxKeys, run.keys());
+    var members = run.replaceMembers(true).startAll();
+    try (var connections = FloodConnections.toAll(members, 3)) {
+      var random = new Random(1);
+      var pods = new Pods(connections.channels(), keys, valueKibibytes << 10, random);
+      String prefix = String.format(Locale.ROOT, "%,d x %d KiB: ", keys, valueKibibytes);
+      var load = new ProductionLoad(run, members, prefix, pods);
+      var order = new ArrayList<>(IntStream.range(0, keys).boxed().toList());
+      Collections.shuffle(order, random);
+      load.fill(order);
+      Collections.shuffle(order, random);
+      load.update(order);
+      load.read();
+      load.phase("compaction", 1, 1, _ -> pods.compact());
+      run.report(
+          Reading.of(Reading.Section.KUBERNETES, prefix + "resident memory of a member", "MiB"),
+          members.memoryMiB("VmRSS") / 3);
+    }
+  }
+
+  private void fill(List<Integer> order) throws SuiteException {
+    var batches = order.stream().gather(Gatherers.windowFixed(Pods.PUTS_PER_TXN)).toList();
+    phase("bulk load, 50 puts", batches.size(), 6, n -> pods.create(n, batches.get(n)));
+  }
+
+  private void update(List<Integer> order) throws SuiteException {
+    int peak = Math.min(PEAK_UPDATES, Math.ceilDiv(order.size(), 2));
+    int steady = Math.min(STEADY_UPDATES, order.size() / 5);
+    var watches = IntStream.range(0, 3).mapToObj(n -> pods.watch(n, peak + steady)).toList();
+    phase("update at full load", peak, 128, n -> pods.update(n, order.get(n)));
+    Members.pause(peak * 3_000L / PEAK_UPDATES); // flushes belong to the phase before
+    long began = System.nanoTime();
+    cpuTime(
+        "update at 300 per second",
+        steady,
+        128,
+        n -> {
+          long _ = Floods.sleepUntil(began + TimeUnit.SECONDS.toNanos(n) / STEADY_PER_SECOND);
+          pods.update(n, order.get(peak + n));
+        });
+    for (var watch : watches) {
+      await("watch", watch);
+    }
+  }
+
+  private void read() throws SuiteException {
+    phase("Range, pages of 500", 1, 1, n -> pods.list(n, 500, false));
+    phase("Range, pages of 10,000", 2, 1, n -> pods.list(n, 10_000, false));
+    phase("RangeStream, pages of 500", 1, 1, n -> pods.list(n, 500, true));
+    phase("RangeStream, everything", 2, 1, n -> pods.list(n, 0, true));
+    phase("one namespace", Pods.NAMESPACES, 3, pods::listNamespace);
+    // A member's first count visits every key, so each member counts once before the measurement.
+    phase("first count", 3, 1, pods::count);
+    phase(
+        "update and count",
+        60,
+        1,
+        n -> {
+          pods.update(n, 0);
+          pods.count(n);
+        });
+    phase("keys only", 6, 1, pods::listKeys);
+  }
+
+  private void phase(String name, int operations, int clients, IntConsumer operation)
+      throws SuiteException {
+    long began = System.nanoTime();
+    cpuTime(name, operations, clients, operation);
+    report(name + ": elapsed", (System.nanoTime() - began) / 1e6 / operations);
+  }
+
+  private void cpuTime(String name, int operations, int clients, IntConsumer operation)
+      throws SuiteException {
+    var before = members.cpuTime();
+    var next = new AtomicInteger();
+    Runnable client =
+        () -> {
+          for (int n = next.getAndIncrement(); n < operations; n = next.getAndIncrement()) {
+            operation.accept(n);
+          }
+        };
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (var task : Stream.generate(() -> threads.submit(client)).limit(clients).toList()) {
+        await(name, task);
+      }
+    }
+    report(name + ": CPU time", members.cpuTime().minus(before).toNanos() / 1e6 / operations);
+  }
+
+  private static void await(String name, Future<?> task) throws SuiteException {
+    try {
+      task.get();
+    } catch (ExecutionException e) {
+      throw new SuiteException(name + " failed: " + e.getCause());
+    } catch (InterruptedException e) {
+      throw SuiteException.interrupted();
+    }
+  }
+
+  private void report(String description, double millis) {
+    run.report(Reading.of(Reading.Section.KUBERNETES, prefix + description, "ms"), millis);
+  }
+}
