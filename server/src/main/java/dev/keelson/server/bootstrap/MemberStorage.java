@@ -88,8 +88,7 @@ public final class MemberStorage implements AutoCloseable {
         config.resources().blockCacheBytes(),
         config.resources().memtableBytes(),
         MAX_OPEN_FILES,
-        BACKGROUND_JOBS,
-        false);
+        BACKGROUND_JOBS);
   }
 
   /**

@@ -40,11 +40,6 @@ final class ChangeCodec {
     return Arrays.copyOfRange(stored, TYPE_BYTES, stored.length);
   }
 
-  /** Writes what {@link #wire} returns into an array that has the room. */
-  static void copyWire(byte[] stored, byte[] target, int at) {
-    System.arraycopy(stored, TYPE_BYTES, target, at, stored.length - TYPE_BYTES);
-  }
-
   static KeyValue keyValue(byte[] stored) {
     return KeyValueCodec.decode(stored, TYPE_BYTES, stored.length);
   }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -31,12 +32,14 @@ public final class Compactor {
   private final MvccConfig config;
   private final Runnable afterRemoval;
   private final EngineBatch removals = new EngineBatch();
+  private final byte[] scratch = new byte[32 << 10]; // holds a usual change
   private final List<Waiting> waiting = new ArrayList<>(); // guarded by itself, never held for long
   private Optional<Compactor> successor = Optional.empty(); // guarded by waiting
   private volatile Runnable wakeUp = () -> {};
   private volatile long scheduled;
   private volatile CompactionProgress progress;
   private volatile List<HashOutcome.Hashed> hashes = List.of();
+  private volatile BooleanSupplier viewsBeforeRemoval = () -> false;
   private volatile boolean stopped;
   private final LongAdder removedVersions = new LongAdder();
   private Optional<HashOutcome.Hashed> runningHash = Optional.empty();
@@ -96,6 +99,11 @@ public final class Compactor {
   /** {@link Footprint} of all that was ever removed. */
   public long removedBytes() {
     return progress.removedBytes();
+  }
+
+  /** Whether a view can still read removed versions, so that a rewrite would keep them. */
+  public boolean isRemovedDataInUse() {
+    return viewsBeforeRemoval.getAsBoolean();
   }
 
   /** The pause between two steps, which leaves the processor to requests. */
@@ -176,6 +184,7 @@ public final class Compactor {
     removedVersions.add(stepRemovedVersions);
     if (reached.isIdle()) {
       engine.flush();
+      viewsBeforeRemoval = engine.olderSnapshots();
       afterRemoval.run();
     }
     progress = reached;
@@ -208,17 +217,18 @@ public final class Compactor {
         if (looked == maxChanges || removals.sizeBytes() >= MAX_STEP_BYTES) {
           return progress.at(KeyCodec.changeMain(change), KeyCodec.changeSub(change));
         }
-        examine(change, changes.value(), history);
+        int length = changes.value(scratch);
+        examine(change, length <= scratch.length ? scratch : changes.value(), length, history);
       }
       return progress.finish();
     }
   }
 
-  private void examine(byte[] change, byte[] stored, EngineIterator history) {
+  private void examine(byte[] change, byte[] stored, int length, EngineIterator history) {
     long main = KeyCodec.changeMain(change);
     int sub = KeyCodec.changeSub(change);
     boolean delete = ChangeCodec.isDelete(stored);
-    var kv = ChangeCodec.keyValue(stored);
+    var kv = KeyValueCodec.decode(stored, ChangeCodec.TYPE_BYTES, length);
     // Before the first version of a life there is at most a tombstone, which is removed by itself.
     if (delete || kv.version() > 1) {
       byte[] after =

@@ -1,48 +1,34 @@
 package dev.keelson.storage.mvcc;
 
-/** The result of a range read for a caller that sends it on: key-values as on the wire. */
+import java.util.List;
+
+/** Key-values as the repeated field {@code kvs} of a RangeResponse. */
 public interface EncodedRange {
-  /** The number of key-values. */
-  int size();
+  /** The length of the encoding. */
+  int bytes();
 
-  /** The length of a key-value's encoding. */
-  int wireBytes(int index);
-
-  /** Writes a key-value as mvccpb.KeyValue, into an array that has the room. */
-  void encode(int index, byte[] target, int at);
-
-  /** See {@link RangeOutcome.Found#more}. */
-  boolean more();
-
-  /** See {@link RangeOutcome.Found#count}. */
-  long count();
+  /** Writes the encoding into an array that is large enough. */
+  void writeTo(byte[] target, int at);
 
   /** Of key-values that are loaded. It needs no open view. */
-  static EncodedRange of(RangeOutcome.Found found) {
+  static EncodedRange of(List<KeyValue> kvs) {
+    long sum = 0;
+    for (var kv : kvs) {
+      sum += KeyValueCodec.fieldSize(KeyValueCodec.size(kv));
+    }
+    int bytes = Math.toIntExact(sum);
     return new EncodedRange() {
       @Override
-      public int size() {
-        return found.kvs().size();
+      public int bytes() {
+        return bytes;
       }
 
       @Override
-      public int wireBytes(int index) {
-        return KeyValueCodec.size(found.kvs().get(index));
-      }
-
-      @Override
-      public void encode(int index, byte[] target, int at) {
-        KeyValueCodec.write(target, at, found.kvs().get(index));
-      }
-
-      @Override
-      public boolean more() {
-        return found.more();
-      }
-
-      @Override
-      public long count() {
-        return found.count();
+      public void writeTo(byte[] target, int at) {
+        int next = at;
+        for (var kv : kvs) {
+          next = KeyValueCodec.writeField(target, next, kv);
+        }
       }
     };
   }

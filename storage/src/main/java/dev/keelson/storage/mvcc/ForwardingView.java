@@ -30,11 +30,6 @@ public abstract class ForwardingView implements ReadView {
   }
 
   @Override
-  public Optional<EncodedRange> locate(RangeQuery query, ReadMemory memory) {
-    return view.locate(query, memory);
-  }
-
-  @Override
   public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {
     return view.scan(query, limits);
   }
@@ -57,11 +52,6 @@ public abstract class ForwardingView implements ReadView {
   @Override
   public void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn) {
     view.walk(range, withValues, goOn);
-  }
-
-  @Override
-  public RangeOutcome page(RangeQuery query, long maxBytes) {
-    return view.page(query, maxBytes);
   }
 
   @Override

@@ -14,6 +14,7 @@ final class KeyValueCodec {
   private static final int VERSION = 4 << 3;
   private static final int VALUE = 5 << 3 | 2;
   private static final int LEASE = 6 << 3;
+  private static final int KVS_OF_RESPONSE = 2 << 3 | 2;
 
   private KeyValueCodec() {}
 
@@ -34,6 +35,22 @@ final class KeyValueCodec {
     next = writeNumber(target, next, VERSION, kv.version());
     next = writeBytes(target, next, VALUE, kv.value());
     return writeNumber(target, next, LEASE, kv.lease());
+  }
+
+  /** The length of an element of {@link EncodedRange} whose key-value has this size. */
+  static int fieldSize(int size) {
+    return 1 + Varint.size(size) + size;
+  }
+
+  /** Writes the tag and the length of such an element, and returns the position after them. */
+  static int beginField(byte[] target, int at, int size) {
+    target[at] = KVS_OF_RESPONSE;
+    return Varint.write(target, at + 1, size);
+  }
+
+  /** Writes a whole element, and returns the position after it. */
+  static int writeField(byte[] target, int at, KeyValue kv) {
+    return write(target, beginField(target, at, size(kv)), kv);
   }
 
   static byte[] encode(KeyValue kv) {

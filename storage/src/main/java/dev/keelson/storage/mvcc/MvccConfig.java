@@ -9,17 +9,21 @@ package dev.keelson.storage.mvcc;
  *     take no more than this, since hashing reads them all; 0 for never
  * @param cacheBytes heap for the newest versions of recently used keys
  * @param spillBytes heap for the changes of one command; a larger command is written in parts
+ * @param spanKeys the fewest keys for which a count is remembered
  */
 public record MvccConfig(
     int compactionBatchChanges,
     long compactionPauseMillis,
     long compactionHashMaxBytes,
     long cacheBytes,
-    long spillBytes) {
+    long spillBytes,
+    int spanKeys) {
   /** About 8,000 deleted keys. */
   private static final long SPILL_BYTES = 4L << 20;
 
-  /** With the default {@code spillBytes}. */
+  private static final int SPAN_KEYS = 256;
+
+  /** With the default {@code spillBytes} and {@code spanKeys}. */
   public MvccConfig(
       int compactionBatchChanges,
       long compactionPauseMillis,
@@ -30,7 +34,8 @@ public record MvccConfig(
         compactionPauseMillis,
         compactionHashMaxBytes,
         cacheBytes,
-        SPILL_BYTES);
+        SPILL_BYTES,
+        SPAN_KEYS);
   }
 
   public static MvccConfig defaults() {
@@ -39,11 +44,26 @@ public record MvccConfig(
 
   public MvccConfig withCacheBytes(long bytes) {
     return new MvccConfig(
-        compactionBatchChanges, compactionPauseMillis, compactionHashMaxBytes, bytes, spillBytes);
+        compactionBatchChanges,
+        compactionPauseMillis,
+        compactionHashMaxBytes,
+        bytes,
+        spillBytes,
+        spanKeys);
   }
 
   public MvccConfig withSpillBytes(long bytes) {
     return new MvccConfig(
-        compactionBatchChanges, compactionPauseMillis, compactionHashMaxBytes, cacheBytes, bytes);
+        compactionBatchChanges,
+        compactionPauseMillis,
+        compactionHashMaxBytes,
+        cacheBytes,
+        bytes,
+        spanKeys);
+  }
+
+  /** By default, about 70,000 creations and deletions. */
+  long creationLogBytes() {
+    return Math.min(cacheBytes / 16, 4L << 20);
   }
 }

@@ -40,7 +40,7 @@ public final class MvccStore implements AutoCloseable {
   private final PendingBatch batch;
   private final Compactor compactor;
   private final OperationCounts operations = new OperationCounts();
-  private final PageCounts pageCounts = new PageCounts();
+  private final KeyCounts counts;
 
   /** Held from an engine write until it is published, so that state and snapshot always match. */
   private final Object publishing = new Object();
@@ -52,7 +52,9 @@ public final class MvccStore implements AutoCloseable {
   private MvccStore(KvEngine engine, MvccConfig config, StoreState state) {
     this.engine = engine;
     this.cache = new LatestCache(config.cacheBytes());
-    this.batch = new PendingBatch(engine, cache, state, config.spillBytes());
+    var creations = new CreationLog(state.revision(), config.creationLogBytes());
+    this.counts = new KeyCounts(creations, config.spanKeys());
+    this.batch = new PendingBatch(engine, cache, creations, state, config.spillBytes());
     this.published = new PublishedState(state, engine.snapshot(), cache.updates());
     this.applied = state.applied();
     this.compactor = new Compactor(engine, config, state.compactRevision(), this::republish);
@@ -112,7 +114,7 @@ public final class MvccStore implements AutoCloseable {
     while (true) {
       var newest = published;
       if (newest.acquire()) {
-        return new StoreView(newest, cache, operations, pageCounts, journal());
+        return new StoreView(newest, cache, operations, counts, journal());
       }
       Invariant.check(newest != published, "the store is closed");
     }
@@ -446,10 +448,15 @@ public final class MvccStore implements AutoCloseable {
     var totals = published.state().totals();
     long stored = storedBytes();
     return new StoreStats(
-        Math.max(sizes.bytesOnDisk(), stored), // the newest data is in memory only
+        Math.max(sizes.bytesOnDisk(), stored), // files are compressed, and lack the newest data
         stored,
         totals.keys(),
         totals.bytes());
+  }
+
+  /** An estimate of the removed versions that are still in the files, as {@link Footprint}. */
+  public long unreclaimedBytes() {
+    return Math.max(0, engine.uncompressedBytes() - storedBytes());
   }
 
   /** Sizes of the engine. */

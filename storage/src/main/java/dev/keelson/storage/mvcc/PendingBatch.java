@@ -33,6 +33,7 @@ final class PendingBatch {
   private final AtomicLong steps = new AtomicLong();
   private final EngineReader engine;
   private final LatestCache cache;
+  private final CreationLog creations;
   private final EngineBatch records = new EngineBatch();
   private final NavigableMap<Bytes, List<Version>> changed = new TreeMap<>();
 
@@ -74,12 +75,18 @@ final class PendingBatch {
     record Delete(long main, int sub) implements Version {}
   }
 
-  PendingBatch(EngineReader engine, LatestCache cache, StoreState committed, long spillBytes) {
+  PendingBatch(
+      EngineReader engine,
+      LatestCache cache,
+      CreationLog creations,
+      StoreState committed,
+      long spillBytes) {
     this.spillBytes = spillBytes;
     this.storedRevision = committed.revision();
     this.engine = engine;
     this.journal = new StateJournal(committed.revision());
     this.cache = cache;
+    this.creations = creations;
     this.leases = new PendingLeases(engine);
     this.committed = committed;
     this.revision = committed.revision();
@@ -339,7 +346,7 @@ final class PendingBatch {
             wireBytes,
             (int) crc.getValue());
     report(new Change.Put(new Revision(main, sub), kv), previous.isPresent());
-    previous.ifPresent(old -> totals = totals.minus(old));
+    previous.ifPresentOrElse(old -> totals = totals.minus(old), () -> creations.add(main, key, 1));
     hashed(totals.plus(head));
     if (sizes != null) {
       long before = previous.isPresent() ? previous.get().size(key) : SizeListener.ABSENT;
@@ -397,6 +404,7 @@ final class PendingBatch {
 
   private void subtract(Bytes key, VersionHead deleted) {
     hashed(totals.minus(deleted));
+    creations.add(revision + 1, key, -1);
     if (sizes != null) {
       sizes.changed(key, deleted.size(key), SizeListener.ABSENT);
     }

@@ -54,9 +54,17 @@ public record RangeQuery(
         range, 0, 0, SortOrder.NONE, SortTarget.KEY, Projection.FULL, RevisionFilters.NONE);
   }
 
-  /** Whether it reads keys from the first of its range on, and leaves none out. */
-  boolean isPlain() {
-    return target == SortTarget.KEY && order != SortOrder.DESCEND && !filters.isActive();
+  boolean isInKeyOrder() {
+    return target == SortTarget.KEY && order != SortOrder.DESCEND;
+  }
+
+  /** Whether it reads the first keys of its range, so that its reader can continue after them. */
+  boolean isPage() {
+    return limit > 0 && isInKeyOrder() && !filters.isActive();
+  }
+
+  RangeQuery withRange(KeyRange newRange) {
+    return new RangeQuery(newRange, revision, limit, order, target, projection, filters);
   }
 
   public RangeQuery withRevision(long newRevision) {

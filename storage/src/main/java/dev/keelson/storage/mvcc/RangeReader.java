@@ -8,10 +8,9 @@ import dev.keelson.storage.mvcc.RangeQuery.SortTarget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.PriorityQueue;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /**
  * Counts, filters, sorts and limits the visible keys of a range (R8 to R14). Holds at most one key
@@ -30,44 +29,27 @@ final class RangeReader {
   }
 
   static RangeOutcome.Found read(RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory) {
+    return read(query, visibleKeys, memory, () -> 1 + count(visibleKeys));
+  }
+
+  /**
+   * As above, for a store that counts without visiting.
+   *
+   * @param rest counts the iterator's current key and all later ones
+   */
+  static RangeOutcome.Found read(
+      RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory, LongSupplier rest) {
     var reader = new RangeReader(query, memory);
     if (query.projection() == Projection.COUNT_ONLY) {
-      return new RangeOutcome.Found(List.of(), false, count(visibleKeys));
+      return new RangeOutcome.Found(List.of(), false, visibleKeys.next() ? rest.getAsLong() : 0);
     }
-    if (query.target() == SortTarget.KEY && query.order() != SortOrder.DESCEND) {
-      return reader.readInKeyOrder(visibleKeys, OptionalLong::empty);
+    if (query.isInKeyOrder()) {
+      return reader.readInKeyOrder(visibleKeys, rest);
     }
     if (sortsOnlyHead(query)) {
       return reader.readSortedHead(visibleKeys);
     }
     return reader.readSorted(visibleKeys);
-  }
-
-  /**
-   * Reads the first keys of a range, for {@link PageCounts#isPage} queries.
-   *
-   * @param count the keys of the range, if that is known
-   */
-  static RangeOutcome.Found readHead(
-      RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory, Supplier<OptionalLong> count) {
-    return new RangeReader(query, memory).readInKeyOrder(visibleKeys, count);
-  }
-
-  /** See {@link ReadView#page}. */
-  static RangeOutcome.Found readPage(RangeQuery query, VisibleKeys visibleKeys, long maxBytes) {
-    var reader = new RangeReader(query, ReadMemory.UNBOUNDED);
-    long limit = isLimited(query) ? query.limit() : Long.MAX_VALUE;
-    long bytes = 0;
-    while (visibleKeys.next()) {
-      int read = reader.kvs.size();
-      if (read > 0 && (read >= limit || bytes >= maxBytes)) {
-        return new RangeOutcome.Found(reader.kvs, true, read);
-      }
-      var kv = project(query, reader.fetch(visibleKeys));
-      reader.kvs.add(kv);
-      bytes += kv.key().length() + kv.value().length();
-    }
-    return new RangeOutcome.Found(reader.kvs, false, reader.kvs.size());
   }
 
   /** The result for a single key, which needs no order and no limit. */
@@ -104,26 +86,17 @@ final class RangeReader {
     return count;
   }
 
-  private RangeOutcome.Found readInKeyOrder(VisibleKeys visibleKeys, Supplier<OptionalLong> known) {
+  private RangeOutcome.Found readInKeyOrder(VisibleKeys visibleKeys, LongSupplier rest) {
     long limit = isLimited(query) ? query.limit() : Long.MAX_VALUE;
     boolean filtered = query.filters().isActive();
-    boolean more = false;
     long count = 0;
-    while (visibleKeys.next()) {
-      count++;
-      if (more || (filtered && !passes(query.filters(), visibleKeys.head()))) {
-        continue;
+    for (; visibleKeys.next(); count++) {
+      if ((!filtered || passes(query.filters(), visibleKeys.head()))
+          && (kvs.size() == limit || !addIfItFits(visibleKeys))) {
+        return new RangeOutcome.Found(kvs, true, count + rest.getAsLong());
       }
-      if (kvs.size() < limit && addIfItFits(visibleKeys)) {
-        continue;
-      }
-      var all = known.get();
-      if (all.isPresent()) {
-        return new RangeOutcome.Found(kvs, true, all.getAsLong());
-      }
-      more = true;
     }
-    return new RangeOutcome.Found(kvs, more, count);
+    return new RangeOutcome.Found(kvs, false, count);
   }
 
   /**
@@ -134,7 +107,7 @@ final class RangeReader {
     var key = visibleKeys.key();
     var head = visibleKeys.head();
     long bytes = footprint(query, key, head);
-    if (!kvs.isEmpty() && PageCounts.isPage(query) && !memory.couldTake(bytes)) {
+    if (!kvs.isEmpty() && query.isPage() && !memory.couldTake(bytes)) {
       return false;
     }
     memory.take(bytes);

@@ -18,7 +18,7 @@ public interface ReadMemory {
    */
   void take(long bytes);
 
-  /** False if so much more can never be taken on top of the rest, whatever others give back. */
+  /** Whether the read should take so much more for something that it can do without. */
   default boolean couldTake(long bytes) {
     return true;
   }

@@ -29,15 +29,6 @@ public interface ReadView extends AutoCloseable {
   }
 
   /**
-   * As {@link #range(RangeQuery, ReadMemory)}, but values are read only when they are encoded,
-   * which must happen while this view is open. Empty for all queries but plain lists at a revision
-   * that is there: {@code range} answers those.
-   */
-  default Optional<EncodedRange> locate(RangeQuery query, ReadMemory memory) {
-    return Optional.empty();
-  }
-
-  /**
    * As {@link #range(RangeQuery, ReadMemory)}, for a result of any size at a revision that is
    * neither compacted nor in the future.
    *
@@ -68,13 +59,6 @@ public interface ReadView extends AutoCloseable {
    * @param withValues whether to load the values; they are empty otherwise
    */
   void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn);
-
-  /**
-   * Reads the first keys of a range in key order: at least one, at most the query's limit, and no
-   * more than fit in the bytes. The count is that of the keys read. Ignores the query's order,
-   * target and filters.
-   */
-  RangeOutcome page(RangeQuery query, long maxBytes);
 
   /** A lease in this view. */
   Optional<StoredLease> lease(long id);

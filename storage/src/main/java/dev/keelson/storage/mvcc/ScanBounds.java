@@ -29,6 +29,16 @@ record ScanBounds(Bytes from, Bytes to) {
         Bytes.wrap(KeyCodec.historyBound(bounds.to)));
   }
 
+  /** The inverse of {@link #latest}. */
+  static KeyRange between(Bytes from, Bytes to) {
+    return to.isEmpty() ? new KeyRange.From(from) : new KeyRange.HalfOpen(from, to);
+  }
+
+  /** The part of a range that begins with one of its keys. */
+  static KeyRange from(Bytes key, KeyRange range) {
+    return between(key, latest(range).to());
+  }
+
   /** The least greater key. */
   static Bytes after(Bytes key) {
     byte[] next = new byte[key.length() + 1];

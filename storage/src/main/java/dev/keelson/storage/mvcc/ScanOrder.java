@@ -76,10 +76,6 @@ abstract sealed class ScanOrder {
     }
   }
 
-  private static KeyRange between(Bytes from, Bytes to) {
-    return to.isEmpty() ? new KeyRange.From(from) : new KeyRange.HalfOpen(from, to);
-  }
-
   private static final class Ascending extends ScanOrder {
     private @Nullable Bytes last;
 
@@ -90,9 +86,7 @@ abstract sealed class ScanOrder {
     @Override
     void visit(Predicate<Entry> visitor) {
       var rest =
-          last == null
-              ? query.range()
-              : between(ScanBounds.after(last), ScanBounds.latest(query.range()).to());
+          last == null ? query.range() : ScanBounds.from(ScanBounds.after(last), query.range());
       walk(
           rest,
           Long.MAX_VALUE,
@@ -162,7 +156,7 @@ abstract sealed class ScanOrder {
       var start = starts.poll();
       if (start != null) {
         limits.memory().take(-start.length());
-        walk(between(start, end), Long.MAX_VALUE, this::collect);
+        walk(ScanBounds.between(start, end), Long.MAX_VALUE, this::collect);
         end = start;
       }
     }

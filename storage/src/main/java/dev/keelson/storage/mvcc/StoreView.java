@@ -6,8 +6,6 @@ import dev.keelson.storage.mvcc.engine.EngineReader;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -16,7 +14,7 @@ public final class StoreView implements ReadView {
   private final PublishedState published;
   private final LatestCache cache;
   private final OperationCounts operations;
-  private final PageCounts pageCounts;
+  private final KeyCounts counts;
   private final StateJournal journal;
   private LongConsumer loads = unused -> {};
   private Runnable observer = () -> {};
@@ -27,12 +25,12 @@ public final class StoreView implements ReadView {
       PublishedState published,
       LatestCache cache,
       OperationCounts operations,
-      PageCounts pageCounts,
+      KeyCounts counts,
       StateJournal journal) {
     this.published = published;
     this.cache = cache;
     this.operations = operations;
-    this.pageCounts = pageCounts;
+    this.counts = counts;
     this.journal = journal;
   }
 
@@ -53,39 +51,27 @@ public final class StoreView implements ReadView {
 
   @Override
   public RangeOutcome range(RangeQuery query, ReadMemory memory) {
-    return read(query, memory, visibleKeys -> range(query, visibleKeys, memory));
-  }
-
-  private RangeOutcome range(RangeQuery query, VisibleKeys visibleKeys, ReadMemory memory) {
-    if (!PageCounts.isPage(query) || query.range() instanceof KeyRange.Single) {
-      return RangeReader.read(query, visibleKeys, memory);
-    }
-    long revision = query.revision() > 0 ? query.revision() : revision();
-    var page = RangeReader.readHead(query, visibleKeys, memory, () -> known(query, revision));
-    if (page.more()) {
-      long left = page.count() - page.kvs().size();
-      pageCounts.pageRead(query.range(), revision, page.kvs().getLast().key(), left);
-    }
-    return page;
-  }
-
-  @Override
-  public Optional<EncodedRange> locate(RangeQuery query, ReadMemory memory) {
-    long revision = query.revision() > 0 ? query.revision() : revision();
-    boolean isKept = revision >= compactRevision() && revision <= revision();
-    if (!isKept || !LocatedRange.canAnswer(query) || ScanBounds.isEmpty(query.range())) {
-      return Optional.empty();
-    }
     operations.ranged(1);
-    var located = new LocatedRange(this::reader, cache);
-    try (var visibleKeys = visibleKeys(query.range(), revision == revision(), revision)) {
-      located.read(query, visibleKeys, memory, () -> known(query, revision));
+    long revision = query.revision() > 0 ? query.revision() : revision();
+    if (revision > revision()) {
+      return new RangeOutcome.Future(revision());
     }
-    if (located.more()) {
-      long left = located.count() - located.size();
-      pageCounts.pageRead(query.range(), revision, located.lastKey(), left);
+    if (revision < compactRevision()) {
+      return new RangeOutcome.Compacted(compactRevision());
     }
-    return Optional.of(located);
+    if (ScanBounds.isEmpty(query.range())) {
+      return RangeReader.NOTHING;
+    }
+    if (revision == revision() && query.range() instanceof KeyRange.Single(var key)) {
+      return latest(query, key, memory);
+    }
+    try (var visible = visibleKeys(query.range(), revision)) {
+      return RangeReader.read(
+          query,
+          visible,
+          memory,
+          () -> count(ScanBounds.from(visible.key(), query.range()), revision));
+    }
   }
 
   @Override
@@ -99,63 +85,26 @@ public final class StoreView implements ReadView {
     var scan =
         new StoredRangeScan(
             query,
-            range -> visibleKeys(range, revision == revision(), revision),
-            () -> new LocatedRange(this::reader, cache),
+            range -> visibleKeys(range, revision),
+            range -> count(range, revision),
+            () -> new KeyBatch(query, this::reader, cache),
             limits);
-    scan.measure(() -> known(query, revision));
-    scan.rememberPage(pageCounts, revision);
+    scan.measure();
     return scan;
   }
 
-  /** The keys of a page's range, if they need not all be counted. */
-  private OptionalLong known(RangeQuery query, long revision) {
-    return pageCounts.find(
-        query.range(),
-        revision,
-        range -> {
-          try (var visibleKeys = visibleKeys(range, revision == revision(), revision)) {
-            return RangeReader.count(visibleKeys);
-          }
-        });
+  private long count(KeyRange range, long revision) {
+    long storeKeys = published.state().totals().keys();
+    return counts.count(range, revision, storeKeys, part -> visibleKeys(part, revision));
   }
 
   @Override
   public void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn) {
     operations.ranged(1);
     if (!ScanBounds.isEmpty(range)) {
-      try (var visibleKeys = visibleKeys(range, true, revision())) {
+      try (var visibleKeys = visibleKeys(range, revision())) {
         RangeReader.walk(visibleKeys, withValues, goOn);
       }
-    }
-  }
-
-  @Override
-  public RangeOutcome page(RangeQuery query, long maxBytes) {
-    return read(
-        query,
-        ReadMemory.UNBOUNDED,
-        visibleKeys -> RangeReader.readPage(query, visibleKeys, maxBytes));
-  }
-
-  private RangeOutcome read(
-      RangeQuery query, ReadMemory memory, Function<VisibleKeys, RangeOutcome> reading) {
-    operations.ranged(1);
-    long asked = query.revision();
-    if (asked > revision()) {
-      return new RangeOutcome.Future(revision());
-    }
-    if (asked > 0 && asked < compactRevision()) {
-      return new RangeOutcome.Compacted(compactRevision());
-    }
-    if (ScanBounds.isEmpty(query.range())) {
-      return RangeReader.NOTHING;
-    }
-    boolean latest = asked <= 0 || asked == revision();
-    if (latest && query.range() instanceof KeyRange.Single(var key)) {
-      return latest(query, key, memory);
-    }
-    try (var visibleKeys = visibleKeys(query.range(), latest, asked)) {
-      return reading.apply(visibleKeys);
     }
   }
 
@@ -177,9 +126,9 @@ public final class StoreView implements ReadView {
     return kv;
   }
 
-  private VisibleKeys visibleKeys(KeyRange range, boolean latest, long revision) {
+  private VisibleKeys visibleKeys(KeyRange range, long revision) {
     return new ObservedKeys(
-        latest
+        revision == revision()
             ? new LatestVisibleKeys(reader(), cache, range)
             : new VisibleKeysAtRevision(reader(), cache, range, revision),
         observer,

@@ -3,18 +3,19 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
 import dev.keelson.storage.mvcc.RangeQuery.Projection;
-import dev.keelson.storage.mvcc.RangeQuery.SortOrder;
 import dev.keelson.storage.mvcc.RangeQuery.SortTarget;
-import dev.keelson.storage.mvcc.ScanOrder.Entry;
-import java.util.ArrayList;
-import java.util.OptionalLong;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a range twice: first the index, which has the size of each key-value, and then the values.
- * The result equals that of {@link RangeReader}.
+ * Measures a range in the key index, which has the size of each key-value, and reads the values
+ * later. In key order, it keeps the measured keys while there is spare memory, and reads the index
+ * again only for the others. The result equals that of {@link RangeReader}.
  */
 final class StoredRangeScan implements RangeScan {
   /** Each pass reads the whole range, so the time to sort grows with the square of its size. */
@@ -22,29 +23,39 @@ final class StoredRangeScan implements RangeScan {
 
   private final RangeQuery query;
   private final Function<KeyRange, VisibleKeys> keys;
-  private final Supplier<LocatedRange> batches;
+  private final ToLongFunction<KeyRange> counter;
+  private final Supplier<KeyBatch> batches;
   private final Limits limits;
-  private final ScanOrder order;
-  private long bytes;
-  private boolean more;
-  private long count;
-  private Bytes lastKey = Bytes.EMPTY;
+  private final Queue<KeyBatch> kept = new ArrayDeque<>();
 
-  /** The key-values of the result that were not returned yet. */
-  private long left;
+  /** Takes the next measured key; null if that is not kept. */
+  private @Nullable KeyBatch keeping;
+
+  /** Visits the keys after the kept ones. */
+  private ScanOrder order;
+
+  private long bytes;
+  private long size;
+  private boolean more;
+  private Bytes nextKey = Bytes.EMPTY;
+  private long counted;
+  private Optional<KeyRange> uncounted = Optional.empty();
+
+  /** The keys of the result that {@link #order} has not visited yet. */
+  private long unread;
 
   /** The memory that the keys of the result take in all passes of a sort together. */
   private long sortBytes;
 
-  private long batchBytes;
-
   StoredRangeScan(
       RangeQuery query,
       Function<KeyRange, VisibleKeys> keys,
-      Supplier<LocatedRange> batches,
+      ToLongFunction<KeyRange> counter,
+      Supplier<KeyBatch> batches,
       Limits limits) {
     this.query = query;
     this.keys = keys;
+    this.counter = counter;
     this.batches = batches;
     this.limits = limits;
     this.order = ScanOrder.of(query, keys, limits);
@@ -53,19 +64,20 @@ final class StoredRangeScan implements RangeScan {
   /**
    * Determines the size of the result; called once, before all other methods.
    *
-   * @param known the number of keys in the range of a page, if they need not be counted
    * @throws TooLargeException as soon as a limit is exceeded
    */
-  void measure(Supplier<OptionalLong> known) {
+  void measure() {
     if (ScanBounds.isEmpty(query.range())) {
       return;
     }
-    boolean inKeyOrder = query.target() == SortTarget.KEY && query.order() != SortOrder.DESCEND;
+    if (query.projection() == Projection.COUNT_ONLY) {
+      uncounted = Optional.of(query.range());
+      return;
+    }
     try (var visible = keys.apply(query.range())) {
-      if (query.projection() == Projection.COUNT_ONLY) {
-        count = RangeReader.count(visible);
-      } else if (inKeyOrder || query.limit() <= 0) {
-        measureInKeyOrder(visible, known);
+      if (query.isInKeyOrder() || query.limit() <= 0) {
+        keeping = query.isInKeyOrder() ? batches.get() : null;
+        measureInKeyOrder(visible);
       } else {
         measureSorted(visible);
       }
@@ -73,23 +85,27 @@ final class StoredRangeScan implements RangeScan {
   }
 
   /** Without a limit, the size does not depend on the order. */
-  private void measureInKeyOrder(VisibleKeys visible, Supplier<OptionalLong> known) {
-    while (!more && visible.next()) {
-      count++;
+  private void measureInKeyOrder(VisibleKeys visible) {
+    for (; visible.next(); counted++) {
       var head = visible.head();
       if (RangeReader.passes(query.filters(), head)) {
-        more = (query.limit() > 0 && left == query.limit()) || !add(visible::key, head);
+        var key = visible.key();
+        if ((query.limit() > 0 && size == query.limit()) || !add(key, head)) {
+          more = true;
+          nextKey = key;
+          uncounted = Optional.of(ScanBounds.from(key, query.range()));
+          break;
+        }
       }
     }
-    if (more) {
-      count = known.get().orElseGet(() -> count + RangeReader.count(visible));
+    if (keeping != null && size > 0) {
+      keep(keeping);
     }
   }
 
   private void measureSorted(VisibleKeys visible) {
     long matching = 0;
-    while (visible.next()) {
-      count++;
+    for (; visible.next(); counted++) {
       if (RangeReader.passes(query.filters(), visible.head())) {
         matching++;
       }
@@ -98,49 +114,54 @@ final class StoredRangeScan implements RangeScan {
     long wanted = Math.min(matching, query.limit());
     if (wanted > 0) {
       var measuring = ScanOrder.of(query, keys, limits);
-      measuring.visit(entry -> add(entry.kv()::key, entry.head()) && left < wanted);
+      measuring.visit(entry -> add(entry.kv().key(), entry.head()) && size < wanted);
       measuring.release();
     }
   }
 
-  /**
-   * Adds a key to the result; false if a page must end before it.
-   *
-   * @param key costs a call into the engine, and most ranges are measured without it
-   */
-  private boolean add(Supplier<Bytes> key, VersionHead head) {
-    int size =
-        query.projection() == Projection.FULL
-            ? head.wireBytes()
-            : KeyValueCodec.size(RangeReader.project(query, head.with(key.get(), Bytes.EMPTY)));
-    long total = bytes + 1 + Varint.size(size) + size;
-    if (total > limits.maxBytes()) {
-      if (left > 0 && PageCounts.isPage(query)) {
-        return false;
-      }
-      throw new TooLargeException();
+  /** Adds a key to the result; false if a page must end before it. */
+  private boolean add(Bytes key, VersionHead head) {
+    int fieldBytes = KeyBatch.bytesOf(query, key, head);
+    if (bytes + fieldBytes > limits.pageBytes() && size > 0 && query.isPage()) {
+      return false;
     }
+    bytes += fieldBytes;
+    size++;
     if (query.target() != SortTarget.KEY) {
       boolean byValue = query.target() == SortTarget.VALUE;
-      sortBytes += ReadMemory.BYTES_PER_KEY + (byValue ? head.wireBytes() : key.get().length());
-      if (sortBytes / MAX_SORT_PASSES > limits.sortBytes()) {
-        throw new TooLargeException();
+      sortBytes += ReadMemory.BYTES_PER_KEY + (byValue ? head.wireBytes() : key.length());
+    }
+    if (bytes > limits.maxBytes() || sortBytes / MAX_SORT_PASSES > limits.sortBytes()) {
+      throw new TooLargeException();
+    }
+    if (keeping != null && keeping.isFull(limits.batchBytes())) {
+      keep(keeping);
+      if (limits.memory().couldTake(keeping.footprint())) {
+        keeping = batches.get();
+      } else {
+        keeping = null;
+        order = ScanOrder.of(query.withRange(ScanBounds.from(key, query.range())), keys, limits);
       }
     }
-    bytes = total;
-    if (PageCounts.isPage(query)) {
-      lastKey = key.get();
+    if (keeping == null) {
+      unread++;
+    } else {
+      keeping.add(key, head, fieldBytes);
     }
-    left++;
     return true;
   }
 
-  /** Lets the next page skip counting; called before the first batch is read. */
-  void rememberPage(PageCounts pageCounts, long revision) {
-    if (more && PageCounts.isPage(query)) {
-      pageCounts.pageRead(query.range(), revision, lastKey, count - left);
+  private void keep(KeyBatch batch) {
+    if (kept.isEmpty()) {
+      reserveFor(batch); // without this memory, it is useless to measure the rest
     }
-    lastKey = Bytes.EMPTY;
+    limits.memory().take(batch.footprint());
+    kept.add(batch);
+  }
+
+  private void reserveFor(KeyBatch batch) {
+    limits.memory().take(batch.bytes());
+    limits.memory().take(-batch.bytes());
   }
 
   @Override
@@ -149,60 +170,53 @@ final class StoredRangeScan implements RangeScan {
   }
 
   @Override
+  public long size() {
+    return size;
+  }
+
+  @Override
   public boolean more() {
     return more;
   }
 
   @Override
+  public Bytes nextKey() {
+    return nextKey;
+  }
+
+  @Override
   public long count() {
-    return count;
+    return counted + uncounted.map(counter::applyAsLong).orElse(0L);
   }
 
   @Override
   public boolean hasNext() {
-    return left > 0;
+    return unread > 0 || !kept.isEmpty();
   }
 
   @Override
-  public EncodedRange next(long maxBytes) {
-    if (query.projection() == Projection.FULL && query.target() != SortTarget.VALUE) {
-      var located = batches.get();
-      readBatch(
-          maxBytes,
-          entry -> {
-            located.add(entry.kv().key(), entry.head());
-            return (long) ReadMemory.BYTES_PER_KEY + entry.head().wireBytes();
-          });
-      return located;
+  public EncodedRange next() {
+    if (kept.isEmpty()) {
+      keep(readBatch());
     }
-    var loaded = new ArrayList<KeyValue>();
-    readBatch(
-        maxBytes,
-        entry -> {
-          loaded.add(RangeReader.project(query, entry.kv()));
-          return ReadMemory.footprint(loaded.getLast());
-        });
-    return EncodedRange.of(new RangeOutcome.Found(loaded, false, 0));
+    var batch = kept.remove();
+    reserveFor(batch);
+    limits.memory().take(-batch.footprint());
+    return batch;
   }
 
-  /**
-   * Visits the keys of one batch.
-   *
-   * @param add returns the memory that the key-value takes
-   */
-  private void readBatch(long maxBytes, ToLongFunction<Entry> add) {
-    batchBytes = 0;
+  private KeyBatch readBatch() {
+    var batch = batches.get();
     order.visit(
         entry -> {
-          long taken = add.applyAsLong(entry);
-          limits.memory().take(taken);
-          batchBytes += taken;
-          return --left > 0 && batchBytes < maxBytes;
+          var key = entry.kv().key();
+          batch.add(key, entry.head(), KeyBatch.bytesOf(query, key, entry.head()));
+          return --unread > 0 && !batch.isFull(limits.batchBytes());
         });
-    Invariant.check(batchBytes > 0, "a range ended %d keys before its measured end", left);
-    limits.memory().take(-batchBytes);
-    if (left == 0) {
+    Invariant.check(batch.bytes() > 0, "a range ended %d keys before its measured end", unread);
+    if (unread == 0) {
       order.release();
     }
+    return batch;
   }
 }

@@ -24,17 +24,25 @@ final class StoredValues {
   }
 
   static KeyValue load(EngineReader reader, VersionHead head) {
-    return ChangeCodec.keyValue(change(reader, head));
+    return ChangeCodec.keyValue(
+        reader.get(Family.CHANGES, changeKey(head)).orElseThrow(() -> missing(head)));
   }
 
-  /** The change that made a version, as it is stored. */
-  static byte[] change(EngineReader reader, VersionHead head) {
-    byte[] change = KeyCodec.changeKey(head.main(), head.sub());
-    var stored = reader.get(Family.CHANGES, change);
-    if (stored.isEmpty()) {
-      throw new InvariantViolation(
-          "revision " + head.main() + "." + head.sub() + " is visible but not stored");
+  /** Writes a version as on the wire. It also overwrites the byte before that position. */
+  static void copy(EngineReader reader, VersionHead head, byte[] target, int at) {
+    int length = ChangeCodec.TYPE_BYTES + head.wireBytes();
+    int start = at - ChangeCodec.TYPE_BYTES;
+    if (reader.copy(Family.CHANGES, changeKey(head), target, start, length) != length) {
+      throw missing(head);
     }
-    return stored.get();
+  }
+
+  private static byte[] changeKey(VersionHead head) {
+    return KeyCodec.changeKey(head.main(), head.sub());
+  }
+
+  private static InvariantViolation missing(VersionHead head) {
+    return new InvariantViolation(
+        "revision " + head.main() + "." + head.sub() + " is visible but not stored");
   }
 }

@@ -51,7 +51,10 @@ record VersionHead(
   }
 
   static VersionHead decode(byte[] encoded) {
-    var cursor = new ByteCursor(encoded, 0, encoded.length);
+    return read(new ByteCursor(encoded, 0, encoded.length));
+  }
+
+  static VersionHead read(ByteCursor cursor) {
     return new VersionHead(
         cursor.varint(),
         (int) cursor.varint(),

@@ -17,11 +17,19 @@ class PendingBatchTest {
   @Test
   void whatACompareHasReadOfTheEngineIsNotReadAgainForTheEvent() {
     try (var engine = TestEngines.MEMORY.open(directory)) {
-      var earlier = new PendingBatch(engine, new LatestCache(0), StoreState.FRESH, 1 << 20);
+      var earlier =
+          new PendingBatch(
+              engine, new LatestCache(0), new CreationLog(1, 0), StoreState.FRESH, 1 << 20);
       var old = earlier.put(KEY, KEY, 0, 0);
       earlier.endCommand(true);
       engine.write(earlier.seal(FIRST));
-      var batch = new PendingBatch(engine, new LatestCache(1 << 20), earlier.state(FIRST), 1 << 20);
+      var batch =
+          new PendingBatch(
+              engine,
+              new LatestCache(1 << 20),
+              new CreationLog(1, 0),
+              earlier.state(FIRST),
+              1 << 20);
 
       assertThat(batch.get(KEY)).contains(old);
       var next = batch.put(KEY, Bytes.EMPTY, 0, 0);

@@ -14,7 +14,7 @@ import java.util.Random;
 /** Entries whose effect depends only on their index, so that every store gets the same. */
 final class SteadyWork {
   /** A RocksDB so small that it flushes and compacts all the time. */
-  static final EngineConfig TINY = new EngineConfig(1 << 20, 1 << 16, 64, 2, false);
+  static final EngineConfig TINY = new EngineConfig(1 << 20, 1 << 16, 64, 2);
 
   private SteadyWork() {}
 

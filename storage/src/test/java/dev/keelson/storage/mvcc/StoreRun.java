@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 
 /** A store and a model that apply the same log, and all comparisons between them. */
 final class StoreRun {
-  static final MvccConfig CONFIG = new MvccConfig(3, 0, 1 << 20, 1 << 14);
+  static final MvccConfig CONFIG = new MvccConfig(3, 0, 1 << 20, 1 << 14, 4 << 20, 2);
 
   final List<Command> log = new ArrayList<>();
   ModelStore model = new ModelStore();
@@ -164,6 +164,10 @@ final class StoreRun {
       for (int i = 0; i < 6; i++) {
         var query = commands.query(model.revision);
         checkRange(query, view.range(query), model.revision);
+        if (view.range(query) instanceof RangeOutcome.Found) {
+          var scan = view.scan(query, Scans.limits(Long.MAX_VALUE, random));
+          checkRange(query, Scans.read(scan), model.revision);
+        }
       }
       for (long at = Math.max(model.compactRevision, 1); at <= model.revision; at++) {
         if (random.nextInt(10) == 0 || at == model.compactRevision) {
@@ -307,11 +311,13 @@ final class StoreRun {
               SortTarget.KEY,
               Projection.FULL,
               RangeQuery.RevisionFilters.NONE);
-      var page = (RangeOutcome.Found) view.page(query, 8);
+      var scan = view.scan(query, Scans.limits(40, new Random(paged.size())));
+      var page = Scans.read(scan);
+      assertThat(paged.size() + page.count()).isEqualTo(model.range(all, all.revision()).count());
       assertThat(page.kvs().size()).isBetween(page.more() ? 1 : 0, 3);
       paged.addAll(page.kvs());
       more = page.more();
-      from = more ? ScanBounds.after(paged.getLast().key()) : from;
+      from = scan.nextKey();
     }
     assertThat(paged).isEqualTo(((RangeOutcome.Found) view.range(all)).kvs());
   }

@@ -26,7 +26,7 @@ enum TestEngines {
   };
 
   /** For measurements on large stores. */
-  static final EngineConfig LARGE = new EngineConfig(256L << 20, 64L << 20, 1024, 2, false);
+  static final EngineConfig LARGE = new EngineConfig(256L << 20, 64L << 20, 1024, 2);
 
   static final Path SIMULATED = Path.of("/data/state");
 

@@ -92,7 +92,7 @@ record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.
     // 25% of the runs treat a revision of a few changes as too large for memory.
     long spillBytes = sizes.compactionBatch() % 4 != 3 ? 4L << 20 : sizes.scanChanges() % 2 * 500L;
     return new MemberTuning(
-        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10, spillBytes),
+        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10, spillBytes, 2),
         WalConfig.DEFAULT.withAllocationBytes(sizes.allocationBytes()),
         new WatchLimits(
             1_000,

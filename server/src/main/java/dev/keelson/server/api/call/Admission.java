@@ -36,8 +36,8 @@ public final class Admission {
   /** See {@link #hasDirectMemory}. */
   private static final int DIRECT_FRACTION = 3;
 
-  /** See {@link #streamingThreshold}. */
-  private static final int RAISED_THRESHOLD_FACTOR = 4;
+  /** See {@link #hasSpareResponseMemory}. */
+  private static final int SPARE_FRACTION = 4;
 
   // Levels of use, in sixteenths of the limit.
   private static final int EVICT_DOWN_TO = 11;
@@ -307,15 +307,9 @@ public final class Admission {
     return budget.streaming();
   }
 
-  /**
-   * The size above which a range is streamed. Streaming reads the key index twice, so a member that
-   * holds few responses assembles larger ones.
-   */
-  long streamingThreshold() {
-    long threshold = budget.streaming().thresholdBytes();
-    long raised = RAISED_THRESHOLD_FACTOR * threshold;
-    boolean spare = outboundBytes.get() < raised && 4 * raised <= budget.maxOutboundBytes();
-    return spare ? raised : threshold;
+  /** Whether a response may take this much more memory only to save time. */
+  boolean hasSpareResponseMemory(long bytes) {
+    return outboundBytes.get() + bytes <= budget.maxOutboundBytes() / SPARE_FRACTION;
   }
 
   /**

@@ -35,9 +35,18 @@ public final class AnswerPart implements EncodedAnswer {
     this.messageSize = messageSize;
   }
 
-  /** A part at the start of an array that its source overwrites once the part has been sent. */
-  public static AnswerPart borrowing(byte[] buffer, int length, int offset, int messageSize) {
-    return new AnswerPart(buffer, length, true, offset, messageSize);
+  /** Encodes the content now, into an array that {@link #release} makes available again. */
+  public static AnswerPart of(EncodedAnswer content, int offset, int messageSize) {
+    byte[] buffer = PartBuffers.take(content.size());
+    content.writeTo(ByteBuffer.wrap(buffer));
+    return new AnswerPart(buffer, content.size(), true, offset, messageSize);
+  }
+
+  /** Called once, after the part was sent. */
+  public void release() {
+    if (borrowed) {
+      PartBuffers.release(bytes);
+    }
   }
 
   /** The same part, for a transport that keeps it after the call that sends it. */

@@ -7,10 +7,7 @@ import java.util.Optional;
 /** Reads one response from a view in parts. Used by one read thread at a time. */
 @FunctionalInterface
 public interface AnswerSource {
-  /**
-   * The next part, which is not empty. It may overwrite the previous one; see {@link
-   * AnswerPart#retain}. Not called again after the last one.
-   */
+  /** The next part, which is not empty. Not called again after the last one. */
   AnswerPart next();
 
   /** Creates the source of a response. */

@@ -1,14 +1,12 @@
 package dev.keelson.server.api.call;
 
 import dev.keelson.raft.Bytes;
-import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.ForwardingView;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
-import java.util.Optional;
 
 /** A view whose answers, all together, hold no more than there is room for. Closes nothing. */
 final class BoundedView extends ForwardingView {
@@ -22,11 +20,6 @@ final class BoundedView extends ForwardingView {
   @Override
   public RangeOutcome range(RangeQuery query, ReadMemory asked) {
     return super.range(query, both(asked));
-  }
-
-  @Override
-  public Optional<EncodedRange> locate(RangeQuery query, ReadMemory asked) {
-    return super.locate(query, both(asked));
   }
 
   private ReadMemory both(ReadMemory asked) {

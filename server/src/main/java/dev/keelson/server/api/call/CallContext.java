@@ -122,6 +122,15 @@ public interface CallContext extends Flow.Source {
   }
 
   /**
+   * Reads a range whose result is the response of this call, and sends it in parts if it is large.
+   *
+   * @param whole is used instead by a call that has no connection
+   */
+  default void stream(AnswerSource.Opener opener, Consumer<ReadView> whole) {
+    read(Extent.RANGE, whole);
+  }
+
+  /**
    * Whether another large answer may be made: false while clients have not taken those they have.
    */
   boolean hasAnswerMemory();

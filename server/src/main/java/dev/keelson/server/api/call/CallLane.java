@@ -3,6 +3,7 @@ package dev.keelson.server.api.call;
 import dev.keelson.storage.mvcc.ReadView;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,6 +27,9 @@ public final class CallLane {
   private final AtomicBoolean scheduled = new AtomicBoolean();
   private final ArrayList<ViewRead> batch = new ArrayList<>(MAX_BATCH);
 
+  /** At most one for each call. Confined to the loop. */
+  private final Queue<Runnable> turns = new ArrayDeque<>();
+
   CallLane(EventLoop loop, Supplier<ReadView> views) {
     this.loop = loop;
     this.views = views;
@@ -45,6 +49,33 @@ public final class CallLane {
         () -> {
           var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
         });
+  }
+
+  /**
+   * Runs a task that sends a part of a large response. The loop reads its sockets after each, so
+   * that a small request waits for one part, and not for one of every large response.
+   */
+  void executeInTurn(Runnable task) {
+    submit(
+        () -> {
+          turns.add(task);
+          if (turns.size() == 1) {
+            scheduleTurn();
+          }
+        });
+  }
+
+  /** Netty runs a chain of plain tasks without reading. */
+  private void scheduleTurn() {
+    var unused = loop.schedule(this::takeTurn, 0, TimeUnit.MILLISECONDS);
+  }
+
+  private void takeTurn() {
+    var task = turns.remove();
+    if (!turns.isEmpty()) {
+      scheduleTurn();
+    }
+    task.run();
   }
 
   /** What waits here; costs time for each read that does. */

@@ -113,7 +113,7 @@ final class CallReads {
 
     readRange(
         read,
-        memory -> memory.below(admission.streamingThreshold()),
+        memory -> memory.below(admission.streaming().thresholdBytes()),
         error -> {
           if (error == EtcdError.ANSWER_TOO_LARGE) {
             call.resume(() -> stream(opener));
@@ -142,7 +142,7 @@ final class CallReads {
     }
   }
 
-  private void stream(AnswerSource.Opener opener) {
+  void stream(AnswerSource.Opener opener) {
     if (!call.isOver()) {
       streamed = new StreamedAnswer(opener, call.parts(), environment, lane, account, call.flow());
       streamed.start();

@@ -246,23 +246,20 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
   @Override
   public void execute(Runnable work) {
-    lane.execute(
-        () -> {
-          if (!closed) {
-            enter(work);
-          }
-        });
+    lane.execute(unlessClosed(work));
   }
 
   @Override
   public void executeAfter(long millis, Runnable work) {
-    lane.schedule(
-        millis,
-        () -> {
-          if (!closed) {
-            enter(work);
-          }
-        });
+    lane.schedule(millis, unlessClosed(work));
+  }
+
+  private Runnable unlessClosed(Runnable work) {
+    return () -> {
+      if (!closed) {
+        enter(work);
+      }
+    };
   }
 
   @Override
@@ -447,7 +444,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     public void run(ReadView view) {
       if (!ended && !account.isClosed()) {
         var found = read.apply(view);
-        executeAfter(0, () -> then.accept(found)); // lets the loop read its sockets between pieces
+        lane.executeInTurn(unlessClosed(() -> then.accept(found)));
       }
     }
 

@@ -28,6 +28,9 @@ final class StreamedAnswer {
   /** The fraction of the share of responses that one sort may use. */
   private static final int SORT_FRACTION = 4;
 
+  /** The most that one response takes to avoid a second pass: about 200,000 keys. */
+  private static final long MAX_OPTIONAL_BYTES = 16 << 20;
+
   private static final Status STALLED =
       Status.UNAVAILABLE.withDescription(
           "etcdserver: response canceled because the client read too slowly (limits: 10 min without"
@@ -57,6 +60,12 @@ final class StreamedAnswer {
     /** Sends a part, and ends the call after the last one. */
     void send(AnswerPart part);
 
+    /** See {@link CallContext#retainRequest}. */
+    void retainRequest();
+
+    /** Thread-safe. */
+    void releaseRequest();
+
     /** See {@link ReadTurn#scanBytes}. Thread-safe. */
     void scanned(long bytes);
 
@@ -84,8 +93,14 @@ final class StreamedAnswer {
   }
 
   void start() {
-    readNext();
-    lane.schedule(limits.checkMillis(), this::check);
+    if (closed) {
+      return;
+    }
+    target.retainRequest(); // the queue holds it, even after the call is cancelled
+    if (!environment.readPool().offer(flow, Length.UNKNOWN, reader::read)) {
+      target.releaseRequest();
+      waitForMemory();
+    }
   }
 
   /** The client may have room for more. */
@@ -113,14 +128,22 @@ final class StreamedAnswer {
     if (closed) {
       return;
     }
+    if (part.isFirst()) {
+      lane.schedule(limits.checkMillis(), this::check);
+    }
+    boolean clientKeepsUp = target.isReady();
     try {
       target.send(part);
+      part.release();
     } catch (RuntimeException e) {
       close();
       target.failUnexpectedly(e);
     }
     if (part.isLast()) {
       close();
+    } else if (clientKeepsUp && part.size() <= reader.aheadBytes) {
+      stalledChecks = 0;
+      readNext(); // while this part is encrypted and written
     } else {
       waitsForClient = true;
       writable();
@@ -131,7 +154,7 @@ final class StreamedAnswer {
   private void waitForMemory() {
     if (patienceMillis > 0) {
       patienceMillis -= Admission.ROOM_LOOK_MILLIS;
-      lane.schedule(Admission.ROOM_LOOK_MILLIS, this::readNext);
+      lane.schedule(Admission.ROOM_LOOK_MILLIS, this::start);
     } else {
       var error = EtcdError.REQUEST_TOO_MANY_REQUESTS;
       fail(Status.fromCodeValue(error.code().number()).withDescription(error.message()));
@@ -174,8 +197,11 @@ final class StreamedAnswer {
     private @Nullable AnswerSource source;
     private boolean begun;
 
-    /** The first step measures the whole range. Later ones are short unless they sort or filter. */
-    private volatile Length nextLength = Length.LONG;
+    /** Steps after the first are short, unless they sort or filter. */
+    private volatile Length nextLength = Length.SHORT;
+
+    /** The memory for a part that is still being sent while the next one is read. */
+    private volatile int aheadBytes;
 
     private long usedBytes;
     private long reservedBytes;
@@ -188,39 +214,63 @@ final class StreamedAnswer {
     }
 
     void read(ReadTurn turn) {
-      if (!enter()) {
-        return;
+      boolean isFirst = !begun;
+      if (enter()) {
+        step(turn).ifPresent(lane::executeInTurn);
       }
-      Runnable next = StreamedAnswer.this::close;
+      if (isFirst) {
+        target.releaseRequest(); // a postponed read does not get here
+      }
+    }
+
+    /** Returns what the connection's thread does next; empty if the call has ended. */
+    private Optional<Runnable> step(ReadTurn turn) {
       try (large) {
         var part = nextPart(turn);
         target.scanned(turn.scanBytes());
         if (part.isPresent()) {
-          if (!begun || turn.wasLong()) {
-            nextLength = begun ? Length.LONG : Length.SHORT;
+          if (begun && turn.wasLong()) {
+            nextLength = Length.LONG;
+          }
+          if (!begun && !part.get().isLast()) {
+            reserveAhead();
           }
           begun = true;
-          next = () -> send(part.get());
+          return Optional.of(() -> send(part.get()));
         }
+        closed = true;
+      } catch (ReadTurn.PostponedException e) {
+        release();
+        throw e;
       } catch (AnswerTooLargeException e) {
         release();
-        next =
+        return Optional.of(
             begun
                 ? () -> fail(account.admission().exhausted())
-                : StreamedAnswer.this::waitForMemory;
+                : StreamedAnswer.this::waitForMemory);
       } catch (RuntimeException e) {
+        closed = true;
         target.failUnexpectedly(e);
       } finally {
         leave();
       }
-      lane.schedule(0, next); // unlike plain tasks, lets the loop read its sockets between parts
+      return Optional.empty();
+    }
+
+    private void reserveAhead() {
+      int bytes = limits.partBytes() * 5 / 4;
+      if (account.admission().hasSpareResponseMemory(bytes)
+          && building.set(reservedBytes + bytes)) {
+        reservedBytes += bytes;
+        usedBytes += bytes;
+        aheadBytes = bytes;
+      }
     }
 
     private Optional<AnswerPart> nextPart(ReadTurn turn) {
       if (source != null) {
         requireNonNull(view).observeScans(turn::keyScanned);
       } else {
-        take(limits.partBytes()); // the encoded part
         var opened = environment.readPool().openView();
         view = opened;
         opened.observeScans(turn::keyScanned);
@@ -237,7 +287,8 @@ final class StreamedAnswer {
       large.take(bytes);
       usedBytes += bytes;
       boolean admitted = !closed;
-      if (admitted && usedBytes > reservedBytes) {
+      // A small response is charged when it is sent, like that of a point read.
+      if (admitted && usedBytes > Math.max(reservedBytes, ClientAccount.SMALL_BYTES)) {
         reservedBytes = usedBytes + limits.partBytes() / 4;
         admitted =
             (begun || account.hasResponseMemory(reservedBytes)) && building.set(reservedBytes);
@@ -245,6 +296,12 @@ final class StreamedAnswer {
       if (!admitted) {
         throw new AnswerTooLargeException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       }
+    }
+
+    @Override
+    public boolean couldTake(long bytes) {
+      return usedBytes + bytes <= MAX_OPTIONAL_BYTES
+          && account.admission().hasSpareResponseMemory(bytes);
     }
 
     boolean isReplaced() {
@@ -281,6 +338,7 @@ final class StreamedAnswer {
       var held = view;
       view = null;
       source = null;
+      aheadBytes = 0;
       usedBytes = 0;
       reservedBytes = 0;
       waiting.set(0);

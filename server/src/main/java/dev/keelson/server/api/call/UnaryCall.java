@@ -393,6 +393,11 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     reads.readOrStream(extent, read, opener);
   }
 
+  @Override
+  public void stream(AnswerSource.Opener opener, Consumer<ReadView> whole) {
+    resume(() -> reads.stream(opener));
+  }
+
   /** Where the parts of a streamed response go. */
   StreamedAnswer.Target parts() {
     return new Parts();
@@ -518,6 +523,16 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       if (part.isLast()) {
         close(Status.OK);
       }
+    }
+
+    @Override
+    public void retainRequest() {
+      requestMemory.retain();
+    }
+
+    @Override
+    public void releaseRequest() {
+      requestMemory.release();
     }
 
     @Override

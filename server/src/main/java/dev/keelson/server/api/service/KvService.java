@@ -20,6 +20,7 @@ import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Access.ReadGuard;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.AnswerSource;
 import dev.keelson.server.api.call.ApiMethod;
@@ -34,10 +35,8 @@ import dev.keelson.server.state.apply.TxnEvaluator;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.server.state.auth.AuthSession;
-import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
-import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.Optional;
@@ -106,55 +105,46 @@ final class KvService {
   void range(RangeRequest request, CallContext call, Answer<RangeResponse> answer) {
     BiFunction<RangeOutcome.Found, ResponseHeader, RangeResponse> form =
         (found, header) -> WireKeyValues.responseOf(found).setHeader(header).build();
-    range(
-        request,
-        call,
-        answer,
-        view -> range(WireKeyValues.queryOf(request), view, answer, form),
-        Optional.empty());
+    Consumer<ReadView> read = view -> range(WireKeyValues.queryOf(request), view, answer, form);
+    range(request, call, answer, guard -> call.read(extentOf(request), guard.of(read)));
   }
 
   private void encodedRange(RangeRequest request, CallContext call, Answer<RangeAnswer> answer) {
+    Consumer<ReadView> read =
+        view -> range(WireKeyValues.queryOf(request), view, answer, RangeAnswer::of);
+    AnswerSource.Opener opener =
+        resources -> StreamedRanges.ofRange(request, headers, resources, answer);
     range(
         request,
         call,
         answer,
-        view -> encodedRange(WireKeyValues.queryOf(request), view, answer),
-        request.getRangeEnd().isEmpty()
-            ? Optional.empty() // one value always fits
-            : Optional.of(
-                resources -> StreamedRanges.ofRange(request, headers, resources, answer)));
+        guard -> {
+          if (extentOf(request) == Extent.POINT) {
+            call.read(Extent.POINT, guard.of(read));
+          } else {
+            call.stream(guard.ofSource(opener), guard.of(read));
+          }
+        });
   }
 
-  /** The answer is encoded before {@link Answer#success} returns, so while the view is open. */
-  private void encodedRange(RangeQuery query, ReadView view, Answer<RangeAnswer> answer) {
-    var located = view.locate(query, ReadMemory.UNBOUNDED);
-    if (located.isPresent()) {
-      answer.success(RangeAnswer.of(located.get(), headers.at(view.revision())));
-    } else {
-      range(query, view, answer, (found, header) -> RangeAnswer.of(EncodedRange.of(found), header));
-    }
+  private static Extent extentOf(RangeRequest request) {
+    return request.getRangeEnd().isEmpty() ? Extent.POINT : Extent.RANGE;
   }
 
   private void range(
-      RangeRequest request,
-      CallContext call,
-      Answer<?> answer,
-      Consumer<ReadView> read,
-      Optional<AnswerSource.Opener> streamed) {
+      RangeRequest request, CallContext call, Answer<?> answer, Consumer<ReadGuard> read) {
     var error = RequestChecks.ofRange(request);
     if (error.isPresent()) {
       answer.fail(error.get());
       return;
     }
-    var extent = request.getRangeEnd().isEmpty() ? Extent.POINT : Extent.RANGE;
     read(
-        new ReadRequest(request, request.getSerializable(), extent),
+        request,
+        request.getSerializable(),
         session -> mayRead(request, session),
         call,
         answer,
-        read,
-        streamed);
+        read);
   }
 
   private static Optional<EtcdError> mayRead(RangeRequest request, AuthSession session) {
@@ -176,43 +166,22 @@ final class KvService {
     }
   }
 
-  /** A range or a read-only transaction. */
-  private record ReadRequest(Object message, boolean serializable, Extent extent) {}
-
-  /**
-   * R16, R17; P4: the caller's rights are checked last.
-   *
-   * @param streamed makes the response instead of {@code read} if it is large
-   */
+  /** Begins a range or a read-only transaction. R16, R17; P4: rights are checked last. */
   private void read(
-      ReadRequest request,
+      Object request,
+      boolean serializable,
       Function<AuthSession, Optional<EtcdError>> check,
       CallContext call,
       Answer<?> answer,
-      Consumer<ReadView> read,
-      Optional<AnswerSource.Opener> streamed) {
+      Consumer<ReadGuard> read) {
     Runnable begin =
         () ->
             access.requireToRead(
                 check,
                 call,
                 answer,
-                guard ->
-                    proposals
-                        .rates()
-                        .read(
-                            request.message,
-                            call,
-                            answer,
-                            () -> {
-                              if (streamed.isPresent()) {
-                                call.readOrStream(
-                                    request.extent, guard.of(read), guard.ofSource(streamed.get()));
-                              } else {
-                                call.read(request.extent, guard.of(read));
-                              }
-                            }));
-    if (request.serializable) {
+                guard -> proposals.rates().read(request, call, answer, () -> read.accept(guard)));
+    if (serializable) {
       reads.replica().servesSerializableRead();
       begin.run();
     } else {
@@ -295,12 +264,18 @@ final class KvService {
       answer.fail(error.get());
     } else if (TxnShape.isReadOnly(request)) {
       read(
-          new ReadRequest(request, TxnShape.isSerializable(request), TxnShape.extentOf(request)),
+          request,
+          TxnShape.isSerializable(request),
           session -> CommandAccess.ofReadOnly(request, session.state(), session.caller()),
           call,
           answer,
-          view -> evaluate(request, view, answer),
-          streamed);
+          guard -> {
+            var extent = TxnShape.extentOf(request);
+            var read = guard.of(view -> evaluate(request, view, answer));
+            streamed.ifPresentOrElse(
+                opener -> call.readOrStream(extent, read, guard.ofSource(opener)),
+                () -> call.read(extent, read));
+          });
     } else {
       proposals.propose(
           Command.newBuilder().setTxn(request),

@@ -1,11 +1,14 @@
 package dev.keelson.server.api.service;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.server.api.call.EncodedAnswer;
+import dev.keelson.server.api.call.PartBuffers;
 import dev.keelson.storage.mvcc.EncodedRange;
+import dev.keelson.storage.mvcc.RangeOutcome;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,38 +21,27 @@ import java.nio.ByteBuffer;
 final class RangeAnswer implements EncodedAnswer {
   static final MethodDescriptor.Marshaller<RangeAnswer> MARSHALLER = EncodedAnswer.marshaller();
 
-  /** Key-values are put together in an array that stays in the processor's nearest cache. */
-  private static final int STAGE_BYTES = 16 << 10;
-
-  private static final byte[] NOTHING = {};
-
   private final byte[] before;
   private final EncodedRange range;
   private final byte[] after;
   private final int size;
-  private final int longestField;
 
   private RangeAnswer(byte[] before, EncodedRange range, byte[] after) {
     this.before = before;
     this.range = range;
     this.after = after;
-    long bytes = (long) before.length + after.length;
-    int longest = 0;
-    for (int i = 0; i < range.size(); i++) {
-      int field = fieldBytes(range.wireBytes(i));
-      bytes += field;
-      longest = Math.max(longest, field);
-    }
-    this.size = Math.toIntExact(bytes);
-    this.longestField = longest;
+    this.size = Math.toIntExact((long) before.length + range.bytes() + after.length);
   }
 
-  /** All that the range has. Every get comes here, so no RangeResponse is built for its ends. */
-  static RangeAnswer of(EncodedRange range, ResponseHeader header) {
+  static RangeAnswer of(RangeOutcome.Found found, ResponseHeader header) {
+    return of(EncodedRange.of(found.kvs()), found.more(), found.count(), header);
+  }
+
+  /** Every get comes here, so no RangeResponse is built for the other fields. */
+  static RangeAnswer of(EncodedRange range, boolean more, long count, ResponseHeader header) {
     byte[] before = new byte[fieldBytes(header.getSerializedSize())];
-    int moreBytes = range.more() ? 2 : 0;
-    int countBytes =
-        range.count() == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(range.count());
+    int moreBytes = more ? 2 : 0;
+    int countBytes = count == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(count);
     byte[] after = new byte[moreBytes + countBytes];
     try {
       CodedOutputStream.newInstance(before).writeMessage(RangeResponse.HEADER_FIELD_NUMBER, header);
@@ -58,7 +50,7 @@ final class RangeAnswer implements EncodedAnswer {
         out.writeBool(RangeResponse.MORE_FIELD_NUMBER, true);
       }
       if (countBytes > 0) {
-        out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, range.count());
+        out.writeInt64(RangeResponse.COUNT_FIELD_NUMBER, count);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(
@@ -67,9 +59,14 @@ final class RangeAnswer implements EncodedAnswer {
     return new RangeAnswer(before, range, after);
   }
 
-  /** The key-values alone, as in a piece of a stream that others follow (R20). */
+  /** Key-values between other encoded fields. */
+  static RangeAnswer between(ByteString before, EncodedRange range, ByteString after) {
+    return new RangeAnswer(before.toByteArray(), range, after.toByteArray());
+  }
+
+  /** Only key-values, as in a message of a stream that others follow (R20). */
   static RangeAnswer ofKeyValues(EncodedRange range) {
-    return new RangeAnswer(NOTHING, range, NOTHING);
+    return between(ByteString.EMPTY, range, ByteString.EMPTY);
   }
 
   @Override
@@ -81,40 +78,15 @@ final class RangeAnswer implements EncodedAnswer {
   public void writeTo(ByteBuffer target) {
     target.put(before);
     if (target.hasArray()) {
-      writeDirectly(target);
+      range.writeTo(target.array(), target.arrayOffset() + target.position());
+      target.position(target.position() + range.bytes());
     } else {
-      writeStaged(target);
+      byte[] stage = PartBuffers.take(range.bytes());
+      range.writeTo(stage, 0);
+      target.put(stage, 0, range.bytes());
+      PartBuffers.release(stage);
     }
     target.put(after);
-  }
-
-  private void writeDirectly(ByteBuffer target) {
-    int at = target.arrayOffset() + target.position();
-    for (int i = 0; i < range.size(); i++) {
-      at = writeField(i, target.array(), at);
-    }
-    target.position(at - target.arrayOffset());
-  }
-
-  private void writeStaged(ByteBuffer target) {
-    byte[] stage = new byte[Math.max(longestField, Math.min(size, STAGE_BYTES))];
-    int staged = 0;
-    for (int i = 0; i < range.size(); i++) {
-      if (staged + fieldBytes(range.wireBytes(i)) > stage.length) {
-        target.put(stage, 0, staged);
-        staged = 0;
-      }
-      staged = writeField(i, stage, staged);
-    }
-    target.put(stage, 0, staged);
-  }
-
-  /** Returns the position after the field. */
-  private int writeField(int index, byte[] target, int at) {
-    int length = range.wireBytes(index);
-    int start = beginField(RangeResponse.KVS_FIELD_NUMBER, length, target, at);
-    range.encode(index, target, start);
-    return start + length;
   }
 
   /** Of a field that holds a message of this length, and whose number is below 16. */

@@ -1,14 +1,16 @@
 package dev.keelson.server.api.service;
 
-import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.AnswerPart;
+import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.RequestChecks;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
+import dev.keelson.server.api.call.StreamingLimits;
 import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
@@ -16,13 +18,12 @@ import dev.keelson.server.state.apply.AnswerTooLargeException;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.apply.WireKeyValues;
 import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
-import dev.keelson.storage.mvcc.RangeQuery.RevisionFilters;
-import dev.keelson.storage.mvcc.RangeQuery.SortOrder;
-import dev.keelson.storage.mvcc.RangeQuery.SortTarget;
+import dev.keelson.storage.mvcc.RangeScan;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.ArrayDeque;
@@ -34,17 +35,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * KV.RangeStream: a range in pieces, all of one revision (R19 to R26). A piece is read when the
- * client has taken the one before, each on a view of its own: a slow client holds back neither
- * memory nor a compaction, which may end its stream (R22). A range that is sorted by something else
- * than its keys is read at once instead, as far as there is room for answers.
+ * KV.RangeStream: a range in pieces, all of one revision (R19 to R26). The member reads at most two
+ * pieces ahead of the client, each on a view of its own: a slow client holds back neither memory
+ * nor a compaction, which may end its stream (R22). A range that is sorted by something else than
+ * its keys is read at once instead, as far as there is room for answers.
  */
 final class RangeStream {
+  /** As in etcd (R25). Only their size limits later pieces. */
   private static final int FIRST_CHUNK_KEYS = 10;
-  private static final int MAX_CHUNK_KEYS = 1 << 20;
 
-  /** A piece goes beyond it by one key at most. */
-  private static final long CHUNK_BYTES = 512 << 10;
+  /** Only a piece of one key is larger. */
+  private static final int CHUNK_BYTES = StreamingLimits.DEFAULT.partBytes();
 
   private final Replica replica;
   private final ResponseHeaders headers;
@@ -97,13 +98,11 @@ final class RangeStream {
    * @param pinned the revision of all pieces; 0 before the first (R21)
    * @param headerRevision R when the first piece was read
    * @param sent keys sent
-   * @param chunkKeys most keys of the next piece
    */
-  private record Position(
-      RangeRequest request, long pinned, long headerRevision, long sent, int chunkKeys) {
+  private record Position(RangeRequest request, long pinned, long headerRevision, long sent) {
 
     static Position before(RangeRequest request) {
-      return new Position(request, Math.max(0, request.getRevision()), 0, 0, FIRST_CHUNK_KEYS);
+      return new Position(request, Math.max(0, request.getRevision()), 0, 0);
     }
 
     boolean isFirst() {
@@ -112,27 +111,19 @@ final class RangeStream {
 
     /** The next piece in key order. */
     RangeQuery query() {
-      var asked = WireKeyValues.queryOf(request);
-      return new RangeQuery(
-          asked.range(),
-          pinned,
-          Math.min(chunkKeys, request.getLimit() > 0 ? request.getLimit() - sent : chunkKeys),
-          SortOrder.NONE,
-          SortTarget.KEY,
-          asked.projection(),
-          RevisionFilters.NONE);
+      long left = request.getLimit() > 0 ? request.getLimit() - sent : Long.MAX_VALUE;
+      return WireKeyValues.queryOf(request)
+          .withRevision(pinned)
+          .withLimit(sent == 0 ? Math.min(left, FIRST_CHUNK_KEYS) : left);
     }
 
     Position pinnedTo(ReadView view) {
-      return new Position(
-          request, pinned > 0 ? pinned : view.revision(), view.revision(), sent, chunkKeys);
+      return new Position(request, pinned > 0 ? pinned : view.revision(), view.revision(), sent);
     }
 
-    Position after(ByteString lastKey, int keys) {
-      var rest =
-          request.toBuilder().setKey(lastKey.concat(ByteString.copyFrom(new byte[1]))).build();
-      return new Position(
-          rest, pinned, headerRevision, sent + keys, Math.min(2 * chunkKeys, MAX_CHUNK_KEYS));
+    Position after(RangeScan piece) {
+      var rest = request.toBuilder().setKey(WireBytes.of(piece.nextKey())).build();
+      return new Position(rest, pinned, headerRevision, sent + piece.size());
     }
 
     boolean hasReachedItsLimit() {
@@ -142,9 +133,9 @@ final class RangeStream {
 
   /** What one read has come to. */
   private sealed interface Piece {
-    record Kvs(RangeAnswer message, Position next) implements Piece {}
+    record Kvs(AnswerPart message, Position next) implements Piece {}
 
-    record Last(RangeAnswer message) implements Piece {}
+    record Last(AnswerPart message) implements Piece {}
 
     /** The whole answer, to be sent as the client takes it. */
     record Sorted(List<RangeAnswer> messages) implements Piece {}
@@ -154,36 +145,31 @@ final class RangeStream {
 
   private Piece read(Position before, ReadView view) {
     var position = before.isFirst() ? before.pinnedTo(view) : before;
-    if (position.request().getCountOnly()) {
-      return switch (view.range(position.query())) {
-        case RangeOutcome.Found found -> last(List.of(), position, false, found.count());
-        case RangeOutcome.Compacted unused -> new Piece.Refused(EtcdError.COMPACTED);
-        case RangeOutcome.Future unused -> new Piece.Refused(EtcdError.FUTURE_REV);
-      };
+    var request = position.request();
+    if (request.getSortTarget() != RangeRequest.SortTarget.KEY && !request.getCountOnly()) {
+      return sorted(request, view);
     }
-    if (position.request().getSortTarget() != RangeRequest.SortTarget.KEY) {
-      return sorted(position.request(), view);
+    var error = StreamedRanges.revisionError(position.pinned(), view);
+    if (error.isPresent()) {
+      return new Piece.Refused(error.get());
     }
-    return switch (view.page(position.query(), CHUNK_BYTES)) {
-      case RangeOutcome.Found found -> piece(found, position, view);
-      case RangeOutcome.Compacted unused -> new Piece.Refused(EtcdError.COMPACTED);
-      case RangeOutcome.Future unused -> new Piece.Refused(EtcdError.FUTURE_REV);
-    };
+    try (var large = new LargeValueTurn()) {
+      var limits = new RangeScan.Limits(Long.MAX_VALUE, CHUNK_BYTES, CHUNK_BYTES, 0, large);
+      var scan = view.scan(position.query(), limits);
+      var next = position.after(scan);
+      if (scan.more() && !next.hasReachedItsLimit()) {
+        return new Piece.Kvs(encode(RangeAnswer.ofKeyValues(scan.rest())), next);
+      }
+      // R20: only the last message describes the whole range.
+      long count = position.sent() + scan.count();
+      var header = headers.at(position.headerRevision());
+      return new Piece.Last(encode(RangeAnswer.of(scan.rest(), scan.more(), count, header)));
+    }
   }
 
-  private Piece piece(RangeOutcome.Found found, Position position, ReadView view) {
-    int keys = found.kvs().size();
-    if (!found.more()) {
-      return last(found.kvs(), position, false, position.sent() + keys);
-    }
-    var next = position.after(WireBytes.of(found.kvs().getLast().key()), keys);
-    if (next.hasReachedItsLimit()) {
-      var rest = next.query().withProjection(RangeQuery.Projection.COUNT_ONLY);
-      return view.range(rest) instanceof RangeOutcome.Found uncounted
-          ? last(found.kvs(), next, true, next.sent() + uncounted.count())
-          : new Piece.Refused(EtcdError.COMPACTED);
-    }
-    return new Piece.Kvs(RangeAnswer.ofKeyValues(EncodedRange.of(found)), next);
+  /** Reads the values, while the view is open. */
+  private static AnswerPart encode(RangeAnswer message) {
+    return AnswerPart.of(message, 0, message.size());
   }
 
   /** R26: etcd sorts each of its pieces by itself; only one that is the whole answer is right. */
@@ -205,25 +191,16 @@ final class RangeStream {
     long bytes = 0;
     for (var kv : found.kvs()) {
       if (bytes >= CHUNK_BYTES) {
-        messages.add(RangeAnswer.ofKeyValues(encoded(kvs, true, kvs.size())));
+        messages.add(RangeAnswer.ofKeyValues(EncodedRange.of(List.copyOf(kvs))));
         kvs.clear();
         bytes = 0;
       }
       kvs.add(kv);
       bytes += ReadMemory.footprint(kv);
     }
-    messages.add(RangeAnswer.of(encoded(kvs, found.more(), found.count()), headers.at(revision)));
+    messages.add(
+        RangeAnswer.of(EncodedRange.of(kvs), found.more(), found.count(), headers.at(revision)));
     return List.copyOf(messages);
-  }
-
-  /** R20: only the last message tells of the whole. */
-  private Piece.Last last(List<KeyValue> kvs, Position position, boolean more, long count) {
-    return new Piece.Last(
-        RangeAnswer.of(encoded(kvs, more, count), headers.at(position.headerRevision())));
-  }
-
-  private static EncodedRange encoded(List<KeyValue> kvs, boolean more, long count) {
-    return EncodedRange.of(new RangeOutcome.Found(kvs, more, count));
   }
 
   /** One call; all on its connection's thread but for {@link #ended} as others ask it. */
@@ -361,9 +338,12 @@ final class RangeStream {
       sink.holdResponses(0); // what is sent is charged by the connection
       switch (piece) {
         case Piece.Kvs(var message, var next) -> {
+          // The next piece is read while this one is encrypted and written.
+          boolean clientKeepsUp = sink.isWritable();
           send(message);
+          message.release();
           waiting = Optional.of(next);
-          if (sink.isWritable()) {
+          if (clientKeepsUp || sink.isWritable()) {
             readOn();
           } else {
             paused = true;
@@ -371,6 +351,7 @@ final class RangeStream {
         }
         case Piece.Last(var message) -> {
           send(message);
+          message.release();
           finish();
         }
         case Piece.Sorted(var messages) -> {
@@ -381,7 +362,7 @@ final class RangeStream {
       }
     }
 
-    private void send(RangeAnswer message) {
+    private void send(EncodedAnswer message) {
       sink.send(form.apply(new RangeStreamAnswer(message)));
     }
 

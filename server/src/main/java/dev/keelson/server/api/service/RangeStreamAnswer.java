@@ -7,7 +7,7 @@ import io.grpc.MethodDescriptor;
 import java.nio.ByteBuffer;
 
 /** A RangeStreamResponse ready to be sent. */
-record RangeStreamAnswer(RangeAnswer response) implements EncodedAnswer {
+record RangeStreamAnswer(EncodedAnswer response) implements EncodedAnswer {
   static final MethodDescriptor.Marshaller<RangeStreamAnswer> MARSHALLER =
       EncodedAnswer.marshaller();
 

@@ -43,7 +43,7 @@ final class StreamedLeaseKeys implements AnswerSource {
         return Optional.empty();
       }
     }
-    resources.memory().take(resources.limits().partBytes()); // the iterator holds a page of keys
+    resources.memory().take(2L * resources.limits().partBytes()); // a page of keys, and a part
     return Optional.of(new StreamedLeaseKeys(start, resources, (int) size));
   }
 

@@ -12,14 +12,13 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.AnswerSource;
+import dev.keelson.server.config.ServerConfig.Resources;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.TxnEvaluator;
 import dev.keelson.server.state.apply.WireKeyValues;
-import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.EncodedRange;
-import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeScan;
-import java.nio.ByteBuffer;
+import dev.keelson.storage.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
@@ -41,9 +40,6 @@ final class StreamedRanges implements AnswerSource {
   private long size;
   private int offset;
 
-  /** Holds one part after the other. A new array for each would cause most garbage collections. */
-  private byte[] buffer = new byte[0];
-
   private sealed interface Segment {
     record Encoded(ByteString bytes) implements Segment {}
 
@@ -55,18 +51,41 @@ final class StreamedRanges implements AnswerSource {
     this.resources = resources;
   }
 
-  /** The response to a range; empty after failing the call. */
+  /** The response to a range; empty after ending the call. */
   static Optional<AnswerSource> ofRange(
-      RangeRequest request, ResponseHeaders headers, Resources resources, Answer<?> answer) {
+      RangeRequest request,
+      ResponseHeaders headers,
+      Resources resources,
+      Answer<RangeAnswer> answer) {
     var view = resources.view();
-    long revision = request.getRevision();
-    if (revision > view.revision() || (revision > 0 && revision < view.compactRevision())) {
-      answer.fail(revision > view.revision() ? EtcdError.FUTURE_REV : EtcdError.COMPACTED);
+    var error = revisionError(request.getRevision(), view);
+    if (error.isPresent()) {
+      answer.fail(error.get());
       return Optional.empty();
     }
     var response = new StreamedRanges(resources, 1);
     return response.measure(
-        () -> response.addRange(headers.at(view.revision()), response.scan(request)), answer);
+        () -> response.addOrSend(headers.at(view.revision()), response.scan(request), answer),
+        answer);
+  }
+
+  /** R7. */
+  static Optional<EtcdError> revisionError(long revision, ReadView view) {
+    if (revision > view.revision()) {
+      return Optional.of(EtcdError.FUTURE_REV);
+    }
+    boolean isCompacted = revision > 0 && revision < view.compactRevision();
+    return isCompacted ? Optional.of(EtcdError.COMPACTED) : Optional.empty();
+  }
+
+  /** A response that fits in one part is encoded directly into the connection's buffer. */
+  private void addOrSend(ResponseHeader header, RangeScan scan, Answer<RangeAnswer> answer) {
+    if (scan.bytes() > resources.limits().partBytes()) {
+      addRange(start(header), scan, end(scan));
+    } else {
+      long count = scan.count();
+      answer.success(RangeAnswer.of(scan.rest(), scan.more(), count, header));
+    }
   }
 
   /** The response to a read-only transaction; empty after failing the call. */
@@ -99,7 +118,7 @@ final class StreamedRanges implements AnswerSource {
   private Optional<AnswerSource> measure(Runnable addRanges, Answer<?> answer) {
     try {
       addRanges.run();
-      return Optional.of(this);
+      return segments.isEmpty() ? Optional.empty() : Optional.of(this);
     } catch (RangeScan.TooLargeException e) {
       answer.fail(EtcdError.ANSWER_TOO_LARGE);
       return Optional.empty();
@@ -112,25 +131,32 @@ final class StreamedRanges implements AnswerSource {
         .view()
         .scan(
             WireKeyValues.queryOf(request),
-            new RangeScan.Limits(maxBytes, resources.sortBytes(), resources.memory()));
+            new RangeScan.Limits(
+                maxBytes,
+                maxBytes,
+                resources.limits().partBytes(),
+                resources.sortBytes(),
+                resources.memory()));
   }
 
   private void addOperation(RequestOp operation) {
     var header = ResponseHeader.newBuilder().setRevision(resources.view().revision()).build();
     var scan = scan(operation.getRequestRange());
-    int rangeBytes = Math.toIntExact(start(header).size() + scan.bytes() + end(scan).size());
+    var start = start(header);
+    var end = end(scan);
+    int rangeBytes = Math.toIntExact(start.size() + scan.bytes() + end.size());
     add(fieldStart(TxnResponse.RESPONSES_FIELD_NUMBER, RangeAnswer.fieldBytes(rangeBytes)));
     add(fieldStart(ResponseOp.RESPONSE_RANGE_FIELD_NUMBER, rangeBytes));
-    addRange(header, scan);
+    addRange(start, scan, end);
   }
 
-  private void addRange(ResponseHeader header, RangeScan scan) {
-    add(start(header));
+  private void addRange(ByteString start, RangeScan scan, ByteString end) {
+    add(start);
     if (scan.hasNext()) {
       segments.add(new Segment.KeyValues(scan));
       size += scan.bytes();
     }
-    add(end(scan));
+    add(end);
   }
 
   private void add(ByteString bytes) {
@@ -158,22 +184,9 @@ final class StreamedRanges implements AnswerSource {
   /** A part has one batch of key-values, with the small fields before and after it. */
   @Override
   public AnswerPart next() {
-    var before = takeEncoded();
-    var kvs = RangeAnswer.ofKeyValues(take());
-    var after = takeEncoded();
-    int length = before.size() + kvs.size() + after.size();
-    if (length > buffer.length) {
-      buffer = new byte[Math.max(length, resources.limits().partBytes())];
-    }
-    var bytes = ByteBuffer.wrap(buffer);
-    before.copyTo(bytes);
-    kvs.writeTo(bytes);
-    after.copyTo(bytes);
-    var part = AnswerPart.borrowing(buffer, length, offset, (int) size);
+    var content = RangeAnswer.between(takeEncoded(), take(), takeEncoded());
+    var part = AnswerPart.of(content, offset, (int) size);
     offset += part.size();
-    if (length > LargeValueTurn.VERY_LARGE_BYTES) {
-      buffer = new byte[0]; // too large to keep while the client reads
-    }
     if (part.isLast() != segments.isEmpty()) {
       throw new IllegalStateException("a range response differs from its measured size " + size);
     }
@@ -191,9 +204,9 @@ final class StreamedRanges implements AnswerSource {
 
   private EncodedRange take() {
     if (!(segments.peek() instanceof Segment.KeyValues(var scan))) {
-      return EncodedRange.of(new RangeOutcome.Found(List.of(), false, 0));
+      return EncodedRange.of(List.of());
     }
-    var kvs = scan.next(resources.limits().partBytes());
+    var kvs = scan.next();
     if (!scan.hasNext()) {
       segments.remove();
     }

@@ -162,16 +162,15 @@ public final class SpaceReclaimer implements AutoCloseable {
     private void follow(MvccStore store) {
       if (store != known) {
         known = store;
-        var stats = store.stats();
-        long removed = store.compactor().removedBytes();
-        reclaimedBytes = Math.max(0, removed - (stats.bytesOnDisk() - stats.bytesInUse()));
+        reclaimedBytes = Math.max(0, store.compactor().removedBytes() - store.unreclaimedBytes());
       }
     }
 
     private boolean isDue(MvccStore store) {
       long removed = store.compactor().removedBytes() - reclaimedBytes;
       return removed >= Math.max(MIN_REMOVED_BYTES, store.storedBytes() / MAX_WRITE_AMPLIFICATION)
-          && clock.nanoTime() - attemptNanos >= MIN_INTERVAL_NANOS;
+          && clock.nanoTime() - attemptNanos >= MIN_INTERVAL_NANOS
+          && !store.compactor().isRemovedDataInUse();
     }
 
     private Result rewrite(MvccStore store) {
@@ -186,7 +185,9 @@ public final class SpaceReclaimer implements AutoCloseable {
         log.warn("cannot free the disk space of compacted data: {}", reason);
         return new Result.Refused(reason);
       }
-      long removed = store.compactor().removedBytes();
+      // What a view still reads stays in the files, and counts towards the next rewrite.
+      var compactor = store.compactor();
+      long removed = compactor.isRemovedDataInUse() ? reclaimedBytes : compactor.removedBytes();
       long before = store.engineStats().bytesOnDisk();
       try {
         if (!setRewriting(store) || !store.rewriteFiles()) {

@@ -23,7 +23,7 @@ record StoreMeters(MetricSources sources) {
   private void registerSizes(MetricFamilies families) {
     families.gauge(
         "etcd_mvcc_db_total_size_in_bytes",
-        "Size of the store's files on disk in bytes.",
+        "Size of the store's compressed files in bytes, but at least the size in use.",
         sized(StoreStats::bytesOnDisk));
     families.gauge(
         "etcd_mvcc_db_total_size_in_use_in_bytes",

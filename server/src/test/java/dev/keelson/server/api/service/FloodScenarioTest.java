@@ -13,9 +13,8 @@ import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.storage.mvcc.ForwardingView;
 import dev.keelson.storage.mvcc.KeyRange;
-import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.storage.mvcc.RangeQuery;
-import dev.keelson.storage.mvcc.ReadMemory;
+import dev.keelson.storage.mvcc.RangeScan;
 import dev.keelson.storage.mvcc.ReadView;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -51,7 +50,7 @@ class FloodScenarioTest {
     }
 
     @Override
-    public RangeOutcome range(RangeQuery query, ReadMemory memory) {
+    public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {
       if (query.range() instanceof KeyRange.HalfOpen span) {
         var key = new String(span.from().toArray(), StandardCharsets.UTF_8);
         if (key.startsWith("/long")) {
@@ -61,7 +60,7 @@ class FloodScenarioTest {
           scansMayEnd.acquireUninterruptibly();
         }
       }
-      return super.range(query, memory);
+      return super.scan(query, limits);
     }
   }
 

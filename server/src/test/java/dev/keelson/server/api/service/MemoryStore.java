@@ -1,6 +1,7 @@
 package dev.keelson.server.api.service;
 
 import dev.keelson.raft.Bytes;
+import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
@@ -99,6 +100,69 @@ public final class MemoryStore {
     return byRevision.lastEntry().getValue();
   }
 
+  /** One key in each batch. Tests of streamed ranges use the real store. */
+  private static final class ListScan implements RangeScan {
+    private final RangeOutcome.Found all;
+    private final ReadMemory memory;
+    private long bytes;
+    private int size;
+    private int next;
+
+    ListScan(RangeOutcome.Found all, RangeQuery query, Limits limits) {
+      this.all = all;
+      this.memory = limits.memory();
+      boolean isPage = query.limit() > 0;
+      for (; size < all.kvs().size() && (!isPage || size < query.limit()); size++) {
+        if (isPage && size > 0 && bytes + batch(size).bytes() > limits.pageBytes()) {
+          break;
+        }
+        bytes += batch(size).bytes();
+      }
+    }
+
+    private EncodedRange batch(int index) {
+      return EncodedRange.of(List.of(all.kvs().get(index)));
+    }
+
+    @Override
+    public long bytes() {
+      return bytes;
+    }
+
+    @Override
+    public long size() {
+      return size;
+    }
+
+    @Override
+    public boolean more() {
+      return size < all.kvs().size();
+    }
+
+    @Override
+    public Bytes nextKey() {
+      return more() ? all.kvs().get(size).key() : Bytes.EMPTY;
+    }
+
+    @Override
+    public long count() {
+      return all.count();
+    }
+
+    @Override
+    public boolean hasNext() {
+      return next < size;
+    }
+
+    @Override
+    public EncodedRange next() {
+      var batch = batch(next++);
+      memory.take(batch.bytes());
+      memory.take(-batch.bytes());
+      return batch;
+    }
+  }
+
   private final class View implements ReadView {
     private final long revision;
     private final long compactRevision;
@@ -152,28 +216,13 @@ public final class MemoryStore {
 
     @Override
     public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {
-      throw new RangeScan.TooLargeException(); // tests of streamed ranges use the real store
+      return new ListScan((RangeOutcome.Found) range(query.withLimit(0)), query, limits);
     }
 
     @Override
     public void walk(KeyRange range, boolean withValues, Predicate<KeyValue> goOn) {
       range(RangeQuery.all(range)); // fails as that does
       var _ = latest().values().stream().filter(kv -> range.contains(kv.key())).allMatch(goOn);
-    }
-
-    @Override
-    public RangeOutcome page(RangeQuery query, long maxBytes) {
-      return range(query) instanceof RangeOutcome.Found found ? cut(found, maxBytes) : range(query);
-    }
-
-    private static RangeOutcome.Found cut(RangeOutcome.Found found, long maxBytes) {
-      long bytes = 0;
-      int kept = 0;
-      while (kept < found.kvs().size() && (kept == 0 || bytes < maxBytes)) {
-        bytes += found.kvs().get(kept++).value().length();
-      }
-      boolean more = found.more() || kept < found.kvs().size();
-      return new RangeOutcome.Found(found.kvs().subList(0, kept), more, kept);
     }
 
     @Override

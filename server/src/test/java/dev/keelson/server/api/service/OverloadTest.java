@@ -107,7 +107,7 @@ class OverloadTest {
   @Test
   @Tag("MEM-bound")
   void answersThatNobodyTakesAreBounded() {
-    try (var port = TestPort.start(new CallBudget(1_000, 64 << 20, 1 << 20, 10))) {
+    try (var port = TestPort.start(new CallBudget(1_000, 64 << 20, 900_000, 10))) {
       var kv = KVGrpc.newBlockingStub(port.channel());
       kv.put(put(1_000_000));
       var wide =

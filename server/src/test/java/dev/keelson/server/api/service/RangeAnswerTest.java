@@ -6,7 +6,6 @@ import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.apply.WireKeyValues;
-import dev.keelson.storage.mvcc.EncodedRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
 import dev.keelson.testing.Seeds;
@@ -49,7 +48,7 @@ class RangeAnswerTest {
   private static void assertSame(RangeOutcome.Found found) {
     var message = WireKeyValues.responseOf(found).setHeader(HEADER).build();
 
-    var answer = RangeAnswer.of(EncodedRange.of(found), HEADER);
+    var answer = RangeAnswer.of(found, HEADER);
 
     assertThat(answer.toArray()).isEqualTo(message.toByteArray());
     assertThat(new RangeStreamAnswer(answer).toArray())

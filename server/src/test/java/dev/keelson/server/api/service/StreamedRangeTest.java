@@ -113,6 +113,7 @@ class StreamedRangeTest {
   void streamedResponsesEqualAssembledOnes(long seed) throws Exception {
     var random = new Random(seed);
     var assembling = port(CallBudget.DEFAULT);
+    assembling.views = live::openView;
     // A share of 24 KiB leaves a sort the memory for about 20 keys.
     var streaming =
         port(budget(24 << 10, new StreamingLimits(0, 1 + random.nextInt(1_500), 1 << 20, NEVER)));
@@ -167,16 +168,15 @@ class StreamedRangeTest {
   }
 
   @Test
-  void rangeAboveTheThresholdIsAssembledOnlyWithSpareMemory() {
+  void rangeIsMeasuredOnceWhateverItsSizeAndTheMemory() {
     fill(6, 50_000);
     var limits = limits(Integer.MAX_VALUE, NEVER);
     var large = KVGrpc.newBlockingStub(port(budget(64 << 20, limits)).channel());
     var small = KVGrpc.newBlockingStub(port(budget(1 << 20, limits)).channel());
 
-    var assembled = large.range(EVERYTHING);
-    assertThat(scans).hasValue(0);
-    assertThat(small.range(EVERYTHING)).isEqualTo(assembled);
-    assertThat(scans).hasValue(1);
+    assertThat(small.range(EVERYTHING)).isEqualTo(large.range(EVERYTHING));
+    assertThat(small.range(EVERYTHING.toBuilder().setLimit(1).build()).getCount()).isEqualTo(6);
+    assertThat(scans).hasValue(3);
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -118,7 +119,45 @@ class SpaceReclaimerTest {
       assertThat(fileBytes()).isGreaterThan(MIB);
     }
 
-    await().atMost(Duration.ofMinutes(1)).until(() -> fileBytes() < MIB / 4);
+    worker.run();
+    awaitFilesBelow(MIB / 4);
+  }
+
+  @Test
+  void spaceThatDefragmentationLeftForAViewIsFreedLater() {
+    fillAndDelete();
+    try (var _ = store.openView()) {
+      compact();
+      remove();
+      reclaimer.defragment(results::add);
+      worker.run();
+      assertThat(results).containsExactly(new Result.Done());
+    }
+
+    clock.advance(MINUTE);
+    worker.run();
+    awaitFilesBelow(MIB / 4);
+  }
+
+  @Test
+  void compressibleValuesTakeLessSpaceAndAreFreedAfterARestart() {
+    var random = new Random(0);
+    for (int key = 0; key < 400; key++) {
+      byte[] value = new byte[40_000];
+      System.arraycopy(random(10_000, random), 0, value, 0, 10_000);
+      put(key, value);
+    }
+    store.flush();
+    assertThat(fileBytes()).isLessThan(liveBytes() / 2);
+    IntStream.range(0, 200).forEach(this::delete);
+    put(0, 1, random);
+    compact();
+    remove();
+
+    restart();
+
+    awaitFilesBelow(liveBytes() * 3 / 10);
+    assertValuesMatchModel();
   }
 
   @Test
@@ -161,8 +200,17 @@ class SpaceReclaimerTest {
   }
 
   private void put(int key, int size, Random random) {
+    put(key, random(size, random));
+  }
+
+  private static byte[] random(int size, Random random) {
     byte[] value = new byte[size];
     random.nextBytes(value);
+    return value;
+  }
+
+  private void put(int key, byte[] value) {
+
     model.put(key, Bytes.wrap(value));
     var txn = store.begin();
     txn.put(name(key), Bytes.wrap(value), 0);

@@ -6,17 +6,12 @@ package dev.keelson.storage.mvcc.engine;
  *
  * @param writeBufferBytes all memtables together; also bounds what must be replayed from the log
  *     after a crash
- * @param compressed whether values are compressed (LZ4) in the lower levels
  */
 public record EngineConfig(
-    long blockCacheBytes,
-    long writeBufferBytes,
-    int maxOpenFiles,
-    int backgroundJobs,
-    boolean compressed) {
+    long blockCacheBytes, long writeBufferBytes, int maxOpenFiles, int backgroundJobs) {
 
   /** For tests, and for members on small machines. */
   public static EngineConfig small() {
-    return new EngineConfig(16L << 20, 8L << 20, 128, 2, false);
+    return new EngineConfig(16L << 20, 8L << 20, 128, 2);
   }
 }

@@ -7,6 +7,17 @@ public interface EngineReader {
   Optional<byte[]> get(Family family, byte[] key);
 
   /**
+   * Copies up to {@code length} bytes of a value into an array, for a read of many values.
+   *
+   * @return the size of the value; -1 if there is none
+   */
+  default int copy(Family family, byte[] key, byte[] target, int at, int length) {
+    var value = get(family, key);
+    value.ifPresent(all -> System.arraycopy(all, 0, target, at, Math.min(length, all.length)));
+    return value.map(all -> all.length).orElse(-1);
+  }
+
+  /**
    * Iterates over the entries with {@code from <= key < to}, ascending, as of now. The iterator
    * starts before the first entry; it must be closed before this reader.
    *

@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc.engine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * An ordered store of bytes in a few families. A batch becomes visible in all families at once. A
@@ -61,6 +62,16 @@ public interface KvEngine extends EngineReader, AutoCloseable {
   void checkpoint(Path directory);
 
   EngineStats stats();
+
+  /** Returns a check whether a snapshot that lacks a write before this call is still open. */
+  default BooleanSupplier olderSnapshots() {
+    return () -> false;
+  }
+
+  /** The size that the files would have without compression. May read a block of each file. */
+  default long uncompressedBytes() {
+    return stats().bytesOnDisk();
+  }
 
   /** Sizes of background work; costs more than {@link #stats} if there are many files. */
   EngineWork work();

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -348,21 +349,12 @@ public final class RocksEngine implements KvEngine {
 
   @Override
   public void requireSound() {
-    use(
-        () -> {
-          try {
-            if (db.getLongProperty("rocksdb.background-errors") == 0) {
-              return true;
-            }
-          } catch (RocksDBException e) {
-            throw new EngineException("failed to read the statistics of " + directory, e);
-          }
-          flush(); // if there is anything to flush, this fails with the reason
-          throw new EngineException(
-              ("a flush or compaction failed in %s; see the file LOG in that directory for"
-                      + " the cause")
-                  .formatted(directory));
-        });
+    if (property("rocksdb.background-errors") > 0) {
+      flush(); // if there is anything to flush, this fails with the reason
+      throw new EngineException(
+          "a flush or compaction failed in %s; see the file LOG in that directory for the cause"
+              .formatted(directory));
+    }
   }
 
   @Override
@@ -394,6 +386,42 @@ public final class RocksEngine implements KvEngine {
                 db.getAggregatedLongProperty("rocksdb.total-sst-files-size"), memory);
           } catch (RocksDBException e) {
             throw new EngineException("failed to read the statistics of " + directory, e);
+          }
+        });
+  }
+
+  @Override
+  public BooleanSupplier olderSnapshots() {
+    long newestWrite = use(db::getLatestSequenceNumber);
+    return () ->
+        property("rocksdb.num-snapshots") > 0
+            && property("rocksdb.oldest-snapshot-sequence") < newestWrite;
+  }
+
+  private long property(String name) {
+    return use(
+        () -> {
+          try {
+            return db.getLongProperty(name);
+          } catch (RocksDBException e) {
+            throw new EngineException("failed to read the statistics of " + directory, e);
+          }
+        });
+  }
+
+  @Override
+  public long uncompressedBytes() {
+    return use(
+        () -> {
+          try {
+            var sums =
+                db.getMapProperty(handle(Family.CHANGES), "rocksdb.aggregated-table-properties");
+            long saved =
+                Long.parseLong(sums.getOrDefault("raw_value_size", "0"))
+                    - Long.parseLong(sums.getOrDefault("data_size", "0"));
+            return stats().bytesOnDisk() + Math.max(0, saved);
+          } catch (RocksDBException e) {
+            throw failure("reading table properties", e);
           }
         });
   }

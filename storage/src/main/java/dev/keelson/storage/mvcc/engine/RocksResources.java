@@ -29,8 +29,8 @@ final class RocksResources implements AutoCloseable {
   // Reserves this part of the cache for indexes and filters: values that are read once do not
   // displace them.
   private static final double CACHE_SHARE_OF_INDEXES = 0.5;
-  // A file with many deletes close together is compacted soon: that frees its space, and scans need
-  // not skip the deleted entries.
+  // An index file with many deletes close together is compacted soon, so that scans need not skip
+  // the deleted entries.
   private static final long DELETES_WINDOW = 32 << 10;
   private static final long DELETES_TRIGGER = 16 << 10;
   private static final double DELETES_SHARE = 0.5;
@@ -50,6 +50,12 @@ final class RocksResources implements AutoCloseable {
   // changes arrive in order, and so do a batch's index entries. The Java API has no setter for it.
   private static final String INSERT_HINTS = "memtable_insert_with_hint_prefix_extractor";
   private static final String BY_FIRST_BYTE = "rocksdb.FixedPrefix.1";
+
+  // RocksDB rewrites each file that reaches the last level, only to drop its sequence numbers and
+  // the data that snapshots have kept. Most values of a control plane are replaced sooner than
+  // this.
+  private static final String LAST_LEVEL_DELAY = "bottommost_file_compaction_delay";
+  private static final long LAST_LEVEL_DELAY_SECONDS = 3_600;
 
   private final DBOptions options = new DBOptions();
   private final List<ColumnFamilyOptions> families = new ArrayList<>();
@@ -146,7 +152,7 @@ final class RocksResources implements AutoCloseable {
             .setPinTopLevelIndexAndFilter(true)
             .setBlockSize(8 << 10);
     var tuned =
-        familyOptions()
+        (family == Family.CHANGES ? valueOptions() : indexOptions())
             .setWriteBufferSize(config.writeBufferBytes())
             .setLevel0FileNumCompactionTrigger(FILES_BEFORE_COMPACTION)
             .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
@@ -167,33 +173,39 @@ final class RocksResources implements AutoCloseable {
             .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_SHARE);
       }
       case CHANGES -> {
-        if (config.compressed()) {
-          tuned
-              .setCompressionType(CompressionType.LZ4_COMPRESSION)
-              .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION);
-        }
+        // A list reads its values in random order, and a whole block for each.
+        table.setBlockSize(2 << 10);
+        tuned.setCompressionType(CompressionType.LZ4_COMPRESSION);
       }
     }
     return tuned.setTableFormatConfig(table);
   }
 
-  /**
-   * Only general options accept a collector of table properties, so a family's options are derived
-   * from them.
-   */
-  private ColumnFamilyOptions familyOptions() {
+  /** Scans of values start above the deleted ones, and the server schedules their rewrite. */
+  private ColumnFamilyOptions valueOptions() {
+    var properties = hints();
+    properties.setProperty(LAST_LEVEL_DELAY, String.valueOf(LAST_LEVEL_DELAY_SECONDS));
+    return own(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties));
+  }
+
+  /** Only general options accept a collector of table properties, so these derive from them. */
+  private ColumnFamilyOptions indexOptions() {
     var collector =
         own(
             TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
                 DELETES_WINDOW, DELETES_TRIGGER, DELETES_SHARE));
-    var properties = new Properties();
-    properties.setProperty(INSERT_HINTS, BY_FIRST_BYTE);
     try (var database = new DBOptions();
-        var hinted = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties);
+        var hinted = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(hints());
         var general = new Options(database, hinted)) {
       general.setTablePropertiesCollectorFactory(List.of(collector));
       return own(new ColumnFamilyOptions(general));
     }
+  }
+
+  private static Properties hints() {
+    var properties = new Properties();
+    properties.setProperty(INSERT_HINTS, BY_FIRST_BYTE);
+    return properties;
   }
 
   private <T extends AbstractNativeReference> T own(T reference) {

@@ -1,7 +1,9 @@
 package dev.keelson.storage.mvcc.engine;
 
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
 
 /** A snapshot with its read options, shared by all its readers. */
@@ -9,9 +11,18 @@ final class RocksSnapshot implements EngineSnapshot {
   /** Tombstones that one step may cross, which takes about a millisecond. */
   private static final long MAX_SKIPPED = 4_000;
 
+  /** A smaller value shares its block with others, which a list often reads next. */
+  private static final int MIN_UNCACHED_BYTES = 1 << 10;
+
+  /** Blocks are small, and a scan would otherwise make a system call for each. */
+  private static final long SCAN_READ_BYTES = 64 << 10;
+
   private final RocksEngine engine;
   private final Snapshot snapshot;
   private final ReadOptions options;
+
+  /** Created on first use, because every batch has a snapshot. Guarded by this. */
+  private @Nullable ReadOptions uncached;
 
   /** Takes over one use of the engine. */
   RocksSnapshot(RocksEngine engine) {
@@ -23,6 +34,23 @@ final class RocksSnapshot implements EngineSnapshot {
   @Override
   public Optional<byte[]> get(Family family, byte[] key) {
     return engine.getAt(family, key, options);
+  }
+
+  @Override
+  public int copy(Family family, byte[] key, byte[] target, int at, int length) {
+    var read = length < MIN_UNCACHED_BYTES ? options : uncached();
+    try {
+      return engine.db().get(engine.handle(family), read, key, 0, key.length, target, at, length);
+    } catch (RocksDBException e) {
+      throw engine.failure("read", e);
+    }
+  }
+
+  private synchronized ReadOptions uncached() {
+    if (uncached == null) {
+      uncached = new ReadOptions(options).setFillCache(false);
+    }
+    return uncached;
   }
 
   @Override
@@ -39,13 +67,16 @@ final class RocksSnapshot implements EngineSnapshot {
 
   @Override
   public EngineIterator scan(Family family, byte[] from, byte[] to) {
-    try (var once = new ReadOptions(options).setFillCache(false)) {
-      return new RocksCursor(engine, family, once, from, to);
+    try (var ahead = new ReadOptions(uncached()).setReadaheadSize(SCAN_READ_BYTES)) {
+      return new RocksCursor(engine, family, ahead, from, to);
     }
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
+    if (uncached != null) {
+      uncached.close();
+    }
     options.close();
     engine.db().releaseSnapshot(snapshot);
     engine.release();

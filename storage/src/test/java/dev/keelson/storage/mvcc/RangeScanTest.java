@@ -9,7 +9,7 @@ import dev.keelson.raft.InvariantViolation;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.testing.Seeds;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,11 +20,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("safety")
-class LocatedRangeTest {
+class RangeScanTest {
   private static final int KEYS = 40;
   private static final RangeQuery ALL = RangeQuery.all(new KeyRange.From(Bytes.EMPTY));
 
-  private final long seed = Seeds.one(LocatedRangeTest.class);
+  private final long seed = Seeds.one(RangeScanTest.class);
+  private final RangeScan.Limits limits = Scans.limits(Long.MAX_VALUE, new Random(seed));
   private long index;
 
   /** With no value in the cache, with some, and with all. */
@@ -40,10 +41,10 @@ class LocatedRangeTest {
               .withLimit(random.nextInt(KEYS / 2))
               .withRevision(random.nextBoolean() ? 0 : random.nextLong(1, store.revision() + 1));
       try (var view = store.openView()) {
-        var located = view.locate(query, ReadMemory.UNBOUNDED).orElseThrow();
+        var located = view.scan(query, limits);
         change(store, random); // the cache is ahead of the view now
 
-        assertSame(located, (RangeOutcome.Found) view.range(query));
+        assertThat(Scans.read(located)).isEqualTo(view.range(query));
       }
     }
   }
@@ -56,15 +57,12 @@ class LocatedRangeTest {
     var scanned = new AtomicLong();
     try (var view = store.openView()) {
       view.observeScans(scanned::incrementAndGet);
-      var count = ALL.withProjection(RangeQuery.Projection.COUNT_ONLY);
-      long keys = ((RangeOutcome.Found) view.range(count)).count();
-      assertThat(scanned.getAndSet(0)).isEqualTo(keys);
-
-      view.locate(ALL, ReadMemory.UNBOUNDED);
-      view.page(ALL, Long.MAX_VALUE);
+      long keys = ((RangeOutcome.Found) view.range(ALL)).count();
       view.walk(ALL.range(), false, _ -> true);
-      view.scan(ALL, new RangeScan.Limits(Long.MAX_VALUE, Long.MAX_VALUE, ReadMemory.UNBOUNDED));
-      assertThat(scanned.get()).isEqualTo(4 * keys);
+      view.scan(ALL.withProjection(RangeQuery.Projection.COUNT_ONLY), limits).count();
+      Scans.read(view.scan(ALL, plenty(ReadMemory.UNBOUNDED)));
+
+      assertThat(scanned.get()).as("one pass each").isEqualTo(4 * keys);
     }
   }
 
@@ -81,62 +79,28 @@ class LocatedRangeTest {
             });
     do {
       try (var view = store.openView()) {
-        assertSame(
-            view.locate(ALL, ReadMemory.UNBOUNDED).orElseThrow(),
-            (RangeOutcome.Found) view.range(ALL));
+        assertThat(Scans.read(view.scan(ALL, limits))).isEqualTo(view.range(ALL));
       }
     } while (!writer.isDone());
     writer.join();
   }
 
   @Test
-  void valuesCountAsMemoryAndShortenAPage() {
+  void holdsOneBatchOfValuesAndReturnsAllMemory() {
     var store = store(0);
-    for (int i = 0; i < 10; i++) {
+    for (int i = 0; i < 100; i++) {
       put(store, key(i), new byte[10_000]);
     }
     var taken = new AtomicLong();
-    var memory =
-        new ReadMemory() {
-          @Override
-          public void take(long bytes) {
-            taken.addAndGet(bytes);
-          }
-
-          @Override
-          public boolean couldTake(long bytes) {
-            return taken.get() + bytes <= 35_000;
-          }
-        };
+    var peak = new AtomicLong();
+    ReadMemory memory = bytes -> peak.accumulateAndGet(taken.addAndGet(bytes), Math::max);
 
     try (var view = store.openView()) {
-      var page = view.locate(ALL.withLimit(8), memory).orElseThrow();
-
-      assertThat(page.size()).isEqualTo(3);
-      assertThat(page.more()).isTrue();
-      assertThat(page.count()).isEqualTo(10);
-      assertThat(taken).hasValueBetween(30_000, 35_000);
+      assertThat(Scans.read(view.scan(ALL, plenty(memory))).kvs()).hasSize(100);
     }
-  }
 
-  @Test
-  void otherQueriesAreLeftToARangeRead() {
-    var store = store(0);
-    for (int i = 0; i < 3; i++) {
-      put(store, key(i), new byte[1]);
-    }
-    var _ = store.scheduleCompaction(3);
-    store.commitBatch(new LogPosition(1, ++index));
-
-    try (var view = store.openView()) {
-      assertThat(
-              List.of(
-                  ALL.withRevision(2),
-                  ALL.withRevision(5),
-                  ALL.withProjection(RangeQuery.Projection.KEYS_ONLY),
-                  RangeQuery.all(new KeyRange.Single(key(0)))))
-          .allMatch(query -> view.locate(query, ReadMemory.UNBOUNDED).isEmpty());
-    }
+    assertThat(peak).hasValueBetween(30_000, 45_000);
+    assertThat(taken).hasValue(0);
   }
 
   @Test
@@ -145,24 +109,15 @@ class LocatedRangeTest {
     put(store, key(0), new byte[1]);
     EncodedRange located;
     try (var view = store.openView()) {
-      located = view.locate(ALL, ReadMemory.UNBOUNDED).orElseThrow();
+      located = view.scan(ALL, limits).next();
     }
 
-    assertThatThrownBy(() -> located.encode(0, new byte[100], 0))
+    assertThatThrownBy(() -> located.writeTo(new byte[100], 0))
         .isInstanceOf(InvariantViolation.class);
   }
 
-  private static void assertSame(EncodedRange located, RangeOutcome.Found found) {
-    assertThat(IntStream.range(0, located.size()).mapToObj(i -> decoded(located, i)).toList())
-        .isEqualTo(found.kvs());
-    assertThat(located.more()).isEqualTo(found.more());
-    assertThat(located.count()).isEqualTo(found.count());
-  }
-
-  private static KeyValue decoded(EncodedRange range, int number) {
-    byte[] target = new byte[3 + range.wireBytes(number)];
-    range.encode(number, target, 3);
-    return KeyValueCodec.decode(target, 3, target.length);
+  private static RangeScan.Limits plenty(ReadMemory memory) {
+    return new RangeScan.Limits(Long.MAX_VALUE, Long.MAX_VALUE, 30_000, Long.MAX_VALUE, memory);
   }
 
   private static MvccStore store(long cacheBytes) {
