@@ -84,6 +84,11 @@ final class CreationLog {
     chunk.entries.put(key.backingArray(), key.backingOffset(), length);
   }
 
+  /** All changes of later revisions are known. */
+  synchronized long since() {
+    return droppedRevision;
+  }
+
   /** At least the changes after this revision, as far as they are known. */
   synchronized Excerpt after(long revision) {
     var wanted = new ArrayList<ByteBuffer>();

@@ -14,7 +14,7 @@ final class KeyCounts {
   /** Spans grow with the store, so that it has no more than about this many. */
   private static final int SPANS_PER_STORE = 1_024;
 
-  /** Deletions leave empty spans behind. At this number, all spans are dropped. */
+  /** Counts of many different ranges leave small spans. Above this number, all are dropped. */
   private static final int MAX_SPANS = 4 * SPANS_PER_STORE;
 
   /** A span that has grown by this factor is counted again, which splits it. */
@@ -39,6 +39,14 @@ final class KeyCounts {
     boolean endsWithin(Bytes end) {
       return end.isEmpty() || !endsAfter(end);
     }
+
+    boolean isConvertible(long target, long logSince) {
+      return revision == target || Math.min(revision, target) >= logSince;
+    }
+
+    boolean isWithin(ScanBounds bounds) {
+      return from.compareTo(bounds.from()) >= 0 && endsWithin(bounds.to());
+    }
   }
 
   KeyCounts(CreationLog log, int minSpanKeys) {
@@ -56,11 +64,40 @@ final class KeyCounts {
   long count(KeyRange range, long revision, long storeKeys, Function<KeyRange, VisibleKeys> keys) {
     var bounds = ScanBounds.latest(range);
     var count = new Count(revision, Math.max(minSpanKeys, storeKeys / SPANS_PER_STORE), keys);
-    count.add(bounds, corrected(overlapping(spans, bounds), revision));
-    if (count.total >= count.spanKeys) {
-      remember(count.found);
+    var known = new ArrayList<>(overlapping(spans, bounds));
+    // The keys of a span that a bound cuts are visited, so its own count does not matter.
+    int first = known.isEmpty() || known.getFirst().isWithin(bounds) ? 0 : 1;
+    int end =
+        known.size() > first && !known.getLast().isWithin(bounds) ? known.size() - 1 : known.size();
+    var inner = known.subList(first, end);
+    boolean hasInner = !inner.isEmpty();
+    var corrected = corrected(List.copyOf(inner), revision);
+    inner.clear();
+    inner.addAll(corrected);
+    count.add(bounds, known);
+    if (!count.found.isEmpty() && (hasInner || count.total >= count.spanKeys)) {
+      remember(joined(count.found, count.spanKeys));
     }
     return count.total;
+  }
+
+  int spanCount() {
+    return spans.size();
+  }
+
+  /** Joins neighbours that deletions have made small. All are at one revision. */
+  private static List<Span> joined(List<Span> found, long spanKeys) {
+    var result = new ArrayList<Span>(found.size());
+    for (var span : found) {
+      var last = result.isEmpty() ? null : result.getLast();
+      if (last != null && last.to.equals(span.from) && last.keys + span.keys <= spanKeys) {
+        result.removeLast();
+        result.add(new Span(last.from, span.to, last.keys + span.keys, span.revision));
+      } else {
+        result.add(span);
+      }
+    }
+    return result;
   }
 
   private static List<Span> overlapping(List<Span> all, ScanBounds bounds) {
@@ -84,7 +121,9 @@ final class KeyCounts {
   }
 
   /** The spans at this revision, without those for which the log does not reach back far enough. */
-  private List<Span> corrected(List<Span> known, long revision) {
+  private List<Span> corrected(List<Span> all, long revision) {
+    long since = log.since();
+    var known = all.stream().filter(span -> span.isConvertible(revision, since)).toList();
     long oldest = revision;
     long newest = revision;
     for (var span : known) {
@@ -108,7 +147,7 @@ final class KeyCounts {
     var result = new ArrayList<Span>(deltas.length);
     for (int i = 0; i < deltas.length; i++) {
       var span = known.get(i);
-      if (span.revision == revision || Math.min(span.revision, revision) >= changes.since()) {
+      if (span.isConvertible(revision, changes.since())) {
         result.add(new Span(span.from, span.to, span.keys + deltas[i], revision));
       }
     }
@@ -117,7 +156,7 @@ final class KeyCounts {
 
   /** Adds spans, in key order, in place of those that they overlap. */
   private synchronized void remember(List<Span> found) {
-    var old = spans.size() < MAX_SPANS ? spans : List.<Span>of();
+    var old = spans;
     var merged = new ArrayList<Span>(old.size() + found.size());
     int next = 0;
     for (var span : found) {
@@ -129,7 +168,7 @@ final class KeyCounts {
       merged.add(span);
     }
     merged.addAll(old.subList(next, old.size()));
-    spans = merged;
+    spans = merged.size() <= MAX_SPANS ? merged : List.of();
   }
 
   /** One count, from the first key of its range to the last. */
@@ -149,7 +188,8 @@ final class KeyCounts {
     void add(ScanBounds bounds, List<Span> known) {
       var position = bounds.from();
       for (var span : known) {
-        if (span.keys > MAX_GROWTH * spanKeys) {
+        boolean isWhole = span.isWithin(bounds);
+        if (isWhole && span.keys > MAX_GROWTH * spanKeys) {
           continue;
         }
         if (position.compareTo(span.from) < 0) {
@@ -157,12 +197,12 @@ final class KeyCounts {
           position = span.from;
         }
         boolean endsWithin = span.endsWithin(bounds.to());
-        if (endsWithin && position.equals(span.from)) {
+        if (isWhole) {
           total += span.keys;
+          found.add(span);
         } else {
-          total += visit(position, endsWithin ? span.to : bounds.to());
+          visitPart(position, endsWithin ? span.to : bounds.to());
         }
-        found.add(span);
         if (!endsWithin || span.to.equals(bounds.to())) {
           return;
         }
@@ -171,9 +211,12 @@ final class KeyCounts {
       divide(position, bounds.to());
     }
 
-    private long visit(Bytes from, Bytes to) {
-      try (var visible = keys.apply(ScanBounds.between(from, to))) {
-        return RangeReader.count(visible);
+    /** Visits a part of a span, and replaces the span only if it has grown too much. */
+    private void visitPart(Bytes from, Bytes to) {
+      int before = found.size();
+      divide(from, to);
+      if (found.size() - before <= MAX_GROWTH) {
+        found.subList(before, found.size()).clear();
       }
     }
 

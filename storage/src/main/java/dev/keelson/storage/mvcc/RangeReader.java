@@ -78,7 +78,7 @@ final class RangeReader {
     }
   }
 
-  static long count(VisibleKeys visibleKeys) {
+  private static long count(VisibleKeys visibleKeys) {
     long count = 0;
     while (visibleKeys.next()) {
       count++;

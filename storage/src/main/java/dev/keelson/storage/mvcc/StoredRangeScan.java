@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures a range in the key index, which has the size of each key-value, and reads the values
  * later. In key order, it keeps the measured keys while there is spare memory, and reads the index
- * again only for the others. The result equals that of {@link RangeReader}.
+ * again only for the others. In other orders, it keeps a limited result that fits in one batch. The
+ * result equals that of {@link RangeReader}.
  */
 final class StoredRangeScan implements RangeScan {
   /** Each pass reads the whole range, so the time to sort grows with the square of its size. */
@@ -75,12 +76,15 @@ final class StoredRangeScan implements RangeScan {
       return;
     }
     try (var visible = keys.apply(query.range())) {
+      keeping = query.isInKeyOrder() || query.limit() > 0 ? batches.get() : null;
       if (query.isInKeyOrder() || query.limit() <= 0) {
-        keeping = query.isInKeyOrder() ? batches.get() : null;
         measureInKeyOrder(visible);
       } else {
         measureSorted(visible);
       }
+    }
+    if (keeping != null && size > 0) {
+      keep(keeping);
     }
   }
 
@@ -97,9 +101,6 @@ final class StoredRangeScan implements RangeScan {
           break;
         }
       }
-    }
-    if (keeping != null && size > 0) {
-      keep(keeping);
     }
   }
 
@@ -134,7 +135,10 @@ final class StoredRangeScan implements RangeScan {
     if (bytes > limits.maxBytes() || sortBytes / MAX_SORT_PASSES > limits.sortBytes()) {
       throw new TooLargeException();
     }
-    if (keeping != null && keeping.isFull(limits.batchBytes())) {
+    if (keeping != null && keeping.isFull(limits.batchBytes()) && !query.isInKeyOrder()) {
+      keeping = null; // another order cannot continue after the kept keys
+      unread = size - 1;
+    } else if (keeping != null && keeping.isFull(limits.batchBytes())) {
       keep(keeping);
       if (limits.memory().couldTake(keeping.footprint())) {
         keeping = batches.get();

@@ -66,6 +66,45 @@ class KeyCountsTest {
     assertThat(engine.steps() - before).isLessThan(2 * SPAN);
   }
 
+  @Test
+  void spansOfDeletedKeysAreJoined() {
+    var log = new CreationLog(0, 1 << 20);
+    var counts = new KeyCounts(log, SPAN);
+    for (int head = 0; head < KEYS - 5 * SPAN; head += 4) {
+      delete(new KeyRange.HalfOpen(Bytes.EMPTY, bytes("key-%03d".formatted(head + 4))));
+      for (int key = head; key < head + 4; key++) {
+        log.add(store.revision(), bytes("key-%03d".formatted(key)), -1);
+      }
+      try (var view = store.openView()) {
+        long count =
+            counts.count(
+                ALL,
+                view.revision(),
+                KEYS,
+                range -> new LatestVisibleKeys(view.reader(), new LatestCache(0), range));
+        assertThat(count).isEqualTo(KEYS - head - 4);
+      }
+    }
+
+    assertThat(counts.spanCount()).isLessThan(10);
+  }
+
+  @Test
+  void pagesOfManyNewKeysWithinOneSpanCostLinearTime() {
+    assertThat(count(ALL, 0)).isEqualTo(KEYS);
+    for (int i = 0; i < KEYS; i++) {
+      put("key-500-%03d".formatted(i));
+    }
+    long before = engine.steps();
+
+    for (int first = 0; first < KEYS; first += PAGE) {
+      var rest = new KeyRange.HalfOpen(bytes("key-500-%03d".formatted(first)), bytes("key-500."));
+      assertThat(read(RangeQuery.all(rest).withLimit(PAGE)).count()).isEqualTo(KEYS - first);
+    }
+
+    assertThat(engine.steps() - before).isLessThan(5 * KEYS);
+  }
+
   /** The log overflows, spans grow and empty, and some keys are longer than the log stores. */
   @Test
   void countsEqualTheListedKeys() {

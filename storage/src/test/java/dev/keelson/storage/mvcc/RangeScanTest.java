@@ -67,6 +67,29 @@ class RangeScanTest {
   }
 
   @Test
+  void firstKeyOfASortIsSelectedOnce() {
+    var store = store(0);
+    var random = new SplittableRandom(seed);
+    IntStream.range(0, 100).forEach(_ -> change(store, random));
+    var oldest =
+        new RangeQuery(
+            ALL.range(),
+            0,
+            1,
+            RangeQuery.SortOrder.ASCEND,
+            RangeQuery.SortTarget.CREATE,
+            RangeQuery.Projection.FULL,
+            RangeQuery.RevisionFilters.NONE);
+    var scanned = new AtomicLong();
+    try (var view = store.openView()) {
+      view.observeScans(scanned::incrementAndGet);
+      var found = Scans.read(view.scan(oldest, plenty(ReadMemory.UNBOUNDED)));
+
+      assertThat(scanned.get()).as("one count and one selection").isEqualTo(2 * found.count());
+    }
+  }
+
+  @Test
   void valuesAreWholeWhileTheCacheIsOverwritten() {
     var store = store(8 << 10);
     var writer =

@@ -195,6 +195,7 @@ final class StreamedAnswer {
     private final AnswerSource.Opener opener;
     private volatile @Nullable ReadView view;
     private @Nullable AnswerSource source;
+    private @Nullable ReadTurn currentTurn;
     private boolean begun;
 
     /** Steps after the first are short, unless they sort or filter. */
@@ -225,6 +226,7 @@ final class StreamedAnswer {
 
     /** Returns what the connection's thread does next; empty if the call has ended. */
     private Optional<Runnable> step(ReadTurn turn) {
+      currentTurn = turn;
       try (large) {
         var part = nextPart(turn);
         target.scanned(turn.scanBytes());
@@ -284,6 +286,7 @@ final class StreamedAnswer {
 
     @Override
     public void take(long bytes) {
+      requireNonNull(currentTurn).take(bytes); // a short read must not wait for a large value
       large.take(bytes);
       usedBytes += bytes;
       boolean admitted = !closed;

@@ -12,7 +12,6 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.AnswerSource;
-import dev.keelson.server.config.ServerConfig.Resources;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.TxnEvaluator;
 import dev.keelson.server.state.apply.WireKeyValues;

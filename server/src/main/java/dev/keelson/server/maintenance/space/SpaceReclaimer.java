@@ -126,6 +126,9 @@ public final class SpaceReclaimer implements AutoCloseable {
     /** How much of all that the compactor has ever removed is gone from the files. */
     private long reclaimedBytes;
 
+    /** The same, but including what a rewrite had to keep for a view. */
+    private long rewrittenBytes;
+
     private long attemptNanos = clock.nanoTime() - MIN_INTERVAL_NANOS;
 
     Rounds(Consumer<Throwable> failed) {
@@ -163,14 +166,18 @@ public final class SpaceReclaimer implements AutoCloseable {
       if (store != known) {
         known = store;
         reclaimedBytes = Math.max(0, store.compactor().removedBytes() - store.unreclaimedBytes());
+        rewrittenBytes = reclaimedBytes;
       }
     }
 
     private boolean isDue(MvccStore store) {
-      long removed = store.compactor().removedBytes() - reclaimedBytes;
+      // While a view keeps removed data, only what was removed since the last rewrite can be freed.
+      var compactor = store.compactor();
+      long removed =
+          compactor.removedBytes()
+              - (compactor.isRemovedDataInUse() ? rewrittenBytes : reclaimedBytes);
       return removed >= Math.max(MIN_REMOVED_BYTES, store.storedBytes() / MAX_WRITE_AMPLIFICATION)
-          && clock.nanoTime() - attemptNanos >= MIN_INTERVAL_NANOS
-          && !store.compactor().isRemovedDataInUse();
+          && clock.nanoTime() - attemptNanos >= MIN_INTERVAL_NANOS;
     }
 
     private Result rewrite(MvccStore store) {
@@ -185,9 +192,8 @@ public final class SpaceReclaimer implements AutoCloseable {
         log.warn("cannot free the disk space of compacted data: {}", reason);
         return new Result.Refused(reason);
       }
-      // What a view still reads stays in the files, and counts towards the next rewrite.
-      var compactor = store.compactor();
-      long removed = compactor.isRemovedDataInUse() ? reclaimedBytes : compactor.removedBytes();
+      long removed = store.compactor().removedBytes();
+      boolean inUse = store.compactor().isRemovedDataInUse();
       long before = store.engineStats().bytesOnDisk();
       try {
         if (!setRewriting(store) || !store.rewriteFiles()) {
@@ -196,7 +202,8 @@ public final class SpaceReclaimer implements AutoCloseable {
       } finally {
         setRewriting(null);
       }
-      reclaimedBytes = removed;
+      rewrittenBytes = removed;
+      reclaimedBytes = inUse ? reclaimedBytes : removed;
       log.info(
           "defragmented the store bytesBefore={} bytesAfter={} ms={}",
           before,

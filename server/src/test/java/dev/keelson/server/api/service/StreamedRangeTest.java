@@ -26,6 +26,7 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.MemberRegister;
+import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.ForwardingView;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.MvccConfig;
@@ -62,6 +63,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
@@ -88,6 +90,7 @@ class StreamedRangeTest {
   private final List<TestPort> ports = new ArrayList<>();
   private final List<HttpClient> clients = new ArrayList<>();
   private final AtomicInteger openViews = new AtomicInteger();
+  private final AtomicInteger reads = new AtomicInteger();
   private final AtomicInteger scans = new AtomicInteger();
 
   /** Runs on the read thread after a streamed read has opened its view. */
@@ -177,6 +180,28 @@ class StreamedRangeTest {
     assertThat(small.range(EVERYTHING)).isEqualTo(large.range(EVERYTHING));
     assertThat(small.range(EVERYTHING.toBuilder().setLimit(1).build()).getCount()).isEqualTo(6);
     assertThat(scans).hasValue(3);
+  }
+
+  @Test
+  void rangesThatWaitForAVeryLargeValueLeaveAThreadForOthers() throws Exception {
+    fill(1, LargeValueTurn.VERY_LARGE_BYTES + 1);
+    var channel = port(budget(1 << 30, limits(Integer.MAX_VALUE, NEVER))).channel();
+    var kv = KVGrpc.newFutureStub(channel).withMaxInboundMessageSize(Integer.MAX_VALUE);
+    var lists = new ArrayList<Future<RangeResponse>>();
+    try (var turn = new LargeValueTurn()) {
+      turn.take(Long.MAX_VALUE);
+      for (int i = 1; i <= 6; i++) {
+        lists.add(kv.range(EVERYTHING));
+        int started = i;
+        until(() -> reads.get() >= started);
+      }
+
+      var count = kv.range(EVERYTHING.toBuilder().setCountOnly(true).build());
+      assertThat(count.get(1, TimeUnit.MINUTES).getCount()).isOne();
+    }
+    for (var list : lists) {
+      assertThat(list.get().getKvsCount()).isOne();
+    }
   }
 
   @Test
@@ -450,6 +475,7 @@ class StreamedRangeTest {
 
   private ReadView openView() {
     openViews.incrementAndGet();
+    reads.incrementAndGet();
     return new ForwardingView(live.openView()) {
       @Override
       public RangeScan scan(RangeQuery query, RangeScan.Limits limits) {

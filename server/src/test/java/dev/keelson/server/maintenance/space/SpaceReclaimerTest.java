@@ -119,8 +119,21 @@ class SpaceReclaimerTest {
       assertThat(fileBytes()).isGreaterThan(MIB);
     }
 
+    clock.advance(MINUTE);
     worker.run();
     awaitFilesBelow(MIB / 4);
+  }
+
+  @Test
+  void oldViewDoesNotKeepDataThatWasWrittenAfterIt() {
+    try (var _ = store.openView()) {
+      fillAndDelete();
+      compact();
+      remove();
+      worker.run();
+
+      awaitFilesBelow(MIB / 4);
+    }
   }
 
   @Test
@@ -210,7 +223,6 @@ class SpaceReclaimerTest {
   }
 
   private void put(int key, byte[] value) {
-
     model.put(key, Bytes.wrap(value));
     var txn = store.begin();
     txn.put(name(key), Bytes.wrap(value), 0);

@@ -3,6 +3,7 @@ package dev.keelson.bench.suite;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.Compare;
+import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
@@ -94,6 +95,12 @@ final class Pods {
   void create(int server, List<Integer> pods) {
     var txn = TxnRequest.newBuilder().addAllSuccess(pods.stream().map(this::put).toList());
     written(pods, kv(server).txn(txn.build()));
+  }
+
+  /** Deletes a pod and creates it again. */
+  void replace(int server, int pod) {
+    var _ = kv(server).deleteRange(DeleteRangeRequest.newBuilder().setKey(key(pod)).build());
+    create(server, List.of(pod));
   }
 
   /** Compares the pod's revision, and would read the pod after a conflict. */

@@ -24,6 +24,11 @@ final class ProductionLoad {
   private static final int STEADY_UPDATES = 3_000;
   private static final int STEADY_PER_SECOND = 300;
 
+  private static final int FLUSH_MILLIS = 3_000;
+
+  /** A member checks every 10 s whether to rewrite its files. */
+  private static final int REWRITE_MILLIS = 15_000;
+
   private final ScenarioRun run;
   private final Members members;
   private final String prefix;
@@ -50,7 +55,7 @@ final class ProductionLoad {
       Collections.shuffle(order, random);
       load.update(order);
       load.read();
-      load.phase("compaction", 1, 1, _ -> pods.compact());
+      load.cpuTime("compaction", 1, 1, _ -> pods.compact(), REWRITE_MILLIS);
       run.report(
           Reading.of(Reading.Section.KUBERNETES, prefix + "resident memory of a member", "MiB"),
           members.memoryMiB("VmRSS") / 3);
@@ -59,15 +64,15 @@ final class ProductionLoad {
 
   private void fill(List<Integer> order) throws SuiteException {
     var batches = order.stream().gather(Gatherers.windowFixed(Pods.PUTS_PER_TXN)).toList();
-    phase("bulk load, 50 puts", batches.size(), 6, n -> pods.create(n, batches.get(n)));
+    cpuTime(
+        "bulk load, 50 puts", batches.size(), 6, n -> pods.create(n, batches.get(n)), FLUSH_MILLIS);
   }
 
   private void update(List<Integer> order) throws SuiteException {
     int peak = Math.min(PEAK_UPDATES, Math.ceilDiv(order.size(), 2));
     int steady = Math.min(STEADY_UPDATES, order.size() / 5);
     var watches = IntStream.range(0, 3).mapToObj(n -> pods.watch(n, peak + steady)).toList();
-    phase("update at full load", peak, 128, n -> pods.update(n, order.get(n)));
-    Members.pause(peak * 3_000L / PEAK_UPDATES); // flushes belong to the phase before
+    cpuTime("update at full load", peak, 128, n -> pods.update(n, order.get(n)), FLUSH_MILLIS);
     long began = System.nanoTime();
     cpuTime(
         "update at 300 per second",
@@ -76,39 +81,41 @@ final class ProductionLoad {
         n -> {
           long _ = Floods.sleepUntil(began + TimeUnit.SECONDS.toNanos(n) / STEADY_PER_SECOND);
           pods.update(n, order.get(peak + n));
-        });
+        },
+        0);
     for (var watch : watches) {
       await("watch", watch);
     }
   }
 
   private void read() throws SuiteException {
+    phase("first count", 3, 1, pods::count);
+    phase(
+        "delete, create and count",
+        60,
+        1,
+        n -> {
+          pods.replace(n, 0);
+          pods.count(n);
+        });
     phase("Range, pages of 500", 1, 1, n -> pods.list(n, 500, false));
     phase("Range, pages of 10,000", 2, 1, n -> pods.list(n, 10_000, false));
     phase("RangeStream, pages of 500", 1, 1, n -> pods.list(n, 500, true));
     phase("RangeStream, everything", 2, 1, n -> pods.list(n, 0, true));
     phase("one namespace", Pods.NAMESPACES, 3, pods::listNamespace);
-    // A member's first count visits every key, so each member counts once before the measurement.
-    phase("first count", 3, 1, pods::count);
-    phase(
-        "update and count",
-        60,
-        1,
-        n -> {
-          pods.update(n, 0);
-          pods.count(n);
-        });
     phase("keys only", 6, 1, pods::listKeys);
   }
 
   private void phase(String name, int operations, int clients, IntConsumer operation)
       throws SuiteException {
     long began = System.nanoTime();
-    cpuTime(name, operations, clients, operation);
+    cpuTime(name, operations, clients, operation, 0);
     report(name + ": elapsed", (System.nanoTime() - began) / 1e6 / operations);
   }
 
-  private void cpuTime(String name, int operations, int clients, IntConsumer operation)
+  /** Reports the CPU time, including that of the background work for a while afterwards. */
+  private void cpuTime(
+      String name, int operations, int clients, IntConsumer operation, int afterMillis)
       throws SuiteException {
     var before = members.cpuTime();
     var next = new AtomicInteger();
@@ -123,6 +130,7 @@ final class ProductionLoad {
         await(name, task);
       }
     }
+    Members.pause(afterMillis);
     report(name + ": CPU time", members.cpuTime().minus(before).toNanos() / 1e6 / operations);
   }
 

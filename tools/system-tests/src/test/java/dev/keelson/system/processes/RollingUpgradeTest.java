@@ -214,6 +214,7 @@ class RollingUpgradeTest {
 
   private static long put(MemberProcess member) {
     var put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("journal"));
+    put.setValue(ByteString.copyFromUtf8("the release must read compressed files. ".repeat(100)));
     try (var store = Store.connect(member.endpoint())) {
       return Clusters.answered(() -> store.put(put)).getHeader().getRevision();
     }
