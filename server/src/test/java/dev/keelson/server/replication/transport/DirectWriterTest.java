@@ -30,7 +30,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -49,13 +48,17 @@ class DirectWriterTest {
   private final CompletableFuture<Void> resume = new CompletableFuture<>();
   private NettyPeerTransport one;
   private NettyPeerTransport two;
-  @Parameter private Link link;
+  private final Link link;
   @TempDir private Path directory;
 
   enum Link {
     PLAINTEXT,
     BORINGSSL,
     JDK_TLS
+  }
+
+  DirectWriterTest(Link link) {
+    this.link = link;
   }
 
   @BeforeEach

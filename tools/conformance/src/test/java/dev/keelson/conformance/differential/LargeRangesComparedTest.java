@@ -38,11 +38,6 @@ class LargeRangesComparedTest {
   private static final int STEPS = 300;
 
   @TempDir private Path directory;
-  private Random random;
-  private Side etcd;
-  private Side keelson;
-  private long revision;
-  private long compacted = 1;
 
   static LongStream seeds() {
     return Seeds.of(LargeRangesComparedTest.class, 1);
@@ -52,7 +47,6 @@ class LargeRangesComparedTest {
   @MethodSource("seeds")
   void countsAndPagesEqualThoseOfEtcd(long seed) {
     External.needsEtcd();
-    random = new Random(seed);
     try (var reference =
             ProcessCluster.start(new Program.Etcd(External.REFERENCE_ETCD), 1, List.of());
         var subject = new EmbeddedMembers(directory).start(1, List.of());
@@ -60,9 +54,9 @@ class LargeRangesComparedTest {
         var keelsonStore = Store.connect(subject.endpoints().getFirst());
         var etcdSide = new Side(etcdStore);
         var keelsonSide = new Side(keelsonStore)) {
-      etcd = etcdSide;
-      keelson = keelsonSide;
-      put(0, KEYS);
+      var random = new Random(seed);
+      var stores = new Stores(random, etcdSide, keelsonSide);
+      stores.put(0, KEYS);
       for (int step = 1; step <= STEPS; step++) {
         if (step % (STEPS / 3) == STEPS / 6) {
           subject.kill(0);
@@ -70,104 +64,118 @@ class LargeRangesComparedTest {
           subject.awaitServing();
           keelsonStore.reconnect();
         } else if (step == STEPS * 2 / 3) {
-          delete(random.nextInt(1_000), KEYS - 2_000);
-          count();
-          put(0, KEYS / 2);
+          stores.delete(random.nextInt(1_000), KEYS - 2_000);
+          stores.count();
+          stores.put(0, KEYS / 2);
         }
-        change();
-        count();
+        stores.change();
+        stores.count();
         if (step % 10 == 0) {
-          list();
+          stores.list();
         }
       }
     }
   }
 
-  private void change() {
-    switch (random.nextInt(20)) {
-      case 0 -> {
-        compacted = random.nextLong(compacted, revision) + 1;
-        both(new Command.Compact(CompactionRequest.newBuilder().setRevision(compacted).build()));
-        put(random.nextInt(KEYS), 1);
-      }
-      case 1 -> delete(random.nextInt(KEYS), random.nextInt(1_000));
-      case 2, 3, 4, 5, 6 -> delete(random.nextInt(KEYS), 1 + random.nextInt(5));
-      default -> put(random.nextInt(KEYS), 1 + random.nextInt(200));
+  private static final class Stores {
+    private final Random random;
+    private final Side etcd;
+    private final Side keelson;
+    private long revision;
+    private long compacted = 1;
+
+    Stores(Random random, Side etcd, Side keelson) {
+      this.random = random;
+      this.etcd = etcd;
+      this.keelson = keelson;
     }
-  }
 
-  private void put(int first, int count) {
-    var txn = TxnRequest.newBuilder();
-    for (int number = first; number < first + count; number++) {
-      var value = ByteString.copyFromUtf8(Long.toString(revision).repeat(random.nextInt(50)));
-      txn.addSuccessBuilder().getRequestPutBuilder().setKey(key(number)).setValue(value);
-      if (txn.getSuccessCount() == PUTS_PER_TXN || number == first + count - 1) {
-        var response = (TxnResponse) both(new Command.Transaction(txn.build()));
-        revision = response.getHeader().getRevision();
-        txn.clear();
-      }
-    }
-  }
-
-  private void delete(int first, int count) {
-    var request = DeleteRangeRequest.newBuilder().setKey(key(first));
-    var response = both(new Command.Delete(request.setRangeEnd(key(first + count)).build()));
-    revision = ((DeleteRangeResponse) response).getHeader().getRevision();
-  }
-
-  private void count() {
-    both(new Command.Range(range().setCountOnly(true).build()));
-    both(new Command.Range(range().setLimit(1 + random.nextInt(3)).build()));
-  }
-
-  /** Each page is also read by RangeStream, which older versions of etcd lack. */
-  private void list() {
-    var request = range().setLimit(random.nextInt(4) == 0 ? 0 : 300 + random.nextInt(5_000));
-    request.setKeysOnly(random.nextInt(4) == 0);
-    for (boolean more = true; more; ) {
-      var page = (RangeResponse) both(new Command.Range(request.build()));
-      var merged = RangeResponse.newBuilder();
-      keelson
-          .store()
-          .rangeStream(request)
-          .forEachRemaining(one -> merged.mergeFrom(one.getRangeResponse()));
-      assertEqual(new Command.Range(request.build()), page, merged.build());
-      more = page.getMore();
-      if (more) {
-        request.setKey(
-            page.getKvsList().getLast().getKey().concat(ByteString.copyFrom(new byte[1])));
-        put(random.nextInt(KEYS), 1);
+    void change() {
+      switch (random.nextInt(20)) {
+        case 0 -> {
+          compacted = random.nextLong(compacted, revision) + 1;
+          both(new Command.Compact(CompactionRequest.newBuilder().setRevision(compacted).build()));
+          put(random.nextInt(KEYS), 1);
+        }
+        case 1 -> delete(random.nextInt(KEYS), random.nextInt(1_000));
+        case 2, 3, 4, 5, 6 -> delete(random.nextInt(KEYS), 1 + random.nextInt(5));
+        default -> put(random.nextInt(KEYS), 1 + random.nextInt(200));
       }
     }
-  }
 
-  private RangeRequest.Builder range() {
-    int first = random.nextBoolean() ? 0 : random.nextInt(KEYS);
-    return RangeRequest.newBuilder()
-        .setKey(key(first))
-        .setRangeEnd(key(first + 1 + random.nextInt(2 * KEYS)))
-        .setRevision(random.nextInt(3) == 0 ? 0 : random.nextLong(compacted, revision + 1));
-  }
+    void put(int first, int count) {
+      var txn = TxnRequest.newBuilder();
+      for (int number = first; number < first + count; number++) {
+        var value = ByteString.copyFromUtf8(Long.toString(revision).repeat(random.nextInt(50)));
+        txn.addSuccessBuilder().getRequestPutBuilder().setKey(key(number)).setValue(value);
+        if (txn.getSuccessCount() == PUTS_PER_TXN || number == first + count - 1) {
+          var response = (TxnResponse) both(new Command.Transaction(txn.build()));
+          revision = response.getHeader().getRevision();
+          txn.clear();
+        }
+      }
+    }
 
-  /** Returns etcd's response. */
-  private Message both(Command.Unary command) {
-    var asked = etcd.ask(command);
-    Object actual = Side.answer(keelson.ask(command));
-    Object expected = Side.answer(asked);
-    assertEqual(command, expected, actual);
-    assertThat(expected).isInstanceOf(Message.class);
-    return (Message) expected;
-  }
+    void delete(int first, int count) {
+      var request = DeleteRangeRequest.newBuilder().setKey(key(first));
+      var response = both(new Command.Delete(request.setRangeEnd(key(first + count)).build()));
+      revision = ((DeleteRangeResponse) response).getHeader().getRevision();
+    }
 
-  /** A failure does not print the responses, which take megabytes. */
-  private static void assertEqual(Command command, Object expected, Object actual) {
-    var wanted = KnownDifferences.essence(command, expected);
-    assertThat(wanted.equals(KnownDifferences.essence(command, actual)))
-        .as(() -> "equal responses to " + command)
-        .isTrue();
-  }
+    void count() {
+      both(new Command.Range(range().setCountOnly(true).build()));
+      both(new Command.Range(range().setLimit(1 + random.nextInt(3)).build()));
+    }
 
-  private static ByteString key(int number) {
-    return ByteString.copyFromUtf8("key-%06d".formatted(number));
+    /** Each page is also read by RangeStream, which older versions of etcd lack. */
+    void list() {
+      var request = range().setLimit(random.nextInt(4) == 0 ? 0 : 300 + random.nextInt(5_000));
+      request.setKeysOnly(random.nextInt(4) == 0);
+      for (boolean more = true; more; ) {
+        var page = (RangeResponse) both(new Command.Range(request.build()));
+        var merged = RangeResponse.newBuilder();
+        keelson
+            .store()
+            .rangeStream(request)
+            .forEachRemaining(one -> merged.mergeFrom(one.getRangeResponse()));
+        assertEqual(new Command.Range(request.build()), page, merged.build());
+        more = page.getMore();
+        if (more) {
+          request.setKey(
+              page.getKvsList().getLast().getKey().concat(ByteString.copyFrom(new byte[1])));
+          put(random.nextInt(KEYS), 1);
+        }
+      }
+    }
+
+    private RangeRequest.Builder range() {
+      int first = random.nextBoolean() ? 0 : random.nextInt(KEYS);
+      return RangeRequest.newBuilder()
+          .setKey(key(first))
+          .setRangeEnd(key(first + 1 + random.nextInt(2 * KEYS)))
+          .setRevision(random.nextInt(3) == 0 ? 0 : random.nextLong(compacted, revision + 1));
+    }
+
+    /** Returns etcd's response. */
+    private Message both(Command.Unary command) {
+      var asked = etcd.ask(command);
+      Object actual = Side.answer(keelson.ask(command));
+      Object expected = Side.answer(asked);
+      assertEqual(command, expected, actual);
+      assertThat(expected).isInstanceOf(Message.class);
+      return (Message) expected;
+    }
+
+    /** A failure does not print the responses, which take megabytes. */
+    private static void assertEqual(Command command, Object expected, Object actual) {
+      var wanted = KnownDifferences.essence(command, expected);
+      assertThat(wanted.equals(KnownDifferences.essence(command, actual)))
+          .as(() -> "equal responses to " + command)
+          .isTrue();
+    }
+
+    private static ByteString key(int number) {
+      return ByteString.copyFromUtf8("key-%06d".formatted(number));
+    }
   }
 }
