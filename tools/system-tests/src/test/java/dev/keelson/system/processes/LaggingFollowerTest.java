@@ -102,7 +102,9 @@ class LaggingFollowerTest {
           assertThat(late.logText()).containsPattern(installed());
           StoreCheck.hashesAgree(cluster);
         },
-        shortMemory());
+        // A follower that needs over a second to catch up would otherwise end the watch.
+        Stream.concat(Stream.of(shortMemory()), Stream.of("--shed-clients=false"))
+            .toArray(String[]::new));
   }
 
   /**
