@@ -26,7 +26,8 @@ final class Conditions {
   @Option(
       names = "--keys",
       paramLabel = "N",
-      description = "Keys in the snapshot and delete scenarios (default: 1000000).")
+      description =
+          "Keys in the snapshot and delete scenarios, and the most in others (default: 1000000).")
   int keys = 1_000_000;
 
   @Option(

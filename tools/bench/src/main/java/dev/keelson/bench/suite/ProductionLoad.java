@@ -65,7 +65,11 @@ final class ProductionLoad {
   private void fill(List<Integer> order) throws SuiteException {
     var batches = order.stream().gather(Gatherers.windowFixed(Pods.PUTS_PER_TXN)).toList();
     cpuTime(
-        "bulk load, 50 puts", batches.size(), 6, n -> pods.create(n, batches.get(n)), FLUSH_MILLIS);
+        "txn of 50 puts in a bulk load",
+        batches.size(),
+        6,
+        n -> pods.create(n, batches.get(n)),
+        FLUSH_MILLIS);
   }
 
   private void update(List<Integer> order) throws SuiteException {
@@ -131,7 +135,9 @@ final class ProductionLoad {
       }
     }
     Members.pause(afterMillis);
-    report(name + ": CPU time", members.cpuTime().minus(before).toNanos() / 1e6 / operations);
+    // The sum of the live threads falls when one of them exits.
+    long nanos = Math.max(0, members.cpuTime().minus(before).toNanos());
+    report(name + ": CPU time", nanos / 1e6 / operations);
   }
 
   private static void await(String name, Future<?> task) throws SuiteException {

@@ -47,7 +47,8 @@ record Setting(Instant startedAt, String command, String machine, List<String> n
           "The data was on a memory file system, where fsync is free. Set --data-dir to a disk.");
     }
     String home = System.getProperty("keelson.home", "");
-    if (!home.isEmpty() && Files.notExists(Path.of(home, "keelson.aot"))) {
+    boolean isNative = System.getProperty("org.graalvm.nativeimage.imagecode") != null;
+    if (!isNative && !home.isEmpty() && Files.notExists(Path.of(home, "keelson.aot"))) {
       notes.add("Keelson started without its AOT caches. Run './keelson prepare' to create them.");
     }
     return new Setting(now, command, machine, notes);
