@@ -8,7 +8,7 @@
  *
  * The process may ask for a fault by making a directory below the root that is called
  * fault-KINDS-NUMBER-ERRNO-once or ...-lasting: of the operations of these kinds (letters of the
- * journal, O only where a file may be made) the NUMBER-th from now on fails, or all from there on
+ * journal, O only where a file is created) the NUMBER-th from now on fails, or all from there on
  * do. A write that fails is done by half, as on a disk that has no more room; a sync that fails
  * takes away what was appended since the last one, as ext4 does. The first is told on stderr.
  *
@@ -188,7 +188,9 @@ static int open_noted(int directory, const char *path, int flags, mode_t mode) {
   char buffer[PATH_MAX];
   const char *known = below(directory, path, buffer);
   pthread_mutex_lock(&lock);
-  int fd = flags & O_CREAT && fails('O', -1, known)
+  /* A full disk does not prevent opening a file that exists. */
+  int creates = flags & O_CREAT && known != NULL && access(known, F_OK) != 0;
+  int fd = creates && fails('O', -1, known)
                ? failure()
                : (int)syscall(SYS_openat, directory, path, flags, mode);
   if (fd >= 0 && fd < MAX_FILES) {
