@@ -40,6 +40,11 @@ record CompactionProgress(
     return new CompactionProgress(finished, newTarget, Math.max(finished, 0), 0, removedBytes);
   }
 
+  /** No longer {@link #isAtStart}, but all changes of this removal remain to be examined. */
+  CompactionProgress beforeAllChanges() {
+    return finished > 0 ? at(finished - 1, Integer.MAX_VALUE) : at(BEFORE_ALL_CHANGES, 0);
+  }
+
   CompactionProgress at(long main, int sub) {
     return new CompactionProgress(finished, target, main, sub, removedBytes);
   }

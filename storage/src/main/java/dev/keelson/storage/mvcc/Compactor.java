@@ -12,11 +12,13 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the versions that a compaction has given up (C5). It reads the changes since the last
  * compaction in revision order: each of them has replaced one older version. The cost depends on
- * the number of changes, not on the size of the store.
+ * the number of changes, not on the size of the store. If a large part of the store has changed, a
+ * {@link HistorySweep} finds the same versions at a lower cost.
  *
  * <p>The compactor deletes history up to the compacted revision, and the apply thread writes only
  * above it. They never write the same record, and neither waits for the other. The steps are
@@ -25,13 +27,10 @@ import java.util.stream.Stream;
 public final class Compactor {
   private static final int KEPT_HASHES = 10;
 
-  /** Ends a step early: the keys of a thousand removed versions may take a gigabyte. */
-  private static final int MAX_STEP_BYTES = 4 << 20;
-
   private final KvEngine engine;
   private final MvccConfig config;
   private final Runnable afterRemoval;
-  private final EngineBatch removals = new EngineBatch();
+  private final Removals removals = new Removals();
   private final byte[] scratch = new byte[32 << 10]; // holds a usual change
   private final List<Waiting> waiting = new ArrayList<>(); // guarded by itself, never held for long
   private Optional<Compactor> successor = Optional.empty(); // guarded by waiting
@@ -43,8 +42,7 @@ public final class Compactor {
   private volatile boolean stopped;
   private final LongAdder removedVersions = new LongAdder();
   private Optional<HashOutcome.Hashed> runningHash = Optional.empty();
-  private long stepRemovedBytes;
-  private long stepRemovedVersions;
+  private @Nullable HistorySweep sweep;
 
   private record Waiting(long revision, Runnable action) {}
 
@@ -170,18 +168,16 @@ public final class Compactor {
       progress = progress.start(target);
     }
     if (progress.isAtStart()) {
-      runningHash = hashBeforeRemoval();
+      begin(maxChanges);
     }
     removals.clear();
-    stepRemovedBytes = 0;
-    stepRemovedVersions = 0;
     CompactionProgress reached;
     try (var snapshot = engine.snapshot()) {
-      reached = examine(snapshot, maxChanges).plusRemoved(stepRemovedBytes);
+      reached = sweep == null ? examine(snapshot, maxChanges) : sweep(sweep, snapshot, maxChanges);
     }
-    removals.put(Family.META, MetaKeys.COMPACTION.toArray(), reached.encode());
-    engine.write(removals);
-    removedVersions.add(stepRemovedVersions);
+    reached = reached.plusRemoved(removals.footprint());
+    engine.write(removals.batchWith(reached));
+    removedVersions.add(removals.versions());
     if (reached.isIdle()) {
       engine.flush();
       viewsBeforeRemoval = engine.olderSnapshots();
@@ -194,17 +190,30 @@ public final class Compactor {
     return true;
   }
 
-  private Optional<HashOutcome.Hashed> hashBeforeRemoval() {
+  /** Computes the hash before anything is removed, and chooses how to find the versions. */
+  private void begin(int maxChanges) {
     try (var snapshot = engine.snapshot()) {
       var state =
           snapshot.get(Family.META, MetaKeys.STATE.toArray()).map(StoreState::decode).orElseThrow();
-      if (state.writtenBytes() - progress.removedBytes() > config.compactionHashMaxBytes()) {
-        return Optional.empty();
-      }
       var hash =
           new HashOutcome.Hashed(0, progress.finished(), progress.target(), state.revision());
-      return StoreHash.complete(hash, snapshot, () -> !stopped);
+      runningHash =
+          state.writtenBytes() - progress.removedBytes() > config.compactionHashMaxBytes()
+              ? Optional.empty()
+              : StoreHash.complete(hash, snapshot, () -> !stopped);
+      if (HistorySweep.isCheaper(progress, state, maxChanges)) {
+        sweep = new HistorySweep(progress.target());
+      }
     }
+  }
+
+  /** The position of a sweep is not stored. After a restart, the changes are examined instead. */
+  private CompactionProgress sweep(HistorySweep running, EngineReader reader, int maxChanges) {
+    var state = running.step(reader, maxChanges, removals);
+    if (state != HistorySweep.State.RUNNING) {
+      sweep = null;
+    }
+    return state == HistorySweep.State.COMPLETE ? progress.finish() : progress.beforeAllChanges();
   }
 
   private CompactionProgress examine(EngineReader reader, int maxChanges) {
@@ -214,7 +223,7 @@ public final class Compactor {
         var history = reader.iterate(Family.HISTORY, new byte[0], new byte[0])) {
       for (int looked = 0; changes.next(); looked++) {
         byte[] change = changes.key();
-        if (looked == maxChanges || removals.sizeBytes() >= MAX_STEP_BYTES) {
+        if (looked == maxChanges || removals.isFull()) {
           return progress.at(KeyCodec.changeMain(change), KeyCodec.changeSub(change));
         }
         int length = changes.value(scratch);
@@ -238,23 +247,13 @@ public final class Compactor {
         // A revision is examined again after a compaction at it. The version that this change
         // replaced is gone by then, and the next older one may be a tombstone of the same revision.
         if (KeyCodec.isVersionOf(older, kv.key()) && history.value().length > 0) {
-          int wireBytes = VersionHead.decode(history.value()).wireBytes();
-          remove(older, Footprint.of(kv.key().length(), wireBytes));
+          removals.add(older, history.value());
         }
       }
     }
     if (delete && main < progress.target()) {
-      long footprint = Footprint.ofTombstone(kv.key().length());
-      remove(KeyCodec.historyKey(kv.key(), main, sub), footprint);
+      removals.add(KeyCodec.historyKey(kv.key(), main, sub), new byte[0]);
     }
-  }
-
-  private void remove(byte[] version, long footprint) {
-    stepRemovedBytes += footprint;
-    stepRemovedVersions++;
-    removals.delete(Family.HISTORY, version);
-    long main = KeyCodec.historyMain(version);
-    removals.delete(Family.CHANGES, KeyCodec.changeKey(main, KeyCodec.historySub(version)));
   }
 
   private void finished() {

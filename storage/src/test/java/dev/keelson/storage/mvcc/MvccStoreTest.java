@@ -217,6 +217,72 @@ class MvccStoreTest {
   }
 
   @Test
+  void compactingMuchOfTheStoreReadsNoValue() {
+    var watched = openWatched();
+    for (int i = 0; i < 900; i++) {
+      put("key-" + i % 300, "value");
+    }
+    compact(delete("key-7"));
+    long before = watched.valuesRead();
+    removeAll();
+
+    assertThat(watched.valuesRead()).isEqualTo(before);
+    assertThat(store.compactor().removedVersions()).isEqualTo(601);
+  }
+
+  @Test
+  void compactingLittleOfTheStoreReadsOnlyItsChanges() {
+    var watched = openWatched();
+    for (int i = 0; i < 3_000; i++) {
+      put("key-" + i, "value");
+    }
+    compact(put("other", "value"));
+    removeAll();
+    for (int i = 0; i < 199; i++) {
+      put("key-" + i, "value");
+    }
+    compact(put("other", "value"));
+    long before = watched.steps();
+    removeAll();
+
+    assertThat(watched.steps() - before).isLessThan(1_000);
+    assertThat(store.compactor().removedVersions()).isEqualTo(200);
+  }
+
+  @Test
+  @Tag("C6")
+  void removalCanBeInterruptedAfterAnyStep() {
+
+    for (int steps = 1; steps < 30; steps++) {
+      for (int i = 0; i < 40; i++) {
+        put("key-" + i % 10, "value");
+        put("key-5-hot", "value"); // too many versions for a sweep
+      }
+      delete("key-2");
+      delete("key-8");
+      long revision = put("key-5-hot", "last");
+      compact(revision);
+      var expected = store.hashAt(0);
+      for (int i = 0; i < steps; i++) {
+        store.compactor().step(3);
+      }
+      restart();
+      assertThat(store.hashAt(0)).isEqualTo(expected);
+      removeAll();
+      try (var view = store.openView()) {
+        assertThat(StoredVersions.count(view.reader())).isEqualTo(9);
+      }
+      assertThat(store.compactor().keptHash(revision)).isEmpty();
+    }
+  }
+
+  private WatchedEngine openWatched() {
+    var watched = new WatchedEngine(TestEngines.memory(new SimulatedDisk(2)), new Random(1), -1);
+    store = MvccStore.open(watched, new MvccConfig(100, 0, 0, 0));
+    return watched;
+  }
+
+  @Test
   @Tag("C4")
   @Tag("case-152")
   void whoWaitsForRemovalIsToldOnceItIsDoneAndDurable() {
@@ -407,8 +473,7 @@ class MvccStoreTest {
 
   @Test
   void aLimitedRangeFetchesNoMoreValuesThanItReturns() {
-    var watched = new WatchedEngine(TestEngines.memory(new SimulatedDisk(2)), new Random(1), -1);
-    store = MvccStore.open(watched, new MvccConfig(100, 0, 0, 0));
+    var watched = openWatched();
     for (int i = 0; i < 500; i++) {
       put("key-" + i, "value");
     }

@@ -21,7 +21,7 @@ public final class WatchedEngine extends ForwardingEngine {
     this.stopAt = stopAt;
   }
 
-  /** The number of values read one by one, including those through snapshots. */
+  /** The number of values read one by one, or by an iterator of a snapshot. */
   public long valuesRead() {
     return valuesRead;
   }
@@ -78,7 +78,7 @@ public final class WatchedEngine extends ForwardingEngine {
 
       @Override
       public EngineIterator iterate(Family family, byte[] from, byte[] to) {
-        return new CountedIterator(snapshot.iterate(family, from, to));
+        return new CountedIterator(family, snapshot.iterate(family, from, to));
       }
 
       @Override
@@ -89,15 +89,18 @@ public final class WatchedEngine extends ForwardingEngine {
   }
 
   private final class CountedIterator implements EngineIterator {
+    private final Family family;
     private final EngineIterator entries;
 
-    CountedIterator(EngineIterator entries) {
+    CountedIterator(Family family, EngineIterator entries) {
+      this.family = family;
       this.entries = entries;
     }
 
     @Override
     public boolean next() {
       steps++;
+      count(family);
       return entries.next();
     }
 
