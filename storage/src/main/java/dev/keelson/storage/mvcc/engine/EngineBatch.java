@@ -22,6 +22,8 @@ public final class EngineBatch {
 
   private static final int INITIAL_BYTES = 4 << 10;
   private static final int PIECE_BYTES = 4 << 20;
+  private static final int FAULTED_BYTES = 64 << 10;
+  private static final int LARGE_WRITE_BYTES = 512;
   private static final int MAX_BYTES = 2_000 << 20;
   private static final int MAX_LENGTH_BYTES = 5;
 
@@ -109,9 +111,13 @@ public final class EngineBatch {
     return piecesBytes + size;
   }
 
-  /** Whether {@link #serialized} would be a copy that a small heap may have no room for. */
+  /**
+   * Whether to pass the writes one by one. {@link #serialized} and RocksDB together copy a batch
+   * three times, into new memory that a small heap may lack and that a large batch must fault in.
+   */
   boolean isLarge() {
-    return sizeBytes() > PIECE_BYTES;
+    return sizeBytes() > PIECE_BYTES
+        || (sizeBytes() > FAULTED_BYTES && sizeBytes() / count > LARGE_WRITE_BYTES);
   }
 
   public void clear() {
