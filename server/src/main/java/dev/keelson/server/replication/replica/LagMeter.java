@@ -19,6 +19,7 @@ final class LagMeter {
   private long durableIndex;
   private long walMovedAt;
   private long storeMovedAt;
+  private long appliedAt;
   private long appliedIndex;
   private long runningIndex;
   private long steps;
@@ -52,7 +53,10 @@ final class LagMeter {
     boolean isInLongCommand = stepsNow != steps && running == runningIndex;
     steps = stepsNow;
     runningIndex = running;
-    appliedIndex = status.appliedIndex();
+    if (status.appliedIndex() != appliedIndex) {
+      appliedIndex = status.appliedIndex();
+      appliedAt = now;
+    }
     while (!unapplied.isEmpty()
         && (isInLongCommand || unapplied.getFirst().index <= appliedIndex)) {
       unapplied.removeFirst();
@@ -79,6 +83,11 @@ final class LagMeter {
   /** For how long the WAL or the store has had work, and has made no progress. */
   long stalledTicks() {
     return Math.max(walTicks(), now - storeMovedAt);
+  }
+
+  /** For how long the store has completed no batch. */
+  long ticksSinceBatch() {
+    return now - appliedAt;
   }
 
   long ticks() {

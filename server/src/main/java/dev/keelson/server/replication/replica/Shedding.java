@@ -28,6 +28,7 @@ public final class Shedding {
   private static final long MIN_PATIENCE_NANOS = 1_000_000_000;
 
   // In multiples of the patience, which is the election timeout.
+  private static final int BUSY_PERIOD = 2;
   private static final int FIRST_STABLE_PERIOD = 3;
   private static final int LONGEST_STABLE_PERIOD = 60;
   private static final int SLOW_LEADER_PERIOD = 5;
@@ -109,7 +110,7 @@ public final class Shedding {
       transport.askPaces();
     }
     if (reason.isEmpty()) {
-      if (lag.ticks() > patienceTicks) {
+      if (isBehind()) {
         // An older report may be from before a stall that all members share.
         if (isQuorum(status, paces(status, patienceTicks / 2), this::keepsUp)) {
           reason = Optional.of(describeLag());
@@ -127,6 +128,15 @@ public final class Shedding {
     } else {
       reason = Optional.of(isLagging ? describeLag() : describeRecovery());
     }
+  }
+
+  /**
+   * Overload makes one member fall behind first. Its waiting clients then reduce the load, so that
+   * the others report that they keep up. A store that completes batches gets time to catch up, too.
+   */
+  private boolean isBehind() {
+    boolean isBusy = lag.walTicks() <= patienceTicks && lag.ticksSinceBatch() <= patienceTicks;
+    return lag.ticks() > (long) (isBusy ? BUSY_PERIOD : 1) * patienceTicks;
   }
 
   private void resume(String why) {

@@ -92,6 +92,16 @@ class SheddingTest {
   }
 
   @Test
+  void storeThatCompletesBatchesHasTwoElectionTimeoutsToCatchUp() {
+    commit += 100;
+    durable = commit;
+    ticks(21, () -> applied++);
+    assertThat(shedding.reason()).isEmpty();
+    ticks(1, () -> applied++);
+    assertThat(shedding.reason()).contains("its store is 2100 ms behind the cluster");
+  }
+
+  @Test
   void staysWhileItCatchesUpAfterAStart() {
     shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
     transport.paces.clear();
