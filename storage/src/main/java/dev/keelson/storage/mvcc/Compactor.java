@@ -146,8 +146,7 @@ public final class Compactor {
   }
 
   /**
-   * Examines the next changes, and removes the versions that they replaced in one engine write of
-   * bounded size.
+   * Finds the next compacted versions, and removes them in one engine write of bounded size.
    *
    * @return whether there was work
    */

@@ -14,8 +14,10 @@ final class HistorySweep {
   /** Examining one change costs at least as much as visiting this many entries of HISTORY. */
   private static final int ENTRIES_PER_CHANGE = 10;
 
-  /** The most versions of one key, as a multiple of the size of a step. */
+  /** The most removed versions of one key, as a multiple of the size of a step. */
   private static final int STEPS_PER_KEY = 4;
+
+  private static final int MAX_KEY_BYTES = Removals.MAX_BYTES / 4;
 
   private final long target;
   private byte[] next = new byte[0];
@@ -33,7 +35,8 @@ final class HistorySweep {
   }
 
   /**
-   * Whether a sweep is cheaper than examining the changes, of which each revision has one or more.
+   * Estimates whether a sweep is cheaper than examining the changes, of which each revision has one
+   * or more.
    */
   static boolean isCheaper(CompactionProgress removal, StoreState store, int maxChanges) {
     long changes = removal.target() - removal.finished();
@@ -45,23 +48,26 @@ final class HistorySweep {
   State step(EngineReader reader, int maxChanges, Removals removals) {
     try (var history = reader.scan(Family.HISTORY, next, new byte[0])) {
       var key = new Versions();
+      long bytes = 0;
       for (long visited = 0; history.next(); visited++) {
         byte[] entry = history.key();
-        if (visited > 0 && !KeyCodec.isSameKey(entry, next)) {
+        boolean isNewer = KeyCodec.historyMain(entry) > target;
+        if (isNewer || !KeyCodec.isSameKey(entry, next)) {
           key.addTo(removals);
           key = new Versions();
           if (removals.versions() >= maxChanges
-              || removals.isFull()
+              || bytes >= Removals.MAX_BYTES
               || visited >= (long) ENTRIES_PER_CHANGE * maxChanges) {
             next = entry;
             return State.RUNNING;
           }
         }
         next = entry;
-        if (KeyCodec.historyMain(entry) <= target) {
+        bytes += entry.length;
+        if (!isNewer) {
           key.visit(entry, history.value());
         }
-        if (++key.count > (long) STEPS_PER_KEY * maxChanges || key.bytes > Removals.MAX_BYTES) {
+        if (key.entries.size() > (long) STEPS_PER_KEY * maxChanges || key.bytes > MAX_KEY_BYTES) {
           return State.ABANDONED;
         }
       }
@@ -70,12 +76,12 @@ final class HistorySweep {
     }
   }
 
-  /** The versions of one key, which are visited newest first. */
+  /** The versions of one key up to the compacted revision, which are visited newest first. */
   private final class Versions {
     private final List<byte[]> entries = new ArrayList<>();
     private final List<byte[]> heads = new ArrayList<>();
     private boolean replaced;
-    private long count;
+
     private long bytes;
 
     /** A tombstone at the compacted revision is kept for watches (C5). */

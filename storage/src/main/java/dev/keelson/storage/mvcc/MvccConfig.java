@@ -3,7 +3,7 @@ package dev.keelson.storage.mvcc;
 /**
  * Limits on the store's memory and background work.
  *
- * @param compactionBatchChanges changes examined for one engine write of the compactor
+ * @param compactionBatchChanges the work for one engine write of the compactor, in changes
  * @param compactionPauseMillis between two such writes
  * @param compactionHashMaxBytes a finished compaction keeps its hash (C13) only while all versions
  *     take no more than this, since hashing reads them all; 0 for never

@@ -203,7 +203,9 @@ class MvccStoreTest {
       put("a", Integer.toString(i));
     }
     compact(40);
-    assertThat(store.compactor().step(10)).isTrue();
+    assertThat(store.compactor().step(3)).isTrue();
+    assertThat(store.compactor().step(3)).isTrue();
+    assertThat(store.compactor().removedVersions()).isBetween(1L, 10L);
     restart();
 
     assertThat(store.compactRevision()).isEqualTo(40);
@@ -222,7 +224,11 @@ class MvccStoreTest {
     for (int i = 0; i < 900; i++) {
       put("key-" + i % 300, "value");
     }
-    compact(delete("key-7"));
+    long revision = delete("key-7");
+    for (int i = 0; i < 1_500; i++) {
+      put("key-9", "newer");
+    }
+    compact(revision);
     long before = watched.valuesRead();
     removeAll();
 
@@ -252,7 +258,6 @@ class MvccStoreTest {
   @Test
   @Tag("C6")
   void removalCanBeInterruptedAfterAnyStep() {
-
     for (int steps = 1; steps < 30; steps++) {
       for (int i = 0; i < 40; i++) {
         put("key-" + i % 10, "value");
@@ -401,9 +406,10 @@ class MvccStoreTest {
   }
 
   /** Each member must hold a step in memory, and do it again after a restart. */
-  @Test
+  @ParameterizedTest
+  @CsvSource({"1024, 1, 10", "128, 60, 2", "128, 2, 60"})
   @Tag("MEM-bound")
-  void aStepOfTheCompactorIsBoundedByItsBytes() {
+  void aStepOfTheCompactorIsBoundedByItsBytes(int keyKib, int keys, int versions) {
     var writes = new ArrayList<Integer>();
     var engine =
         new ForwardingEngine(TestEngines.memory(new SimulatedDisk(2))) {
@@ -414,18 +420,18 @@ class MvccStoreTest {
           }
         };
     store = MvccStore.open(engine, MvccConfig.defaults());
-    var key = "k".repeat(1 << 20);
-    for (int i = 0; i < 10; i++) {
-      put(key, "");
+    long revision = 0;
+    for (int i = 0; i < keys * versions; i++) {
+      revision = put("k".repeat(keyKib << 10) + i % keys, "");
     }
-    compact(11);
+    compact(revision);
     writes.clear();
 
     removeAll();
 
     assertThat(writes).hasSizeGreaterThan(2).allMatch(bytes -> bytes < 6 << 20);
     try (var view = store.openView()) {
-      assertThat(StoredVersions.count(view.reader())).isEqualTo(1);
+      assertThat(StoredVersions.count(view.reader())).isEqualTo(keys);
     }
   }
 

@@ -22,10 +22,13 @@ public final class EngineBatch {
 
   private static final int INITIAL_BYTES = 4 << 10;
   private static final int PIECE_BYTES = 4 << 20;
-  private static final int FAULTED_BYTES = 64 << 10;
-  private static final int LARGE_WRITE_BYTES = 512;
+
   private static final int MAX_BYTES = 2_000 << 20;
   private static final int MAX_LENGTH_BYTES = 5;
+
+  // Above both sizes, the copies of a whole batch cost more than a native call for each write.
+  private static final int LARGE_BATCH_BYTES = 64 << 10;
+  private static final int LARGE_WRITE_BYTES = 512;
 
   /** The records before those in the buffer. */
   private final List<Piece> pieces = new ArrayList<>();
@@ -113,11 +116,11 @@ public final class EngineBatch {
 
   /**
    * Whether to pass the writes one by one. {@link #serialized} and RocksDB together copy a batch
-   * three times, into new memory that a small heap may lack and that a large batch must fault in.
+   * three times. That causes page faults, and may exhaust a small heap.
    */
   boolean isLarge() {
     return sizeBytes() > PIECE_BYTES
-        || (sizeBytes() > FAULTED_BYTES && sizeBytes() / count > LARGE_WRITE_BYTES);
+        || (sizeBytes() > LARGE_BATCH_BYTES && sizeBytes() / count > LARGE_WRITE_BYTES);
   }
 
   public void clear() {
