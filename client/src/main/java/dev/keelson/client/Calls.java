@@ -40,6 +40,8 @@ final class Calls implements AutoCloseable {
   private final Set<UnaryCall<?, ?, ?>> waiting = ConcurrentHashMap.newKeySet();
 
   private final AtomicInteger lateWatches = new AtomicInteger();
+  private final BackgroundWork background = new BackgroundWork();
+  private final KeyQueues updates = new KeyQueues();
   private final Connection connection = new Connection(this);
 
   private volatile boolean closed;
@@ -82,6 +84,14 @@ final class Calls implements AutoCloseable {
 
   LeaderFinder leader() {
     return leader;
+  }
+
+  BackgroundWork background() {
+    return background;
+  }
+
+  KeyQueues updates() {
+    return updates;
   }
 
   Connection connection() {
@@ -145,7 +155,6 @@ final class Calls implements AutoCloseable {
             running.future().completeExceptionally(e);
           }
         };
-    // The call keeps the deadline and the cancellation of the caller's gRPC context.
     if (!loop.offer(Context.current().wrap(start))) {
       start.run(); // The client is closed, so this fails the call.
     }
@@ -186,7 +195,19 @@ final class Calls implements AutoCloseable {
 
   /** Creates a stream to a member, not started yet. */
   <Q, R> ClientCall<Q, R> stream(Link link, MethodDescriptor<Q, R> method) {
-    return link.channel().newCall(method, CallOptions.DEFAULT);
+    return newCall(link, method, CallOptions.DEFAULT);
+  }
+
+  /** No call inherits the deadline or the cancellation of the current gRPC context. */
+  static <Q, R> ClientCall<Q, R> newCall(
+      Link link, MethodDescriptor<Q, R> method, CallOptions options) {
+    Context detached = Context.current().fork();
+    Context previous = detached.attach();
+    try {
+      return link.channel().newCall(method, options);
+    } finally {
+      detached.detach(previous);
+    }
   }
 
   /** Completes with the token for a stream that needs a leader, once a member can be chosen. */

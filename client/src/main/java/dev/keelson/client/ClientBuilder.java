@@ -1,8 +1,11 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.ClientConfig.Timing;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientBuilder {
   private EndpointSource endpoints = EndpointSource.of(List.of());
   private @Nullable Tls tls;
-  private @Nullable Credentials credentials;
+  private @Nullable Supplier<CompletableFuture<Credentials>> credentials;
   private @Nullable String fixedToken;
   private Timing timing = Timing.standard();
   private boolean replaceConnections = true;
@@ -58,7 +61,23 @@ public final class ClientBuilder {
   }
 
   public ClientBuilder credentials(String user, String password) {
-    this.credentials = new Credentials(user, password);
+    var fixed = new Credentials(requireNonNull(user, "user"), requireNonNull(password, "password"));
+    this.credentials = () -> CompletableFuture.completedFuture(fixed);
+    return this;
+  }
+
+  /**
+   * Sets a user whose password may change. The client calls the supplier for each login, on a
+   * thread of its own. If the supplier fails, waiting calls throw {@link UnavailableException}.
+   */
+  public ClientBuilder rotatingCredentials(String user, Supplier<String> password) {
+    requireNonNull(user, "user");
+    requireNonNull(password, "password");
+    this.credentials =
+        () ->
+            CompletableFuture.supplyAsync(
+                () -> new Credentials(user, requireNonNull(password.get(), "the password is null")),
+                task -> BackgroundWork.onNewThread("keelson-password", task));
     return this;
   }
 
@@ -139,7 +158,7 @@ public final class ClientBuilder {
    * client does not shut the executor down.
    *
    * <p>By default, each task runs on a new virtual thread. If the JVM has no virtual threads, the
-   * default is a pool of eight threads, which grows while listeners wait for calls of the client.
+   * default is a pool of eight threads, which grows to at most 256 while all of them are blocked.
    *
    * <p>If the executor has few threads, its tasks must not wait for other work that needs one of
    * those threads, such as a future from {@link Kv#async} or a listener.

@@ -1,6 +1,7 @@
 package dev.keelson.client;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -9,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 record ClientConfig(
     EndpointSource endpoints,
     @Nullable Tls tls,
-    @Nullable Credentials credentials,
+    @Nullable Supplier<CompletableFuture<Credentials>> credentials,
     @Nullable String fixedToken,
     Timing timing,
     boolean replaceConnections,

@@ -26,6 +26,11 @@ public interface ClientObserver {
   /** Called when a lease that the client was keeping alive is lost. */
   default void leaseLost(long lease) {}
 
+  /** Called when the controller of a prefix starts to reconcile, such as after each election. */
+  default ControllerObservation controllerStarted(String prefix) {
+    return ControllerObservation.NONE;
+  }
+
   /** Returns an observer that notifies this observer and then the given one. */
   default ClientObserver andThen(ClientObserver second) {
     ClientObserver first = this;
@@ -50,6 +55,11 @@ public interface ClientObserver {
       public void leaseLost(long lease) {
         first.leaseLost(lease);
         second.leaseLost(lease);
+      }
+
+      @Override
+      public ControllerObservation controllerStarted(String prefix) {
+        return first.controllerStarted(prefix).andThen(second.controllerStarted(prefix));
       }
     };
   }

@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import java.lang.System.Logger.Level;
@@ -83,7 +85,7 @@ public final class Connection {
   public boolean awaitRelease(CompletionStage<?> request) {
     var finished = new CompletableFuture<Boolean>();
     var unused = request.whenComplete((result, failure) -> finished.complete(true));
-    if (calls.loop().isCurrent()) {
+    if (finished.isDone() || calls.loop().isCurrent()) {
       return finished.isDone();
     }
     long millis = state == State.DISCONNECTED ? DISCONNECTED_RELEASE_MILLIS : RELEASE_MILLIS;
@@ -131,7 +133,7 @@ public final class Connection {
     private @Nullable State delivered;
 
     Listener(Consumer<State> consumer) {
-      this.consumer = consumer;
+      this.consumer = requireNonNull(consumer, "listener");
     }
 
     void signal() {

@@ -2,18 +2,21 @@ package dev.keelson.client;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.ForkJoinPool;
-import java.util.concurrent.ForkJoinWorkerThread;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Runs listeners and completes futures unless the application sets an executor. */
 final class DefaultExecutor {
   private static final int THREADS = 8;
   private static final int MAX_THREADS = 256;
   private static final long IDLE_SECONDS = 10;
+  private static final long CHECK_MILLIS = 50;
 
   private DefaultExecutor() {}
 
@@ -35,29 +38,61 @@ final class DefaultExecutor {
     }
   }
 
-  /**
-   * A fork-join pool adds a thread while one waits for a future, so listeners can call the client
-   * without a deadlock. Its idle threads exit, so it needs no shutdown.
-   */
+  /** Its idle threads exit, so it needs no shutdown. */
   static Executor pool() {
-    ClassLoader loader = Thread.currentThread().getContextClassLoader();
-    ForkJoinPool.ForkJoinWorkerThreadFactory threads =
-        pool -> {
-          var thread = new ForkJoinWorkerThread(pool) {};
-          thread.setName("keelson-java-callback");
-          thread.setContextClassLoader(loader);
-          return thread;
-        };
-    return new ForkJoinPool(
-        THREADS,
-        threads,
-        null,
-        true,
-        0,
-        MAX_THREADS,
-        1,
-        pool -> true,
-        IDLE_SECONDS,
-        TimeUnit.SECONDS);
+    return new GrowingPool();
+  }
+
+  /** Adds threads while all are blocked, so that a blocked task delays others only briefly. */
+  private static final class GrowingPool implements Executor {
+    private static final Executor SOON =
+        CompletableFuture.delayedExecutor(CHECK_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+
+    private final AtomicBoolean checking = new AtomicBoolean();
+    private final ThreadPoolExecutor pool;
+
+    GrowingPool() {
+      ClassLoader loader = Thread.currentThread().getContextClassLoader();
+      pool =
+          new ThreadPoolExecutor(
+              THREADS,
+              MAX_THREADS,
+              IDLE_SECONDS,
+              TimeUnit.SECONDS,
+              new LinkedBlockingQueue<>(),
+              task -> {
+                var thread = new Thread(task, "keelson-java-callback");
+                thread.setDaemon(true);
+                thread.setContextClassLoader(loader);
+                return thread;
+              });
+      pool.allowCoreThreadTimeOut(true);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+      pool.execute(task);
+      checkIfQueued();
+    }
+
+    private void checkIfQueued() {
+      if (!pool.getQueue().isEmpty() && checking.compareAndSet(false, true)) {
+        SOON.execute(() -> check(-1));
+      }
+    }
+
+    private void check(long completedBefore) {
+      long completed = pool.getCompletedTaskCount();
+      if (pool.getQueue().isEmpty()) {
+        pool.setCorePoolSize(Math.min(MAX_THREADS, THREADS + pool.getActiveCount()));
+        checking.set(false);
+        checkIfQueued();
+        return;
+      }
+      if (completed == completedBefore) {
+        pool.setCorePoolSize(Math.min(MAX_THREADS, 2 * pool.getCorePoolSize()));
+      }
+      SOON.execute(() -> check(completed));
+    }
   }
 }

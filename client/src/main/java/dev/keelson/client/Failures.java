@@ -174,4 +174,13 @@ final class Failures {
     Throwable cause = status.getCause();
     return cause == null || cause.getMessage() == null ? text : text + ": " + cause.getMessage();
   }
+
+  /** Whether a retry may succeed soon. An alarm lasts until an operator disarms it. */
+  static boolean isTemporary(@Nullable Throwable failure) {
+    if (failure instanceof IndefiniteException indefinite) {
+      return !(failure instanceof SpaceExceededException)
+          && indefinite.code() != StatusCode.DATA_LOSS;
+    }
+    return failure instanceof UnavailableException || failure instanceof OverloadedException;
+  }
 }

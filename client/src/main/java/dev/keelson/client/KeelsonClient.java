@@ -63,11 +63,16 @@ public final class KeelsonClient implements AutoCloseable {
   }
 
   public Watches watches() {
-    return new Watches(streams, namespace);
+    return new Watches(streams, namespace, timeout);
   }
 
   public Leases leases() {
-    return new Leases(calls, keepAlives, kv, namespace, timeout);
+    return new Leases(calls, keepAlives, coordination(), namespace, timeout);
+  }
+
+  /** Returns the building blocks of the recipes. */
+  public Coordination coordination() {
+    return new Coordination(this, calls, streams, namespace);
   }
 
   public Cluster cluster() {
@@ -109,13 +114,15 @@ public final class KeelsonClient implements AutoCloseable {
   }
 
   /**
-   * Cancels all calls and watches, closes the connections and stops the I/O thread. Leases that the
-   * client was keeping alive expire after their TTL. To revoke them immediately, close them before
-   * you close the client.
+   * Releases the locks, leaderships and kept keys of this client, and waits up to three seconds for
+   * that. Then cancels all calls and watches, closes the connections and stops the I/O thread.
+   * Other leases that the client was keeping alive expire after their TTL, unless you close them
+   * first.
    */
   @Override
   public void close() {
     if (owner) {
+      boolean unused = calls.connection().awaitRelease(calls.background().releaseAll());
       streams.close();
       keepAlives.close();
       calls.close();

@@ -1,6 +1,7 @@
 package dev.keelson.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -27,9 +28,16 @@ public final class KeptLease implements AutoCloseable {
 
   private final LeaseKeepAlives keepAlives;
   private final Leases leases;
+  private final ClaimedKeys claims;
   private final long id;
   private final long ttlNanos;
   private final CompletableFuture<End> end = new CompletableFuture<>();
+
+  /** As {@link #end}, but completed by the thread that ends the lease. */
+  private final CompletableFuture<End> lost = new CompletableFuture<>();
+
+  private final AtomicBoolean releasing = new AtomicBoolean();
+  private final CompletableFuture<Void> revoked = new CompletableFuture<>();
   private volatile long deadline;
   private final AtomicBoolean ended = new AtomicBoolean();
 
@@ -38,9 +46,13 @@ public final class KeptLease implements AutoCloseable {
   private boolean waitsForAnswer;
   private long due;
 
+  /** Whether the store may have been replaced since the last renewal. */
+  private boolean reconnected = true;
+
   KeptLease(LeaseKeepAlives keepAlives, Leases leases, LeaseGrant grant, long askedAt) {
     this.keepAlives = keepAlives;
     this.leases = leases;
+    this.claims = new ClaimedKeys(leases.calls(), this);
     this.id = grant.id();
     this.ttlNanos = grant.ttl().toNanos();
     this.deadline = askedAt + ttlNanos;
@@ -92,15 +104,47 @@ public final class KeptLease implements AutoCloseable {
   }
 
   /**
-   * Revokes the lease, which deletes its keys, and waits up to three seconds for the response. The
-   * revocation then continues in the background. If it fails, the lease expires after its TTL.
+   * Revokes the lease, which deletes its keys, and waits up to three seconds for the response.
+   * During an outage, the revocation continues in the background until the client is closed. A
+   * lease that was not renewed in time is also revoked, because a restarted cluster extends all
+   * leases.
    */
   @Override
   public void close() {
-    if (!ended.get()) {
+    boolean unused = leases.calls().connection().awaitRelease(release());
+  }
+
+  /** As {@link #close}, without waiting. */
+  CompletableFuture<Void> release() {
+    if (!releasing.getAndSet(true)) {
       keepAlives.forget(this, End.CLOSED);
-      leases.release(id);
+      End how = lost.getNow(End.CLOSED);
+      if (how == End.GONE || how == End.CLIENT_CLOSED) {
+        revoked.complete(null);
+      } else {
+        var unused = leases.release(id).whenComplete((result, failure) -> revoked.complete(null));
+      }
     }
+    return revoked;
+  }
+
+  /** As {@link #endedOr}, but independent of the executor. Dependent actions must not block. */
+  CompletableFuture<?> lostOr(CompletableFuture<?> other) {
+    return CompletableFuture.anyOf(other, lost);
+  }
+
+  /** Whether the lease and its keys are gone, or about to be. */
+  boolean isRevoked() {
+    return releasing.get() || lost.getNow(End.CLOSED) == End.GONE;
+  }
+
+  ClaimedKeys claims() {
+    return claims;
+  }
+
+  /** The keys that the store has for this lease, including their namespaces. */
+  List<Bytes> storedKeys() {
+    return leases.withoutNamespace().find(id).map(LeaseState::keys).orElse(List.of());
   }
 
   // ---- on the loop, for the renewals
@@ -142,11 +186,16 @@ public final class KeptLease implements AutoCloseable {
 
   void unanswered() {
     waitsForAnswer = false;
+    reconnected = true;
   }
 
   void renewed(long seconds) {
     waitsForAnswer = false;
     deadline = asked + Duration.ofSeconds(seconds).toNanos();
+    if (reconnected) {
+      reconnected = false;
+      claims.removeRestored();
+    }
   }
 
   boolean hasEnded() {
@@ -158,6 +207,7 @@ public final class KeptLease implements AutoCloseable {
     // A call of close and the loss of the lease may coincide: it ends once.
     boolean first = ended.compareAndSet(false, true);
     if (first) {
+      lost.complete(how);
       keepAlives.tell(end, how);
     }
     return first;

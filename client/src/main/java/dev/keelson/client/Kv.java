@@ -1,9 +1,13 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -22,8 +26,14 @@ import java.util.stream.StreamSupport;
  * <p>If the calling thread is interrupted, the call fails immediately with a {@link
  * DefiniteException} or an {@link IndefiniteException}, depending on what is known about its
  * outcome. The thread's interrupt status remains set.
+ *
+ * <p>Calls ignore the deadline and the cancellation of the caller's {@code io.grpc.Context}. Use
+ * {@link #within} to limit a call.
  */
 public final class Kv {
+  private static final long FIRST_BACKOFF_NANOS = 1_000_000;
+  private static final int MAX_BACKOFF_DOUBLINGS = 6;
+
   private final Calls calls;
   private final Requests requests;
   private final AsyncKv async;
@@ -128,14 +138,23 @@ public final class Kv {
 
   /**
    * Atomically replaces the value of a key with the result of a function. If another write modifies
-   * the key concurrently, the update is retried, so the function may be called several times.
+   * the key concurrently, the update is retried, so the function may be called several times. The
+   * threads of one client update a key in turn.
    *
    * @return the value that was written
    * @throws IndefiniteException if the outcome of an attempt is unknown; no further attempt is made
+   * @throws UnavailableException if conflicts continue until the call timeout
    */
   public Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
+    requireNonNull(change, "change");
+    var deadline = Deadline.in(requests.timeout());
+    Bytes fullKey = requests.namespace().outward(key);
+    return calls.updates().inTurn(fullKey, deadline, () -> update(key, change, deadline));
+  }
+
+  private Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> change, Deadline deadline) {
     Optional<KeyValue> seen = get(key);
-    while (true) {
+    for (int conflicts = 0; ; conflicts++) {
       Bytes next = change.apply(seen.map(KeyValue::value));
       Get now = Get.key(key);
       Txn txn =
@@ -147,7 +166,15 @@ public final class Kv {
       if (result.succeeded()) {
         return next;
       }
+      if (deadline.isOver()) {
+        throw KeyQueues.timedOut(key);
+      }
       seen = result.of(now).first();
+      if (conflicts > 0) { // other clients keep writing the key
+        long limit = FIRST_BACKOFF_NANOS << Math.min(conflicts, MAX_BACKOFF_DOUBLINGS);
+        LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(limit));
+        seen = get(key);
+      }
     }
   }
 

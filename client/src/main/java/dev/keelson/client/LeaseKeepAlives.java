@@ -89,15 +89,6 @@ final class LeaseKeepAlives {
     }
   }
 
-  void logUnrevoked(long id, KeelsonException failure) {
-    log()
-        .log(
-            Level.WARNING,
-            "failed to revoke lease {0}, which will expire after its TTL: {1}",
-            Long.toHexString(id),
-            failure.getMessage());
-  }
-
   private void add(KeptLease lease) {
     if (closed) {
       boolean unused = lease.end(KeptLease.End.CLIENT_CLOSED);

@@ -1,65 +1,63 @@
 package dev.keelson.client;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A key that exists as long as this process keeps its lease alive. This class is thread-safe.
  *
- * <p>If the lease is lost, for example after a long outage, the key is recreated with a new lease.
- * The key does not exist in between. If another client has deleted, modified or recreated the key,
- * the key is left unchanged.
+ * <p>If the lease is lost, for example after a long outage or a restore, the key is recreated with
+ * a new lease as soon as no other key of that name exists. If another client deletes or replaces
+ * the key while the lease is alive, the key is left unchanged and is no longer registered.
  */
 public final class LeasedKey implements AutoCloseable {
-  private static final Logger LOG = System.getLogger(LeasedKey.class.getName());
-  private static final Duration PAUSE = Duration.ofMillis(500);
-
-  private final Leases leases;
-  private final Kv kv;
-  private final Calls calls;
+  private final Coordination coordination;
+  private final KeelsonClient client;
   private final Bytes key;
   private final Duration ttl;
+  private final KeyMonitor monitor;
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  /**
-   * Guards the fields below while a lease is granted and the key put: threads of users and of the
-   * client may do so.
-   */
+  /** Guards the fields below while the store is read or written. */
   private final ReentrantLock lock = new ReentrantLock();
 
   private Bytes value;
+  private long writtenRevision;
+
+  /** Whether the key must be created on the current lease. */
+  private boolean missing;
+
   private volatile KeptLease lease;
   private volatile boolean registered;
-  private volatile boolean closed;
 
-  private LeasedKey(Leases leases, Kv kv, Calls calls, Registration first) {
-    this.leases = leases;
-    this.kv = kv;
-    this.calls = calls;
-    this.key = first.key;
-    this.value = first.value;
-    this.ttl = first.ttl;
-    this.lease = first.lease;
-    this.registered = true;
+  private LeasedKey(Coordination coordination, Bytes key, Bytes value, Duration ttl) {
+    this.coordination = coordination;
+    this.client = coordination.client();
+    this.key = key;
+    this.value = value;
+    this.ttl = ttl;
+    this.monitor = new KeyMonitor(coordination, key, this::check);
+    this.lease = client.leases().keep(ttl);
   }
 
-  /** The key, its value and its lease. */
-  private record Registration(Bytes key, Bytes value, Duration ttl, KeptLease lease) {}
-
-  static LeasedKey register(
-      Leases leases, Kv kv, Calls calls, Bytes key, Bytes value, Duration ttl) {
-    KeptLease lease = leases.keep(ttl);
+  static LeasedKey register(Coordination coordination, Bytes key, Bytes value, Duration ttl) {
+    var unused = coordination.namespace().outward(key);
+    var leased = new LeasedKey(coordination, key, requireNonNull(value, "value"), ttl);
     try {
-      PutResult unused = kv.run(Put.of(key, value).withLease(lease.id()));
+      leased.write(Txn.of());
     } catch (KeelsonException e) {
-      lease.close();
+      leased.close();
       throw e;
     }
-    var registered = new LeasedKey(leases, kv, calls, new Registration(key, value, ttl, lease));
-    registered.followEnd(lease);
-    return registered;
+    leased.monitor.start();
+    leased.followLease();
+    var unusedToo =
+        leased.closed.thenRun(coordination.calls().background().onClose(leased::release));
+    return leased;
   }
 
   public Bytes key() {
@@ -68,7 +66,7 @@ public final class LeasedKey implements AutoCloseable {
 
   /** Returns whether the key exists, as far as this client knows. This method does not block. */
   public boolean isRegistered() {
-    return registered && lease.isAlive();
+    return registered && !closed.isDone() && lease.isAlive();
   }
 
   /**
@@ -76,80 +74,76 @@ public final class LeasedKey implements AutoCloseable {
    * next registration.
    */
   public void update(Bytes next) {
+    requireNonNull(next, "value");
     lock.lock();
     try {
       value = next;
-      if (registered && !closed) {
-        PutResult unused = kv.run(Put.of(key, next).withLease(lease.id()));
+      if (registered && !closed.isDone()) {
+        write(Txn.when(key).leaseIs(lease.id()));
       }
     } finally {
       lock.unlock();
     }
   }
 
-  private void followEnd(KeptLease watched) {
-    var unused =
-        watched
-            .ended()
-            .thenAccept(
-                how -> {
-                  if (how == KeptLease.End.GONE || how == KeptLease.End.NOT_RENEWED) {
-                    again();
-                  }
-                });
+  private void write(Txn condition) {
+    TxnResult result = client.kv().run(condition.then(Put.of(key, value).withLease(lease.id())));
+    registered = result.succeeded();
+    if (registered) {
+      writtenRevision = result.revision();
+      missing = false;
+    }
   }
 
-  /** Registers the key again. Runs on the executor. */
-  private void again() {
+  private void followLease() {
+    var unused = lease.lostOr(closed).thenRun(monitor::signal);
+  }
+
+  /** Compares the store with what this object has written, and repairs what was lost. */
+  private void check() {
     lock.lock();
     try {
-      registered = false;
-      if (closed || calls.isClosed()) {
+      Optional<KeyValue> found = client.kv().get(key);
+      Optional<KeyValue> own = found.filter(kv -> kv.lease() == lease.id() && !lease.hasEnded());
+      registered = own.isPresent();
+      if (own.isPresent()) {
+        boolean isOutdated = missing || own.get().modRevision() < writtenRevision; // by a restore
+        if (isOutdated) {
+          write(Txn.when(key).leaseIs(lease.id()));
+        }
         return;
       }
-      lease.close(); // a put with unknown result may have used it
-      boolean unused = leases.revoke(lease.id());
-      // The old lease is gone with its key, so a key that exists now belongs to another client.
-      KeptLease next = leases.keep(ttl);
-      lease = next;
-      if (closed) {
-        next.close(); // close() may have seen the old lease
-        return;
+      if (lease.hasEnded() || client.leases().find(lease.id()).isEmpty()) {
+        replaceLease();
       }
-      Put put = Put.of(key, value).withLease(next.id());
-      if (!kv.run(Txn.when(key).isAbsent().then(put)).succeeded()) {
-        LOG.log(Level.WARNING, "not recreating leased key {0}: another client has created it", key);
-        next.close();
-        return;
+      if (missing && !closed.isDone()) {
+        write(Txn.when(key).isAbsent());
       }
-      registered = true;
-      followEnd(next);
-    } catch (ClientClosedException e) {
-      LOG.log(Level.DEBUG, "not recreating leased key: the client is closed");
-    } catch (KeelsonException e) {
-      LOG.log(
-          Level.WARNING, "failed to recreate leased key {0}, retrying: {1}", key, e.getMessage());
-      calls.loop().after(PAUSE, this::againAside);
     } finally {
       lock.unlock();
     }
   }
 
-  private void againAside() {
-    try {
-      calls.config().executor().execute(this::again);
-    } catch (RejectedExecutionException e) {
-      LOG.log(
-          Level.WARNING, "failed to recreate leased key {0}: the executor rejected the task", key);
+  private void replaceLease() {
+    lease.close();
+    lease = client.leases().keep(ttl);
+    missing = true;
+    followLease();
+    if (closed.isDone()) {
+      lease.close(); // release() may have seen the old lease
     }
   }
 
   /** Deletes the key by revoking its lease. */
   @Override
   public void close() {
-    // Without the lock, which is held for a whole call timeout during an outage.
-    closed = true;
-    registered = false;
-    lease.close();
+    boolean unused = coordination.calls().connection().awaitRelease(release());
+  }
+
+  /** Without the lock, which is held for a whole call timeout during an outage. */
+  private CompletableFuture<?> release() {
+    monitor.close();
+    closed.complete(null);
+    return lease.release();
   }
 }

@@ -11,6 +11,7 @@ import dev.keelson.api.status.EtcdError;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -23,15 +24,20 @@ import java.util.concurrent.ThreadLocalRandom;
 public final class Leases {
   private final Calls calls;
   private final LeaseKeepAlives keepAlives;
-  private final Kv kv;
+  private final Coordination coordination;
   private final Namespace namespace;
   private final Duration timeout;
 
-  Leases(Calls calls, LeaseKeepAlives keepAlives, Kv kv, Namespace namespace, Duration timeout) {
+  Leases(
+      Calls calls,
+      LeaseKeepAlives keepAlives,
+      Coordination coordination,
+      Namespace namespace,
+      Duration timeout) {
     this.timeout = timeout;
     this.calls = calls;
     this.keepAlives = keepAlives;
-    this.kv = kv;
+    this.coordination = coordination;
     this.namespace = namespace;
   }
 
@@ -99,7 +105,7 @@ public final class Leases {
    * the key's lease alive, and replaces the lease if it is lost.
    */
   public LeasedKey keepKey(Bytes key, Bytes value, Duration ttl) {
-    return LeasedKey.register(this, kv, calls, key, value, ttl);
+    return LeasedKey.register(coordination, key, value, ttl);
   }
 
   /**
@@ -118,18 +124,20 @@ public final class Leases {
   /**
    * Revokes a lease that is being closed. During an outage, the call continues in the background.
    */
-  void release(long id) {
-    var revoked =
-        calls
-            .start(revocation(id, calls.config().timing().call()))
-            .whenComplete(
-                (result, failure) -> {
-                  if (failure instanceof KeelsonException known
-                      && !(known instanceof NotFoundException)) {
-                    keepAlives.logUnrevoked(id, known);
-                  }
-                });
-    boolean unused = calls.connection().awaitRelease(revoked);
+  CompletableFuture<Void> release(long id) {
+    return calls
+        .background()
+        .retry(() -> "revoke lease " + Long.toHexString(id), () -> withoutNamespace().revoke(id));
+  }
+
+  /** A view for background work, with the client's own timeout. */
+  Leases withoutNamespace() {
+    Duration limit = calls.config().timing().call();
+    return new Leases(calls, keepAlives, coordination, Namespace.NONE, limit);
+  }
+
+  Calls calls() {
+    return calls;
   }
 
   private static Call<?, ?, Boolean> revocation(long id, Duration limit) {

@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.tls.CertificateFiles;
 import dev.keelson.tls.TlsContexts;
 import dev.keelson.tls.TlsException;
@@ -8,10 +10,12 @@ import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
@@ -24,23 +28,22 @@ import org.jspecify.annotations.Nullable;
  * copy.
  *
  * <p>Certificates and keys are read from PEM or DER files. Private keys must be unencrypted, in
- * PKCS #1, SEC 1 or PKCS #8 format.
+ * PKCS #1, SEC 1 or PKCS #8 format. Each new connection uses the current content of the files.
+ * While a file is invalid, its last valid content remains in use.
  */
 public final class Tls {
   private final @Nullable Path authorities;
   private final @Nullable Path certificate;
   private final @Nullable Path key;
   private final @Nullable String serverName;
-  private final @Nullable Managers managers;
-
-  private record Managers(@Nullable KeyManager keys, @Nullable TrustManager trust) {}
+  private final @Nullable Supplier<SslContext> managers;
 
   private Tls(
       @Nullable Path authorities,
       @Nullable Path certificate,
       @Nullable Path key,
       @Nullable String serverName,
-      @Nullable Managers managers) {
+      @Nullable Supplier<SslContext> managers) {
     this.managers = managers;
     this.authorities = authorities;
     this.certificate = certificate;
@@ -68,9 +71,19 @@ public final class Tls {
    * @param trust null or empty to trust the CA certificates of the JVM
    */
   public static Tls of(KeyManager @Nullable [] keys, TrustManager @Nullable [] trust) {
-    var managers =
-        new Managers(first(keys, X509KeyManager.class), first(trust, X509TrustManager.class));
-    return new Tls(null, null, null, null, managers);
+    var keyManager = first(keys, X509KeyManager.class);
+    var trustManager = first(trust, X509TrustManager.class);
+    return new Tls(null, null, null, null, () -> context(keyManager, trustManager));
+  }
+
+  /**
+   * Returns a configuration that asks the supplier for the certificates of each new connection, for
+   * managers that a framework replaces. The supplier runs on the I/O thread and must not block. Set
+   * {@link #serverName} on the result of this method.
+   */
+  public static Tls rotating(Supplier<Tls> current) {
+    requireNonNull(current, "current");
+    return new Tls(null, null, null, null, () -> current.get().contexts().get());
   }
 
   private static <T> @Nullable T first(Object @Nullable [] all, Class<T> type) {
@@ -107,13 +120,13 @@ public final class Tls {
     return serverName;
   }
 
-  private static SslContext context(Managers managers) {
+  private static SslContext context(@Nullable KeyManager keys, @Nullable TrustManager trust) {
     var builder = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK);
-    if (managers.keys != null) {
-      builder.keyManager(managers.keys);
+    if (keys != null) {
+      builder.keyManager(keys);
     }
-    if (managers.trust != null) {
-      builder.trustManager(managers.trust);
+    if (trust != null) {
+      builder.trustManager(trust);
     }
     try {
       return builder.build();
@@ -123,8 +136,12 @@ public final class Tls {
   }
 
   SslContext context() {
+    return new RotatingContext(contexts());
+  }
+
+  private Supplier<SslContext> contexts() {
     if (managers != null) {
-      return context(managers);
+      return managers;
     }
     Optional<CertificateFiles> own =
         certificate == null || key == null
@@ -140,7 +157,17 @@ public final class Tls {
             TlsSettings.Allowed.ALL,
             TlsSettings.Protocols.DEFAULT);
     try {
-      return TlsContexts.open(settings, List.of("h2")).dialling();
+      var files = TlsContexts.open(settings, List.of("h2"));
+      return () -> {
+        boolean unused = files.refresh();
+        files
+            .problem()
+            .ifPresent(
+                problem ->
+                    System.getLogger(Tls.class.getName())
+                        .log(Level.WARNING, "failed to reload TLS files: {0}", problem));
+        return files.dialling();
+      };
     } catch (TlsException e) {
       throw new IllegalArgumentException("invalid TLS configuration: " + e.getMessage(), e);
     }

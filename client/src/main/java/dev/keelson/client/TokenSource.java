@@ -4,8 +4,10 @@ import dev.keelson.api.etcdserverpb.AuthGrpc;
 import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.etcdserverpb.AuthenticateResponse;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +18,7 @@ final class TokenSource {
   /** The token of a cluster without authentication. */
   private static final String NOT_NEEDED = "";
 
-  private final @Nullable Credentials credentials;
+  private final @Nullable Supplier<CompletableFuture<Credentials>> credentials;
 
   /** For a client without credentials. */
   private final String given;
@@ -31,7 +33,10 @@ final class TokenSource {
   /**
    * @param given a token that is never renewed, in place of credentials
    */
-  TokenSource(@Nullable Credentials credentials, @Nullable String given, Calls calls) {
+  TokenSource(
+      @Nullable Supplier<CompletableFuture<Credentials>> credentials,
+      @Nullable String given,
+      Calls calls) {
     this.credentials = given == null ? credentials : null;
     this.given = given == null ? NOT_NEEDED : given;
     this.calls = calls;
@@ -49,7 +54,7 @@ final class TokenSource {
 
   /** Completes with the token, which is empty if none is needed; shared by all callers. */
   CompletableFuture<String> current() {
-    Credentials who = credentials;
+    var who = credentials;
     if (who == null) {
       return CompletableFuture.completedFuture(given);
     }
@@ -61,11 +66,27 @@ final class TokenSource {
     if (!token.compareAndSet(known, fetched)) {
       return current();
     }
+    var unused =
+        who.get()
+            .whenComplete(
+                (found, failure) -> {
+                  if (found == null) {
+                    // Only the cause has the message, which may quote the password.
+                    var why = "failed to get the password from its supplier";
+                    fetched.completeExceptionally(
+                        new UnavailableException(StatusCode.UNAVAILABLE, why).initCause(failure));
+                  } else {
+                    logIn(found, fetched);
+                  }
+                });
+    return fetched;
+  }
+
+  private void logIn(Credentials who, CompletableFuture<String> fetched) {
     var fetching = calls.authenticate(request(who));
     login = fetching;
     var unused =
         fetching.future().whenComplete((answer, failure) -> settle(fetched, answer, failure));
-    return fetched;
   }
 
   /** Why there is no token yet; null if nothing has failed. */

@@ -97,7 +97,12 @@ public final class Txn extends Op<TxnResult> {
     var results = new ArrayList<TxnResult.Done>();
     for (int i = 0; i < done.size(); i++) {
       Op<?> one = done.get(i);
-      results.add(new TxnResult.Done(one, one.result(response.getResponses(i), namespace)));
+      ResponseOp part = response.getResponses(i);
+      if (part.hasResponseTxn()) { // its own header is empty
+        var nested = part.getResponseTxn().toBuilder().setHeader(response.getHeader());
+        part = ResponseOp.newBuilder().setResponseTxn(nested).build();
+      }
+      results.add(new TxnResult.Done(one, one.result(part, namespace)));
     }
     return new TxnResult(response.getHeader().getRevision(), response.getSucceeded(), results);
   }

@@ -370,7 +370,7 @@ final class UnaryCall<Q, R, T> {
           CallOptions.DEFAULT
               .withDeadlineAfter(attemptNanos(), TimeUnit.NANOSECONDS)
               .withStreamTracerFactory(delivery);
-      this.sending = link.channel().newCall(call.method(), options);
+      this.sending = Calls.newCall(link, call.method(), options);
     }
 
     void start() {

@@ -1,7 +1,10 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest.FilterType;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key range, start revision and options of a watch. Instances are immutable, and option methods
@@ -13,9 +16,12 @@ public final class WatchSpec {
   private final KeyRange range;
   private final WatchCreateRequest request;
   private final long bufferBytes;
+  private final @Nullable Position origin;
 
-  private WatchSpec(KeyRange range, WatchCreateRequest request, long bufferBytes) {
-    this.range = range;
+  private WatchSpec(
+      KeyRange range, WatchCreateRequest request, long bufferBytes, @Nullable Position origin) {
+    this.origin = origin;
+    this.range = requireNonNull(range, "range");
     this.request = request;
     this.bufferBytes = bufferBytes;
   }
@@ -25,7 +31,7 @@ public final class WatchSpec {
    */
   public static WatchSpec of(KeyRange range) {
     var request = WatchCreateRequest.newBuilder().setFragment(true).setProgressNotify(true).build();
-    return new WatchSpec(range, request, BUFFER_BYTES);
+    return new WatchSpec(range, request, BUFFER_BYTES, null);
   }
 
   public static WatchSpec key(String key) {
@@ -45,7 +51,20 @@ public final class WatchSpec {
     if (revision < 1) {
       throw new IllegalArgumentException("revision must be positive: " + revision);
     }
-    return with(request.toBuilder().setStartRevision(revision));
+    return startingAt(revision, null);
+  }
+
+  /**
+   * Returns a copy that delivers all changes after the position. Unlike with {@link #fromRevision},
+   * the watch also fails if the store was restored before the watch has started.
+   */
+  public WatchSpec after(Position position) {
+    return startingAt(position.revision() + 1, position);
+  }
+
+  private WatchSpec startingAt(long revision, @Nullable Position history) {
+    var started = request.toBuilder().setStartRevision(revision).build();
+    return new WatchSpec(range, started, bufferBytes, history);
   }
 
   /** Returns a copy whose changes include the previous key-value pairs. */
@@ -72,7 +91,7 @@ public final class WatchSpec {
     if (bytes < 1) {
       throw new IllegalArgumentException("buffer size must be positive: " + bytes + " bytes");
     }
-    return new WatchSpec(range, request, bytes);
+    return new WatchSpec(range, request, bytes, origin);
   }
 
   KeyRange range() {
@@ -82,6 +101,10 @@ public final class WatchSpec {
   /** The start revision; 0 for changes after the request. */
   long startRevision() {
     return request.getStartRevision();
+  }
+
+  @Nullable Position origin() {
+    return origin;
   }
 
   long bufferBytes() {
@@ -98,6 +121,6 @@ public final class WatchSpec {
   }
 
   private WatchSpec with(WatchCreateRequest.Builder changed) {
-    return new WatchSpec(range, changed.build(), bufferBytes);
+    return new WatchSpec(range, changed.build(), bufferBytes, origin);
   }
 }

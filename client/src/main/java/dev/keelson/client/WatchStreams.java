@@ -1,23 +1,17 @@
 package dev.keelson.client;
 
-import dev.keelson.api.etcdserverpb.WatchCancelRequest;
-import dev.keelson.api.etcdserverpb.WatchGrpc;
-import dev.keelson.api.etcdserverpb.WatchRequest;
-import dev.keelson.api.etcdserverpb.WatchResponse;
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.client.WatchSubscription.State;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
+import dev.keelson.client.Watch.State;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Queue;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,11 +29,11 @@ final class WatchStreams {
   private static final int MOST_REFUSALS = 3;
 
   private final Calls calls;
-  private final Requests requests;
-  private final Set<WatchSubscription> all = new LinkedHashSet<>();
-  private @Nullable Stream stream;
+
+  private final Set<Watch> all = new LinkedHashSet<>();
+  private @Nullable WatchCall stream;
   private boolean opening;
-  private boolean mayBeRestored;
+
   private boolean closed;
   private int failures;
 
@@ -51,11 +45,26 @@ final class WatchStreams {
 
   WatchStreams(Calls calls) {
     this.calls = calls;
-    this.requests = new Requests(Namespace.NONE, calls.config().timing().call());
   }
 
   IoLoop loop() {
     return calls.loop();
+  }
+
+  boolean isCurrent(WatchCall call) {
+    return stream == call;
+  }
+
+  void succeeded() {
+    failures = 0;
+  }
+
+  PositionLookup lookup(Namespace namespace, KeyRange readable, Duration timeout) {
+    return new PositionLookup(calls, namespace, readable, timeout);
+  }
+
+  private PositionLookup lookup(Watch watch) {
+    return lookup(watch.namespace, watch.spec.range(), calls.config().timing().call());
   }
 
   Executor executor() {
@@ -63,7 +72,7 @@ final class WatchStreams {
   }
 
   /** Thread-safe. */
-  void add(WatchSubscription watch) {
+  void add(Watch watch) {
     if (calls.isClosed()) {
       watch.end(null);
       return;
@@ -87,12 +96,12 @@ final class WatchStreams {
   }
 
   /** Thread-safe. */
-  void remove(WatchSubscription watch) {
+  void remove(Watch watch) {
     loop().execute(() -> leave(watch, State.ENDED));
   }
 
   /** Resumes a watch whose subscriber has taken waiting changes. Thread-safe. */
-  void unpark(WatchSubscription watch) {
+  void unpark(Watch watch) {
     loop()
         .execute(
             () -> {
@@ -103,7 +112,7 @@ final class WatchStreams {
             });
   }
 
-  void fail(WatchSubscription watch, RuntimeException failure) {
+  void fail(Watch watch, RuntimeException failure) {
     if (watch.state() != State.ENDED) {
       leave(watch, State.ENDED);
       watch.end(failure);
@@ -125,7 +134,7 @@ final class WatchStreams {
             });
   }
 
-  private void begin(WatchSubscription watch) {
+  private void begin(Watch watch) {
     if (closed) {
       watch.end(null);
       return;
@@ -147,37 +156,31 @@ final class WatchStreams {
    * So it misses nothing if the stream breaks before its first event, and gets no earlier
    * acknowledged change from a member that lags.
    */
-  private void findStart(WatchSubscription watch) {
-    var unused =
-        calls
-            .start(watch.whereNow(requests))
-            .whenComplete(
-                (result, failure) ->
-                    loop()
-                        .execute(
-                            () -> {
-                              if (watch.state() == State.ENDED) {
-                                return;
-                              }
-                              if (failure == null) {
-                                startsAreLate = false;
-                                watch.startAfter(result.revision());
-                                create(watch);
-                              } else if (calls.isClosed()) {
-                                leave(watch, State.ENDED);
-                                watch.end(null);
-                              } else if (failure instanceof UnavailableException
-                                  || failure instanceof OverloadedException) {
-                                watch.interrupted();
-                                findStart(watch);
-                              } else {
-                                fail(watch, (RuntimeException) failure);
-                              }
-                            }));
+  private void findStart(Watch watch) {
+    lookup(watch)
+        .start(
+            (now, failure) -> {
+              if (watch.state() == State.ENDED) {
+                return;
+              }
+              if (now != null) {
+                startsAreLate = false;
+                watch.startAfter(now);
+                create(watch);
+              } else if (calls.isClosed()) {
+                leave(watch, State.ENDED);
+                watch.end(null);
+              } else if (Failures.isTemporary(failure)) {
+                watch.interrupted();
+                findStart(watch);
+              } else {
+                fail(watch, (RuntimeException) requireNonNull(failure));
+              }
+            });
   }
 
-  private void create(WatchSubscription watch) {
-    Stream open = stream;
+  private void create(Watch watch) {
+    WatchCall open = stream;
     if (open == null) {
       open();
     } else {
@@ -186,16 +189,15 @@ final class WatchStreams {
   }
 
   /** Cancels the watch at the server. When the last one has ended, the stream is closed. */
-  private void leave(WatchSubscription watch, State to) {
-    Stream open = stream;
+  void leave(Watch watch, State to) {
+    WatchCall open = stream;
     if (watch.state() == State.ACTIVE && open != null) {
       open.cancel(watch.id());
     }
     watch.state(to);
     if (to == State.ENDED && all.remove(watch) && all.isEmpty() && open != null) {
       stream = null;
-      open.guard.stop();
-      open.call.cancel("no watches left on the stream", null);
+      open.close();
     }
   }
 
@@ -204,57 +206,41 @@ final class WatchStreams {
       return;
     }
     opening = true;
-    Optional<WatchSubscription> knowing =
-        all.stream().filter(watch -> mayBeRestored && watch.seen() > 0).findFirst();
-    if (knowing.isPresent()) {
-      checkHistory(knowing.get());
-    } else {
-      openWithToken();
-    }
+    var seen = new HashMap<Watch, Long>();
+    all.forEach(watch -> seen.put(watch, watch.seen()));
+
+    all.stream().filter(Watch::hasStart).forEach(Watch::interrupted);
+    lookup(all.stream().max(Comparator.comparingLong(Watch::seen)).orElseThrow())
+        .start(
+            (now, failure) -> {
+              if (Failures.isTemporary(failure)) {
+                opening = false;
+                openLater();
+                return;
+              }
+              if (now != null) {
+                seen.forEach((watch, revision) -> failIfRestored(watch, revision, now));
+              }
+              openWithToken(now); // which ends the watches if the lookup was refused
+            });
   }
 
   /**
-   * Detects a cluster that was restored from a backup. It may lack revisions that a watch has seen,
-   * and would send nothing until it has as many again.
+   * A restored cluster lacks changes that the watch has delivered, and uses their revisions again.
+   *
+   * @param seen the watch's highest revision before the lookup
    */
-  private void checkHistory(WatchSubscription one) {
-    var unused =
-        calls
-            .start(one.whereNow(requests))
-            .whenComplete(
-                (result, failure) ->
-                    loop()
-                        .later(
-                            () -> {
-                              if (failure instanceof UnavailableException
-                                  || failure instanceof OverloadedException) {
-                                opening = false;
-                                openLater();
-                                return;
-                              }
-                              if (failure == null) {
-                                mayBeRestored = false;
-                                failThoseAhead(result.revision());
-                              }
-                              openWithToken(); // which ends the watch if it is refused
-                            }));
-  }
-
-  /** Fails the watches that have seen later revisions than the store has. */
-  private void failThoseAhead(long revision) {
-    for (WatchSubscription watch : List.copyOf(all)) {
-      if (watch.seen() > revision) {
-        String why =
-            "the store's revision decreased, as after a restore from backup, from "
-                + watch.seen()
-                + " to "
-                + revision;
-        fail(watch, new CompactedException(0, why));
-      }
+  private void failIfRestored(Watch watch, long seen, Position now) {
+    if (seen > now.revision()) {
+      String why = "the store's revision decreased, as after a restore from backup, from %d to %d";
+      fail(watch, new CompactedException(0, String.format(Locale.ROOT, why, seen, now.revision())));
+    } else if (!watch.joins(now)) {
+      String why = "the store was restored from a backup or replaced, and is now at " + now;
+      fail(watch, new CompactedException(0, why));
     }
   }
 
-  private void openWithToken() {
+  private void openWithToken(@Nullable Position history) {
     var unused =
         calls
             .prepareStream()
@@ -265,7 +251,7 @@ final class WatchStreams {
                             () -> {
                               opening = false;
                               if (failure == null) {
-                                connect(token);
+                                connect(token, history);
                               } else if (failure.getCause()
                                   instanceof AccessDeniedException denied) {
                                 failAll(denied);
@@ -275,15 +261,15 @@ final class WatchStreams {
                             }));
   }
 
-  private void connect(String token) {
+  private void connect(String token, @Nullable Position history) {
     if (closed || stream != null || all.isEmpty()) {
       return;
     }
-    var opened = new Stream(calls.pool().next().link(), token);
+    var opened = new WatchCall(this, calls, calls.pool().next().link(), token, history);
     stream = opened;
     opened.start();
-    for (WatchSubscription watch : all) {
-      if (watch.state() == State.WAITING && watch.hasStart()) {
+    for (Watch watch : List.copyOf(all)) {
+      if (stream == opened && watch.state() == State.WAITING && watch.hasStart()) {
         opened.create(watch);
       }
     }
@@ -313,24 +299,30 @@ final class WatchStreams {
    * The stream has ended. Its watches resume on another one, from the revision that each needs
    * next.
    */
-  private void broken(Stream broken, Status status) {
+  void broken(WatchCall broken, Status status) {
     if (stream != broken) {
       return;
     }
     stream = null;
-    mayBeRestored = true;
-    broken.guard.stop();
-    broken.link.failed();
+    broken.stop();
+    broken.link().failed();
     if (Failures.wantsToken(status)) {
-      calls.tokens().refused(broken.token);
+      calls.tokens().refused(broken.token());
     }
     if (status.getCode() == Status.Code.UNIMPLEMENTED
         || status.getCode() == Status.Code.PERMISSION_DENIED) {
       failAll(Failures.of(status, CallKind.LOCAL_READ, true));
       return;
     }
+    if (status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && String.valueOf(status.getDescription()).contains("larger than max")) {
+      // The request would end every new stream, too.
+      broken
+          .largestRequest()
+          .ifPresent(watch -> fail(watch, Failures.of(status, CallKind.LOCAL_READ, true)));
+    }
     int resumed = 0;
-    for (WatchSubscription watch : all) {
+    for (Watch watch : all) {
       if (watch.state() == State.ACTIVE || watch.state() == State.CREATING) {
         watch.interrupted();
         watch.state(State.WAITING);
@@ -346,14 +338,14 @@ final class WatchStreams {
   }
 
   /** Handles a refused watch; only the text tells the reason (W6, W7). */
-  private void refused(Stream on, WatchSubscription watch, String reason) {
+  void refused(WatchCall on, Watch watch, String reason) {
     boolean token =
         List.of(EtcdError.INVALID_AUTH_TOKEN, EtcdError.AUTH_OLD_REVISION, EtcdError.USER_EMPTY)
             .stream()
             .anyMatch(error -> reason.contains(error.message()));
     if (token && calls.tokens().canRenew() && watch.refusedAgain() <= MOST_REFUSALS) {
       watch.state(State.WAITING);
-      calls.tokens().refused(on.token);
+      calls.tokens().refused(on.token());
       on.abandon("the authentication token is no longer valid");
     } else if (token) {
       fail(watch, new AccessDeniedException(StatusCode.PERMISSION_DENIED, reason));
@@ -368,7 +360,7 @@ final class WatchStreams {
    * Handles "permission denied", which etcd up to 3.4.21 and 3.5.5 also sends for an expired token.
    * A read tells them apart: it gets a new token if the old one was invalid.
    */
-  private void denied(Stream on, WatchSubscription watch, AccessDeniedException denial) {
+  private void denied(WatchCall on, Watch watch, AccessDeniedException denial) {
     if (!calls.tokens().canRenew() || watch.refusedAgain() > MOST_REFUSALS) {
       fail(watch, denial);
       return;
@@ -376,7 +368,7 @@ final class WatchStreams {
     watch.state(State.WAITING);
     var unused =
         calls
-            .start(watch.whereNow(requests))
+            .start(lookup(watch).read())
             .whenComplete(
                 (result, failure) ->
                     loop()
@@ -387,7 +379,7 @@ final class WatchStreams {
                               }
                               boolean holds =
                                   failure == null
-                                      ? calls.tokens().isCurrent(on.token)
+                                      ? calls.tokens().isCurrent(on.token())
                                       : failure instanceof AccessDeniedException;
                               if (holds) {
                                 fail(watch, denial);
@@ -395,157 +387,5 @@ final class WatchStreams {
                                 on.abandon("the authentication token is no longer valid");
                               }
                             }));
-  }
-
-  /**
-   * One call of the Watch service. The server gives each watch a new id, which is never used again.
-   */
-  private final class Stream extends ClientCall.Listener<WatchResponse> {
-    private final Link link;
-    private final StreamGuard guard;
-    private final String token;
-    private final ClientCall<WatchRequest, WatchResponse> call;
-    private final Map<Long, WatchSubscription> active = new HashMap<>();
-    private final Queue<WatchSubscription> creating = new ArrayDeque<>();
-    private long lastAnswerNanos;
-
-    Stream(Link link, String token) {
-      this.link = link;
-      this.guard = new StreamGuard(calls, link, () -> abandon(link.name() + " does not respond"));
-      this.token = token;
-      this.call = calls.stream(link, WatchGrpc.getWatchMethod());
-    }
-
-    void start() {
-      lastAnswerNanos = loop().nanoTime();
-      call.start(this, Calls.headers(token, true));
-      call.request(1);
-      guard.start();
-    }
-
-    void create(WatchSubscription watch) {
-      if (creating.isEmpty()) {
-        lastAnswerNanos = loop().nanoTime();
-        loop().after(createTimeout(), this::checkSilence);
-      }
-      watch.state(State.CREATING);
-      creating.add(watch);
-      guard.expect();
-      call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watch.createRequest()).build());
-    }
-
-    void cancel(long id) {
-      active.remove(id);
-      var cancel = WatchCancelRequest.newBuilder().setWatchId(id);
-      call.sendMessage(WatchRequest.newBuilder().setCancelRequest(cancel).build());
-    }
-
-    /** Gives up a stream that has been silent for too long, as that of a hung member is. */
-    private void checkSilence() {
-      if (stream != this || creating.isEmpty()) {
-        return;
-      }
-      if (loop().nanoTime() - lastAnswerNanos >= createTimeout().toNanos()) {
-        abandon("watch creation timed out after " + createTimeout());
-      } else {
-        loop().after(createTimeout(), this::checkSilence);
-      }
-    }
-
-    private Duration createTimeout() {
-      return calls.config().timing().readAttempt();
-    }
-
-    void abandon(String why) {
-      call.cancel(why, null);
-      broken(this, Status.CANCELLED.withDescription(why));
-    }
-
-    @Override
-    public void onMessage(WatchResponse message) {
-      loop()
-          .execute(
-              () -> {
-                if (stream == this) {
-                  received(message);
-                  guard.heard(!creating.isEmpty());
-                  call.request(1);
-                }
-              });
-    }
-
-    @Override
-    public void onClose(Status status, Metadata trailers) {
-      loop().later(() -> broken(this, status));
-    }
-
-    private void received(WatchResponse message) {
-      lastAnswerNanos = loop().nanoTime();
-      if (message.getCreated()) {
-        created(message);
-        return;
-      }
-      WatchSubscription watch = active.get(message.getWatchId());
-      if (watch == null) {
-        return; // it was removed; if it returns, it gets these events again
-      }
-      if (message.getCanceled()) {
-        canceled(watch, message);
-      } else if (message.getEventsCount() == 0) {
-        watch.progress(message.getHeader().getRevision());
-      } else {
-        watch.events(message.getEventsList(), message.getFragment());
-        if (watch.isFull() && !message.getFragment()) {
-          leave(watch, State.PARKED);
-          unparkIfRoom(watch);
-        }
-      }
-    }
-
-    /**
-     * Resumes a watch at once if the subscriber took everything before it could see that the watch
-     * was parked.
-     */
-    private void unparkIfRoom(WatchSubscription watch) {
-      if (watch.hasRoom()) {
-        unpark(watch);
-      }
-    }
-
-    private void created(WatchResponse message) {
-      WatchSubscription watch = creating.remove(); // W1: answered in the order of the requests
-      if (message.getCanceled()) {
-        if (watch.state() == State.CREATING) {
-          refused(this, watch, message.getCancelReason());
-        }
-        return;
-      }
-      failures = 0;
-      link.succeeded();
-      if (watch.state() == State.CREATING) {
-        active.put(message.getWatchId(), watch);
-        watch.active(message.getWatchId(), message.getHeader().getRevision());
-      } else {
-        cancel(message.getWatchId());
-      }
-    }
-
-    private void canceled(WatchSubscription watch, WatchResponse message) {
-      active.remove(message.getWatchId());
-      watch.state(State.WAITING);
-      if (message.getCompactRevision() != 0) {
-        cancel(message.getWatchId()); // W25: frees the id
-        fail(
-            watch,
-            new CompactedException(
-                message.getCompactRevision(),
-                "watch failed: history has been compacted before revision "
-                    + message.getCompactRevision()));
-      } else if (!message.getCancelReason().isEmpty()) {
-        refused(this, watch, message.getCancelReason());
-      } else {
-        abandon("the server cancelled a watch without giving a reason");
-      }
-    }
   }
 }

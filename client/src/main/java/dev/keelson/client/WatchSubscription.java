@@ -19,38 +19,19 @@ import org.jspecify.annotations.Nullable;
  * One watch. The loop keeps what it needs next; the executor passes waiting changes to the
  * subscriber.
  */
-final class WatchSubscription implements Flow.Subscription {
+final class WatchSubscription extends Watch implements Flow.Subscription {
   private static final int OVERHEAD_BYTES = 100;
 
-  /** A failover takes less, and is no outage. */
-  private static final long OUTAGE_NANOS = 2_000_000_000L;
-
-  /** The watch's state at the server. Confined to the loop. */
-  enum State {
-    /** Not at the server, and waits to be created. */
-    WAITING,
-    /** Requested from the server, which has not answered yet. */
-    CREATING,
-    ACTIVE,
-    /** Cancelled at the server because too much waits for the subscriber. */
-    PARKED,
-    ENDED
-  }
-
-  private final WatchStreams streams;
-  private final WatchSpec spec;
-  private final Namespace namespace;
   private final Flow.Subscriber<? super Changes> subscriber;
 
   /** Completes when the start revision is known, or the watch has ended. */
   private final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
   // Confined to the loop.
-  private State state = State.WAITING;
-  private long id;
+
   private long next;
   private long seen;
-  private int refusals;
+  private @Nullable Position origin;
   private final List<Event> fragments = new ArrayList<>();
 
   // Added by the loop, taken by the executor.
@@ -63,9 +44,7 @@ final class WatchSubscription implements Flow.Subscription {
 
   private volatile boolean cancelled;
   private volatile boolean ended;
-  private volatile boolean parked;
-  private volatile boolean interrupted;
-  private volatile long interruptedAt;
+
   private volatile boolean invalid;
   private volatile @Nullable Throwable failure;
 
@@ -74,11 +53,11 @@ final class WatchSubscription implements Flow.Subscription {
       WatchSpec spec,
       Namespace namespace,
       Flow.Subscriber<? super Changes> subscriber) {
-    this.streams = streams;
-    this.spec = spec;
-    this.namespace = namespace;
+    super(streams, spec, namespace);
     this.subscriber = subscriber;
     this.next = spec.startRevision();
+    this.origin = spec.origin();
+    this.seen = origin == null ? 0 : origin.revision();
   }
 
   /** Waits for the start revision: a change that the caller makes next must be delivered. */
@@ -93,19 +72,11 @@ final class WatchSubscription implements Flow.Subscription {
     }
   }
 
-  boolean isInOutage() {
-    return interrupted && streams.loop().nanoTime() - interruptedAt > OUTAGE_NANOS;
-  }
-
   // ---- on the loop
 
-  State state() {
-    return state;
-  }
-
+  @Override
   void state(State now) {
-    state = now;
-    parked = now == State.PARKED;
+    super.state(now);
     if (now == State.ENDED) {
       started.complete(true);
     }
@@ -114,69 +85,57 @@ final class WatchSubscription implements Flow.Subscription {
     }
   }
 
-  /** The server has created the watch, at this revision. */
+  @Override
   void active(long watchId, long revision) {
-    state(State.ACTIVE);
+    super.active(watchId, revision);
     seen = Math.max(seen, Math.min(next - 1, revision)); // it may begin in the future
-    id = watchId;
-    interrupted = false;
-    refusals = 0;
   }
 
-  /** The stream has broken, or the cluster did not respond. */
-  void interrupted() {
-    if (!interrupted) {
-      interruptedAt = streams.loop().nanoTime();
-      interrupted = true;
+  @Override
+  boolean joins(Position history) {
+    if (origin != null && origin.conflictsWith(history)) {
+      return false;
     }
+    if (origin == null || history.hasTimeline()) {
+      origin = history;
+    }
+    return true;
   }
 
-  long id() {
-    return id;
-  }
-
-  /** Whether the start revision is known. */
+  @Override
   boolean hasStart() {
     return next != 0;
   }
 
-  /** The highest revision that this watch knows to exist. */
+  @Override
   long seen() {
     return seen;
   }
 
-  void startAfter(long revision) {
-    seen = revision;
-    next = revision + 1;
+  @Override
+  void startAfter(Position now) {
+    origin = now;
+    seen = now.revision();
+    next = seen + 1;
     started.complete(true);
   }
 
-  /** Counts a refused token; returns how many were refused in a row. */
-  int refusedAgain() {
-    return ++refusals;
-  }
-
+  @Override
   boolean isCancelled() {
     return cancelled || invalid;
   }
 
-  /** A read of one key for which permission to read the range is enough. */
-  Call<?, ?, GetResult> whereNow(Requests requests) {
-    var within = new Requests(namespace, requests.timeout());
-    return within.get(Get.key(spec.range().key()).keysOnly());
-  }
-
+  @Override
   WatchCreateRequest createRequest() {
     return spec.message(namespace, next);
   }
 
-  /**
-   * Adds events from the server. Some may be repetitions; a revision is split only into fragments.
-   */
-  void events(List<Event> events, boolean moreOfThem) {
-    if (moreOfThem || !fragments.isEmpty()) {
+  /** A revision is split only into fragments. */
+  @Override
+  void events(List<Event> events, boolean isFragment) {
+    if (isFragment || !fragments.isEmpty()) {
       fragments.addAll(events);
-      if (moreOfThem) {
+      if (isFragment) {
         return;
       }
       queue(List.copyOf(fragments));
@@ -207,21 +166,24 @@ final class WatchSubscription implements Flow.Subscription {
     }
   }
 
-  /** The server has sent everything up to the revision (W26). */
+  @Override
   void progress(long revision) {
     next = Math.max(next, revision + 1);
     seen = Math.max(seen, revision);
   }
 
+  @Override
   boolean isFull() {
     return waitingBytes.get() > spec.bufferBytes();
   }
 
+  @Override
   boolean hasRoom() {
     return waitingBytes.get() <= spec.bufferBytes() / 2;
   }
 
   /** Ends the watch; waiting changes are delivered first. */
+  @Override
   void end(@Nullable Throwable cause) {
     state(State.ENDED);
     failure = cause;
@@ -296,7 +258,7 @@ final class WatchSubscription implements Flow.Subscription {
       demand.decrementAndGet();
     }
     waitingBytes.addAndGet(-weight(changes));
-    if (parked && hasRoom()) {
+    if (state() == State.PARKED && hasRoom()) {
       streams.unpark(this);
     }
     try {

@@ -1,7 +1,10 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.Flow;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -22,10 +25,23 @@ import org.jspecify.annotations.Nullable;
 public final class Watches {
   private final WatchStreams streams;
   private final Namespace namespace;
+  private final Duration timeout;
 
-  Watches(WatchStreams streams, Namespace namespace) {
+  Watches(WatchStreams streams, Namespace namespace, Duration timeout) {
+    this.timeout = timeout;
     this.streams = streams;
     this.namespace = namespace;
+  }
+
+  /**
+   * Returns the cluster's current position. Read the range at its revision, and then watch it with
+   * {@link WatchSpec#after}.
+   *
+   * @param range a range that the user may read
+   */
+  public Position position(KeyRange range) {
+    var unused = namespace.outward(range);
+    return streams.lookup(namespace, range, timeout).await();
   }
 
   /**
@@ -33,8 +49,11 @@ public final class Watches {
    * subscription. Changes are delivered only on demand, and {@link WatchSpec#bufferBytes} limits
    * how many are buffered. The publisher signals the errors listed at {@link WatchListener#failed},
    * except that it completes normally when the client is closed.
+   *
+   * @throws IllegalArgumentException if the key is empty
    */
   public Flow.Publisher<Changes> publisher(WatchSpec spec) {
+    var unused = namespace.outward(spec.range());
     return subscriber -> {
       var subscription = new WatchSubscription(streams, spec, namespace, subscriber);
       subscriber.onSubscribe(subscription);
@@ -44,7 +63,7 @@ public final class Watches {
 
   /** Starts a watch that calls the listener until the returned watcher is closed. */
   public Watcher listen(WatchSpec spec, WatchListener listener) {
-    var subscriber = new Listening(listener);
+    var subscriber = new Listening(requireNonNull(listener, "listener"));
     publisher(spec).subscribe(subscriber);
     return subscriber;
   }

@@ -3,21 +3,24 @@ package dev.keelson.client;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /**
  * A proxy for one member whose connections can be broken, refused or frozen. It counts what passes,
  * so that a test can wait for something to arrive.
  */
 public final class CuttingProxy implements AutoCloseable {
-  private final InetSocketAddress target;
+  private final List<Integer> targets;
+  private final AtomicInteger connections = new AtomicInteger();
   private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
@@ -28,11 +31,12 @@ public final class CuttingProxy implements AutoCloseable {
   private volatile boolean refusing;
   private volatile boolean closed;
 
-  public CuttingProxy(String endpoint) {
-    int colon = endpoint.lastIndexOf(':');
-    target =
-        new InetSocketAddress(
-            InetAddress.getLoopbackAddress(), Integer.parseInt(endpoint.substring(colon + 1)));
+  /** With several endpoints, it is a load balancer that uses them in turn. */
+  public CuttingProxy(String... endpoints) {
+    targets =
+        Stream.of(endpoints)
+            .map(one -> Integer.valueOf(one.substring(one.lastIndexOf(':') + 1)))
+            .toList();
     try {
       listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     } catch (IOException e) {
@@ -104,10 +108,11 @@ public final class CuttingProxy implements AutoCloseable {
   }
 
   private void connect(Socket client) {
+    int port = targets.get(connections.getAndIncrement() % targets.size());
     Background.start(
         () -> {
           try (client;
-              var server = new Socket(target.getAddress(), target.getPort())) {
+              var server = new Socket(InetAddress.getLoopbackAddress(), port)) {
             sockets.add(server);
             Thread back = Background.start(() -> carry(server, client, true));
             carry(client, server, false);

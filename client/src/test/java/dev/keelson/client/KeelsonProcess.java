@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /** Members in another JVM, if the tests' own is too old for them. */
-final class KeelsonProcess implements StoreUnderTest {
+public final class KeelsonProcess implements StoreUnderTest {
   private static final String NEEDS = "JAVA_VERSION=\"25";
 
   private final TestProcess process;
@@ -50,7 +50,7 @@ final class KeelsonProcess implements StoreUnderTest {
   }
 
   /** The build has found a JDK in one of these places. */
-  private static Path java() throws IOException {
+  public static Path java() throws IOException {
     var named = Stream.of("KEELSON_JAVA_HOME", "JAVA_HOME").map(System::getenv);
     var places =
         Stream.of(

@@ -122,27 +122,30 @@ abstract class LeaseContract extends Contract {
   @Test
   void aLeasedKeyIsNotTakenBackFromItsSuccessor() {
     Bytes key = Bytes.of("successor");
-    var changes = new AtomicInteger();
+    var grants = new AtomicInteger();
     ClientObserver observer =
         new ClientObserver() {
           @Override
           public Observation callStarted(String method) {
-            boolean changesKey = method.endsWith("/Put") || method.endsWith("/Txn");
-            return report -> changes.addAndGet(changesKey ? 1 : 0);
+            return report -> grants.addAndGet(method.endsWith("/LeaseGrant") ? 1 : 0);
           }
         };
     try (var own = builder().endpoints(store().endpoints()).observer(observer).build();
         LeasedKey registered = own.leases().keepKey(key, Bytes.of("mine"), ofSeconds(9))) {
-      // The client notices the loss when it renews the lease.
-      assertThat(root().leases().revoke(root().kv().get(key).orElseThrow().lease())).isTrue();
+      long lease = root().kv().get(key).orElseThrow().lease();
       root().kv().put("successor", "another's");
-
-      await().atMost(ofSeconds(60)).until(() -> changes.get() == 2);
+      await().atMost(ofSeconds(60)).until(() -> !registered.isRegistered());
+      assertThat(root().leases().revoke(lease)).isTrue();
+      await().atMost(ofSeconds(60)).until(() -> grants.get() == 2);
+      registered.update(Bytes.of("mine again")); // waits for the check that has replaced the lease
 
       assertThat(root().kv().get(key).orElseThrow().text()).isEqualTo("another's");
       assertThat(registered.isRegistered()).isFalse();
+
+      root().kv().delete(key);
+      await().atMost(ofSeconds(60)).until(registered::isRegistered);
+      assertThat(root().kv().get(key).orElseThrow().text()).isEqualTo("mine again");
     }
-    assertThat(root().kv().get(key)).isPresent();
   }
 
   @Test

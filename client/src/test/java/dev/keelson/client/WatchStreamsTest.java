@@ -227,7 +227,8 @@ class WatchStreamsTest {
           new KVGrpc.KVImplBase() {
             @Override
             public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
-              if (goodToken.equals(TOKEN.get())) {
+              // A token expires after the read that precedes the first stream.
+              if (refusals.get() == 0 || goodToken.equals(TOKEN.get())) {
                 answer.onNext(RangeResponse.getDefaultInstance());
                 answer.onCompleted();
               } else {

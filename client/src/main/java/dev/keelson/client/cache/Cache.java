@@ -12,6 +12,7 @@ import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OverloadedException;
+import dev.keelson.client.Position;
 import dev.keelson.client.UnavailableException;
 import dev.keelson.client.Versioned;
 import dev.keelson.client.WatchListener;
@@ -29,9 +30,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,14 +40,15 @@ import org.jspecify.annotations.Nullable;
  * watches them. This class is thread-safe.
  *
  * <p>The cache always shows the range at a single revision. That revision never decreases, unless
- * the store is restored from a backup. If history that the cache needs is compacted, the cache
- * lists the range again and reports the differences, including deletions, to its listeners.
+ * the store is restored from a backup. After a restore, a compaction of history that the cache
+ * needs, or a period without permission, the cache lists the range again and reports the
+ * differences, including deletions, to its listeners.
  *
  * @param <V> the type of the values
  */
 public final class Cache<V> implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Cache.class.getName());
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final Duration RELOAD_PAUSE = Duration.ofSeconds(1);
 
   private final KeelsonClient client;
   private final KeyRange range;
@@ -65,7 +65,7 @@ public final class Cache<V> implements AutoCloseable {
   private @Nullable RuntimeException failure;
   private @Nullable Watcher watcher;
   private boolean closed;
-  private volatile boolean reloadFails;
+  private volatile boolean reloading;
 
   /** A key with its decoded value. */
   record Entry<V>(KeyValue key, V value) {}
@@ -147,7 +147,7 @@ public final class Cache<V> implements AutoCloseable {
    * catches up, and after it has failed or was closed.
    */
   public boolean isFollowing() {
-    return isOpen() && read(() -> !reloadFails && (watcher == null || !watcher.isInOutage()));
+    return isOpen() && read(() -> !reloading && (watcher == null || !watcher.isInOutage()));
   }
 
   private boolean isOpen() {
@@ -191,10 +191,11 @@ public final class Cache<V> implements AutoCloseable {
     }
   }
 
-  /** Lists the range and adopts the differences; returns the revision of the list. */
-  private long list() {
+  /** Lists the range and adopts the differences; returns the position of the list. */
+  private Position list() {
     while (true) {
-      long at = client.kv().run(Get.key(range.key()).keysOnly()).revision();
+      Position position = client.watches().position(range);
+      long at = position.revision();
       var found = new ArrayList<KeyValue>();
       try (var all = client.kv().stream(Get.range(range).atRevision(at))) {
         all.forEach(found::add);
@@ -202,11 +203,11 @@ public final class Cache<V> implements AutoCloseable {
         continue; // listing took longer than history is kept
       }
       replaceBy(found, at);
-      return at;
+      return position;
     }
   }
 
-  private void follow(long from) {
+  private void follow(Position from) {
     var listener =
         new WatchListener() {
           @Override
@@ -223,7 +224,8 @@ public final class Cache<V> implements AutoCloseable {
     try {
       // Under the lock: a watch that ends at once is replaced by another, which must be kept.
       if (!closed) {
-        watcher = client.watches().listen(WatchSpec.of(range).fromRevision(from + 1), listener);
+        reloading = false;
+        watcher = client.watches().listen(WatchSpec.of(range).after(from), listener);
       }
     } finally {
       lock.writeLock().unlock();
@@ -231,33 +233,41 @@ public final class Cache<V> implements AutoCloseable {
   }
 
   private void lost(RuntimeException cause) {
-    if (!(cause instanceof CompactedException)) {
+    reloading = true;
+    if (cause instanceof CompactedException) {
+      LOG.log(Level.INFO, "reloading cache of {0}: {1}", range.key(), cause.getMessage());
+      reload(true);
+    } else {
+      retryOrFail(cause, true);
+    }
+  }
+
+  private void reload(boolean isFirstTry) {
+    try {
+      if (isOpen()) {
+        follow(list());
+      }
+    } catch (RuntimeException e) {
+      retryOrFail(e, isFirstTry);
+    }
+  }
+
+  private void retryOrFail(RuntimeException cause, boolean isFirst) {
+    if (!(cause instanceof KeelsonException) || cause instanceof ClientClosedException) {
       fail(cause);
       return;
     }
-    LOG.log(
-        Level.INFO, "reloading cache of {0}: the watched history has been compacted", range.key());
-    while (isOpen()) {
-      try {
-        follow(list());
-        reloadFails = false;
-        return;
-      } catch (UnavailableException | OverloadedException e) {
-        reloadFails = e instanceof UnavailableException;
-        if (Thread.currentThread().isInterrupted()) {
-          fail(e); // every further call would fail at once
-          return;
-        }
-        LOG.log(
-            Level.WARNING,
-            "failed to reload cache of {0}, retrying: {1}",
-            range.key(),
-            e.getMessage());
-        LockSupport.parkNanos(PAUSE_NANOS);
-      } catch (KeelsonException e) {
-        fail(e);
+    if (isFirst) {
+      LOG.log(
+          Level.WARNING,
+          "failed to update cache of {0}, retrying: {1}",
+          range.key(),
+          cause.getMessage());
+      if (!(cause instanceof UnavailableException || cause instanceof OverloadedException)) {
+        notifyListeners(List.of(listener -> listener.failed(cause)));
       }
     }
+    client.coordination().schedule(RELOAD_PAUSE, () -> reload(false));
   }
 
   private void fail(RuntimeException cause) {

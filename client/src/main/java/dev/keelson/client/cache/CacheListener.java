@@ -37,7 +37,8 @@ public interface CacheListener<V> {
 
   /**
    * Called when the cache stops receiving updates, for example because access was denied. Its
-   * contents become stale.
+   * contents become stale. After an error from the cluster, the cache keeps trying to load its
+   * range again.
    */
   default void failed(RuntimeException failure) {}
 }

@@ -1,5 +1,7 @@
 package dev.keelson.client.controller;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
 import dev.keelson.client.Connection;
@@ -123,11 +125,12 @@ public final class Controller implements AutoCloseable {
     private Duration resync = Duration.ofMinutes(10);
     private Duration firstBackoff = Duration.ofMillis(100);
     private Duration maxBackoff = Duration.ofSeconds(30);
+    private Optional<Duration> timeout = Optional.empty();
 
     private Builder(KeelsonClient client, Bytes prefix, Codec<V> codec) {
       this.client = client;
       this.prefix = prefix;
-      this.codec = codec;
+      this.codec = requireNonNull(codec, "codec");
     }
 
     /**
@@ -219,6 +222,15 @@ public final class Controller implements AutoCloseable {
       return this;
     }
 
+    /**
+     * Interrupts a reconciler that takes longer than this, and retries its key with back-off. The
+     * retry waits until the reconciler has returned. By default, there is no limit.
+     */
+    public Builder<V> timeout(Duration limit) {
+      timeout = Optional.of(positive("reconcile timeout", limit));
+      return this;
+    }
+
     private static Duration positive(String what, Duration duration) {
       if (duration.isNegative() || duration.isZero()) {
         throw new IllegalArgumentException(what + " must be positive: " + duration);
@@ -228,7 +240,8 @@ public final class Controller implements AutoCloseable {
 
     /** Starts the controller in the background. This method does not wait for the cluster. */
     public Controller start(Reconciler<V> reconciler) {
-      var timing = new Settings.Timing(resync, firstBackoff, maxBackoff);
+      requireNonNull(reconciler, "reconciler");
+      var timing = new Settings.Timing(resync, firstBackoff, maxBackoff, timeout);
       var settings =
           new Settings<>(client, prefix, codec, reconciler, List.copyOf(watched), workers, timing);
       if (election == null) {

@@ -7,6 +7,7 @@ import dev.keelson.client.KeyValue;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** The settings that all terms of a controller share. */
@@ -19,7 +20,8 @@ record Settings<V>(
     int workers,
     Timing timing) {
 
-  record Timing(Duration resync, Duration firstBackoff, Duration maxBackoff) {}
+  record Timing(
+      Duration resync, Duration firstBackoff, Duration maxBackoff, Optional<Duration> timeout) {}
 
   /**
    * A secondary watch.

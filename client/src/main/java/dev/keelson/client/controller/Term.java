@@ -2,6 +2,8 @@ package dev.keelson.client.controller;
 
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
+import dev.keelson.client.ControllerObservation;
+import dev.keelson.client.ControllerObservation.Outcome;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
@@ -12,6 +14,7 @@ import dev.keelson.client.controller.Settings.Watched;
 import dev.keelson.client.recipe.Leadership;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -33,6 +36,11 @@ final class Term<V> {
   private final Settings<V> settings;
   private final Optional<Leadership> leadership;
   private final WorkQueue queue;
+  private final ControllerObservation observation;
+
+  /** Guarded by this. */
+  private int reportedDepth;
+
   private final Map<Source, Watched> sources = new LinkedHashMap<>();
   private final Source primary;
   private final BlockingQueue<RuntimeException> cacheFailure = new ArrayBlockingQueue<>(1);
@@ -40,6 +48,8 @@ final class Term<V> {
   Term(Settings<V> settings, Optional<Leadership> leadership) {
     this.settings = settings;
     this.leadership = leadership;
+    this.observation =
+        settings.client().coordination().observer().controllerStarted(settings.prefix().utf8());
     var timing = settings.timing();
     this.queue = new WorkQueue(System::nanoTime, timing.firstBackoff(), timing.maxBackoff());
     this.primary = watch(new Watched(settings.prefix(), this::nameOf, false));
@@ -85,6 +95,7 @@ final class Term<V> {
       }
     } finally {
       queue.close();
+      reportDepth();
       workers.keySet().forEach(Thread::interrupt);
       caches.forEach(Cache::close);
       // Not interruptible: the next term must not give a key to a second worker.
@@ -115,6 +126,15 @@ final class Term<V> {
             Level.WARNING, "failed to map {0} to a key: {1}", stored.key(), e.getClass().getName());
       }
     }
+    reportDepth();
+  }
+
+  private synchronized void reportDepth() {
+    int depth = queue.isClosed() ? 0 : queue.size();
+    if (depth != reportedDepth) {
+      observation.queued(depth - reportedDepth);
+      reportedDepth = depth;
+    }
   }
 
   private void work(CompletableFuture<Void> ended) {
@@ -139,17 +159,38 @@ final class Term<V> {
       queue.failed(name); // after a pause of the process, before the selector has noticed
       return;
     }
+    long start = System.nanoTime();
+    var limit = new TimeLimit(settings.timing().timeout());
+    Result result = null;
+    Outcome outcome = Outcome.SUCCESS;
     try {
-      queue.succeeded(name, reconcile(name, key));
+      result = reconcile(name, key);
     } catch (Exception | Error e) {
-      queue.failed(name);
-      if (e instanceof ConflictException || queue.isClosed()) {
-        LOG.log(Level.DEBUG, "abandoned the reconciliation of {0}: {1}", key, e);
-      } else if (e instanceof KeelsonException) {
-        LOG.log(Level.WARNING, "failed to reconcile {0}, retrying: {1}", key, e.getMessage());
-      } else {
-        LOG.log(Level.WARNING, "failed to reconcile " + key + ", retrying", e);
+      outcome = e instanceof ConflictException ? Outcome.CONFLICT : Outcome.FAILURE;
+      if (!limit.stop()) {
+        logFailure(key, e);
       }
+    }
+    if (limit.stop()) {
+      outcome = Outcome.TIMEOUT;
+      LOG.log(Level.WARNING, "failed to reconcile {0} within its timeout, retrying", key);
+    }
+    if (result != null && outcome == Outcome.SUCCESS) {
+      queue.succeeded(name, result);
+    } else {
+      queue.failed(name);
+    }
+    observation.reconciled(outcome, Duration.ofNanos(System.nanoTime() - start));
+    reportDepth();
+  }
+
+  private void logFailure(Bytes key, Throwable e) {
+    if (e instanceof ConflictException || queue.isClosed()) {
+      LOG.log(Level.DEBUG, "abandoned the reconciliation of {0}: {1}", key, e);
+    } else if (e instanceof KeelsonException) {
+      LOG.log(Level.WARNING, "failed to reconcile {0}, retrying: {1}", key, e.getMessage());
+    } else {
+      LOG.log(Level.WARNING, "failed to reconcile " + key + ", retrying", e);
     }
   }
 

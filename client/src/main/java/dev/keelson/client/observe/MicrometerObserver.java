@@ -2,9 +2,16 @@ package dev.keelson.client.observe;
 
 import dev.keelson.client.CallReport;
 import dev.keelson.client.ClientObserver;
+import dev.keelson.client.ControllerObservation;
 import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Records client metrics in a Micrometer registry. This class is thread-safe and requires {@code
@@ -16,12 +23,19 @@ import io.micrometer.core.instrument.Timer;
  *   <li>{@code keelson.client.retries}: a counter of retries, tagged with {@code method}.
  *   <li>{@code keelson.client.watchers.resumed}: a counter of watches resumed on a new stream.
  *   <li>{@code keelson.client.leases.lost}: a counter of leases lost while being kept alive.
+ *   <li>{@code keelson.controller.reconciles}: a timer of reconciler calls, tagged with {@code
+ *       prefix} and {@code outcome}.
+ *   <li>{@code keelson.controller.retries}: a counter of calls that did not succeed, tagged with
+ *       {@code prefix}.
+ *   <li>{@code keelson.controller.queue.depth}: a gauge of the keys that wait or are being
+ *       reconciled, tagged with {@code prefix}.
  * </ul>
  */
 public final class MicrometerObserver implements ClientObserver {
   private final MeterRegistry registry;
   private final Counter resumed;
   private final Counter lost;
+  private final Map<String, AtomicInteger> depths = new ConcurrentHashMap<>();
 
   public MicrometerObserver(MeterRegistry registry) {
     this.registry = registry;
@@ -65,5 +79,37 @@ public final class MicrometerObserver implements ClientObserver {
   @Override
   public void leaseLost(long lease) {
     lost.increment();
+  }
+
+  @Override
+  public ControllerObservation controllerStarted(String prefix) {
+    var depth = depths.computeIfAbsent(prefix, unused -> new AtomicInteger());
+    Gauge.builder("keelson.controller.queue.depth", depth, AtomicInteger::get)
+        .description("Keys that wait or are being reconciled")
+        .tag("prefix", prefix)
+        .register(registry);
+    var retries =
+        Counter.builder("keelson.controller.retries")
+            .description("Reconciler calls that did not succeed, and are retried")
+            .tag("prefix", prefix)
+            .register(registry);
+    return new ControllerObservation() {
+      @Override
+      public void queued(int change) {
+        depth.addAndGet(change);
+      }
+
+      @Override
+      public void reconciled(Outcome outcome, Duration duration) {
+        Timer.builder("keelson.controller.reconciles")
+            .description("Duration of reconciler calls")
+            .tags("prefix", prefix, "outcome", outcome.name().toLowerCase(Locale.ROOT))
+            .register(registry)
+            .record(duration);
+        if (outcome != Outcome.SUCCESS) {
+          retries.increment();
+        }
+      }
+    };
   }
 }

@@ -1,16 +1,17 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
-import dev.keelson.client.Get;
-import dev.keelson.client.GetResult;
+import dev.keelson.client.Coordination;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.KeyRange;
+import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
-import dev.keelson.client.WatchSpec;
 import java.time.Duration;
-import java.util.function.UnaryOperator;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A distributed barrier that blocks waiting processes until it is released. A barrier that is set
@@ -58,23 +59,20 @@ public final class Barrier {
   }
 
   /**
-   * Waits until the barrier is not set.
+   * Waits until the barrier is released or not set, also through an outage. A thread that waits
+   * passes at a release even if the barrier is set again immediately.
    *
    * @return {@code false} if the timeout expires first
    */
   public boolean await(Duration limit) throws InterruptedException {
-    Deadline deadline = Deadline.in(limit);
-    while (true) {
-      GetResult seen = client.kv().run(Get.key(key));
-      if (seen.first().isEmpty()) {
-        return true;
-      }
-      if (deadline.isOver()) {
-        return false;
-      }
-      var deletion =
-          WatchSpec.of(KeyRange.single(key)).fromRevision(seen.revision() + 1).withoutPuts();
-      NextChange.await(client, deletion, UnaryOperator.identity(), deadline);
-    }
+    var first = new AtomicLong(Long.MAX_VALUE);
+    Coordination.Step<Boolean> isOpen =
+        attempt -> {
+          attempt.retryOnDelete(KeyRange.single(key));
+          long set = attempt.client().kv().get(key).map(KeyValue::createRevision).orElse(0L);
+          boolean released = set == 0 || set > first.getAndAccumulate(set, Math::min);
+          return released ? Optional.of(true) : Optional.empty();
+        };
+    return client.coordination().await("barrier " + key, Deadline.in(limit), isOpen).isPresent();
   }
 }

@@ -1,87 +1,79 @@
 package dev.keelson.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
+import dev.keelson.client.Attempt;
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Claim;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
-import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.NotFoundException;
 import dev.keelson.client.OwnershipLostException;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Queues for a lock or an election with a lease of its own, and again after each failure. */
+/** Queues with a lease of its own, and again if that lease or its key is lost while it waits. */
 final class Contender {
   static final Duration DEFAULT_TTL = Duration.ofSeconds(15);
 
-  private static final long MIN_CALL_NANOS = Duration.ofSeconds(3).toNanos();
-  private static final long MAX_CALL_NANOS = Duration.ofSeconds(15).toNanos();
-
   private final KeelsonClient client;
-  private final String name;
-  private final Bytes value;
+  private final QueuedSession.Kind kind;
   private final Duration ttl;
 
-  Contender(KeelsonClient client, String name, Bytes value, Duration ttl) {
+  Contender(KeelsonClient client, QueuedSession.Kind kind, Duration ttl) {
+    this.client = requireNonNull(client, "client");
+    this.kind = kind;
+    this.ttl = checkTtl(ttl);
+  }
+
+  static Duration checkTtl(Duration ttl) {
     if (ttl.isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("lease TTL must be positive: " + ttl);
     }
-    this.client = client;
-    this.name = name;
-    this.value = value;
-    this.ttl = ttl;
+    return ttl;
   }
 
-  /**
-   * Returns empty if the deadline passes first.
-   *
-   * @param released runs once when the returned ownership is closed
-   */
-  Optional<Ownership> enter(Deadline deadline, Runnable released) throws InterruptedException {
-    boolean logged = false;
-    do {
-      try {
-        return attempt(deadline, released);
-      } catch (KeelsonException e) {
-        if (Thread.interrupted()) {
-          throw new InterruptedException("interrupted while waiting for " + name);
-        }
-        boolean leaseLost = e instanceof OwnershipLostException || e instanceof NotFoundException;
-        if (!leaseLost && !Retries.mayHelp(e)) {
-          throw e;
-        }
-        if (!logged) {
-          logged = true;
-          System.getLogger(Contender.class.getName())
-              .log(Level.WARNING, "failed to queue for {0}: {1}", name, e.getMessage());
-        }
-        Retries.pause();
-      }
-    } while (!deadline.isOver());
-    return Optional.empty();
+  Optional<Ownership> enter(Deadline deadline) throws InterruptedException {
+    return enter(Bytes.EMPTY, deadline).map(Ownership::new);
   }
 
-  private Optional<Ownership> attempt(Deadline deadline, Runnable released)
+  /** Returns empty if the deadline passes first. */
+  Optional<Claim> enter(Bytes value, Deadline deadline) throws InterruptedException {
+    return client
+        .coordination()
+        .await(
+            kind.prefix().toString(),
+            deadline,
+            attempt ->
+                withNewLease(
+                    attempt,
+                    ttl,
+                    lease -> new QueuedSession(client, lease, kind).enter(value, deadline)));
+  }
+
+  /** Claims a key on the given lease. */
+  @FunctionalInterface
+  interface Claimer {
+    Optional<Claim> claim(KeptLease lease) throws InterruptedException;
+  }
+
+  /** Returns a claim that owns its lease, or empty if there is no claim or the lease was lost. */
+  static Optional<Claim> withNewLease(Attempt attempt, Duration ttl, Claimer claimer)
       throws InterruptedException {
-    long callNanos = Math.max(MIN_CALL_NANOS, Math.min(deadline.leftNanos(), MAX_CALL_NANOS));
-    var brief = client.within(Duration.ofNanos(callNanos));
-    KeptLease session = brief.leases().keep(ttl);
-    Runnable release =
-        () -> {
-          session.close();
-          released.run();
-        };
-    Optional<Ownership> owner = Optional.empty();
+    KeptLease lease = null;
+    Optional<Claim> claim = Optional.empty();
     try {
-      Bytes prefix = Bytes.of(name + "/");
-      owner =
-          new QueuedSession(brief, session, prefix, prefix.plus(QueuedSession.hex(session)))
-              .enter(new QueuedSession.Mark(value, true), QueuedSession::last, deadline)
-              .map(place -> new Ownership(client, session, place.key(), place.token(), release));
-      return owner;
+      lease = attempt.client().leases().keep(ttl);
+      claim = claimer.claim(lease);
+      claim.ifPresent(Claim::closeLeaseOnRelease);
+      return claim;
+    } catch (OwnershipLostException | NotFoundException e) {
+      attempt.retryNow();
+      return Optional.empty();
     } finally {
-      if (owner.isEmpty()) {
-        session.close();
+      if (lease != null && claim.isEmpty()) {
+        lease.close();
       }
     }
   }

@@ -1,6 +1,7 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import java.time.Duration;
 import java.util.Optional;
@@ -32,7 +33,7 @@ public final class DistributedLock {
 
   /** Creates a lock that is released {@code ttl} after its owner has crashed or lost contact. */
   public DistributedLock(KeelsonClient client, String name, Duration ttl) {
-    this.contender = new Contender(client, name, Bytes.EMPTY, ttl);
+    this.contender = new Contender(client, QueuedSession.Kind.exclusive(Bytes.of(name)), ttl);
   }
 
   /**
@@ -54,12 +55,13 @@ public final class DistributedLock {
   }
 
   private Optional<Ownership> acquire(Deadline deadline) throws InterruptedException {
-    if (!local.tryAcquire(deadline.leftNanos(), TimeUnit.NANOSECONDS)) {
+    if (!local.tryAcquire(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
       return Optional.empty();
     }
     Optional<Ownership> owner = Optional.empty();
     try {
-      owner = contender.enter(deadline, local::release);
+      owner =
+          contender.enter(Bytes.EMPTY, deadline).map(claim -> new Ownership(claim, local::release));
       return owner;
     } finally {
       if (owner.isEmpty()) {

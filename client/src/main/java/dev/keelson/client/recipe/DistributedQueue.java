@@ -1,17 +1,20 @@
 package dev.keelson.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
+import dev.keelson.client.Coordination;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
-import dev.keelson.client.GetResult;
+import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
-import dev.keelson.client.WatchSpec;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * A distributed FIFO queue. Elements are ordered by when the store accepted them, and each element
@@ -20,7 +23,7 @@ import java.util.function.UnaryOperator;
  * <p>If {@link #add} throws {@link dev.keelson.client.IndefiniteException}, the element may have
  * been added. If {@link #poll} or {@link #take} throws it, the first element may have been removed
  * and is then lost. An element that the codec rejects is also removed, so that it cannot block the
- * queue. If you cannot lose elements, store them elsewhere until they are processed.
+ * queue. If you cannot lose elements, use {@link AcknowledgedQueue}.
  *
  * <p>Every removal scans the whole queue, so the queue suits thousands of elements, not millions.
  *
@@ -34,7 +37,7 @@ public final class DistributedQueue<T> {
   public DistributedQueue(KeelsonClient client, String name, Codec<T> codec) {
     this.client = client;
     this.prefix = Bytes.of(name + "/");
-    this.codec = codec;
+    this.codec = requireNonNull(codec, "codec");
   }
 
   public void add(T element) {
@@ -48,38 +51,44 @@ public final class DistributedQueue<T> {
   /** Removes and returns the first element, or returns an empty optional if the queue is empty. */
   public Optional<T> poll() {
     while (true) {
-      Optional<KeyValue> first = look().first();
-      if (first.isEmpty()) {
-        return Optional.empty();
-      }
-      if (client.kv().deleteIfUnchanged(first.get())) {
+      Optional<KeyValue> first = first(client);
+      if (first.isEmpty() || remove(first.get())) {
         return first.map(kv -> codec.decode(kv.value()));
       }
     }
   }
 
   /**
-   * Removes and returns the first element, waiting for one if necessary. Returns an empty optional
-   * if the timeout expires first.
+   * Removes and returns the first element, waiting for one if necessary, also through an outage.
+   * Returns an empty optional if the timeout expires first. If the thread is interrupted while an
+   * element is being removed, returns that element and leaves the interrupt status set.
    */
   public Optional<T> take(Duration limit) throws InterruptedException {
-    Deadline deadline = Deadline.in(limit);
-    while (true) {
-      GetResult seen = look();
-      Optional<KeyValue> first = seen.first();
-      if (first.isEmpty()) {
-        if (deadline.isOver()) {
-          return Optional.empty();
-        }
-        var addition =
-            WatchSpec.of(KeyRange.prefix(prefix))
-                .fromRevision(seen.revision() + 1)
-                .withoutDeletes();
-        NextChange.await(client, addition, UnaryOperator.identity(), deadline);
-      } else if (client.kv().deleteIfUnchanged(first.get())) {
-        return first.map(kv -> codec.decode(kv.value()));
-      }
+    var unknown = new AtomicReference<IndefiniteException>();
+    Coordination.Step<Optional<KeyValue>> take =
+        attempt -> {
+          attempt.retryOnChange(KeyRange.prefix(prefix));
+          try {
+            Optional<KeyValue> first = first(attempt.client());
+            while (first.isPresent() && !remove(first.get())) {
+              first = first(attempt.client());
+            }
+            return first.map(Optional::of);
+          } catch (IndefiniteException e) {
+            unknown.set(e); // a retry would hide the loss of the element
+            return Optional.of(Optional.empty());
+          }
+        };
+    var taken = client.coordination().await("queue " + prefix, Deadline.in(limit), take);
+    if (unknown.get() != null) {
+      throw unknown.get();
     }
+    return taken.flatMap(found -> found).map(kv -> codec.decode(kv.value()));
+  }
+
+  /** An interrupt must not cancel the delete, which would leave its outcome unknown. */
+  private boolean remove(KeyValue element) {
+    return client.coordination().uninterruptibly(() -> client.kv().deleteIfUnchanged(element));
   }
 
   /** Returns the number of elements in the queue. */
@@ -87,9 +96,8 @@ public final class DistributedQueue<T> {
     return client.kv().run(Get.range(KeyRange.prefix(prefix)).countOnly()).count();
   }
 
-  private GetResult look() {
-    return client
-        .kv()
-        .run(Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION).limit(1));
+  private Optional<KeyValue> first(KeelsonClient view) {
+    Get all = Get.range(KeyRange.prefix(prefix));
+    return view.kv().run(all.ascendingBy(Get.Order.CREATE_REVISION).limit(1)).first();
   }
 }

@@ -1,9 +1,13 @@
 package dev.keelson.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
 import dev.keelson.client.CompactedException;
 import dev.keelson.client.Condition;
+import dev.keelson.client.Coordination;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.GetResult;
@@ -11,11 +15,9 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Op;
-import dev.keelson.client.OverloadedException;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
-import dev.keelson.client.UnavailableException;
 import dev.keelson.client.Watcher;
 import dev.keelson.client.cache.Cache;
 import dev.keelson.client.cache.CacheListener;
@@ -27,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -44,6 +45,9 @@ public final class DoubleBufferedConfiguration {
   private static final Logger LOG = System.getLogger(DoubleBufferedConfiguration.class.getName());
   private static final int KEYS_AT_ONCE = 100;
 
+  /** Far below the default limit of a request, which is 1.5 MiB. */
+  private static final int BYTES_AT_ONCE = 256 << 10;
+
   private final KeelsonClient client;
   private final Bytes active;
   private final Bytes draft;
@@ -59,7 +63,8 @@ public final class DoubleBufferedConfiguration {
   /**
    * A published configuration.
    *
-   * @param revision the revision of the publication, which increases with each publication
+   * @param revision the revision of the publication, which increases with each publication, unless
+   *     the store is restored
    * @param entries the settings, by name
    */
   public record Published(long revision, Map<String, Bytes> entries) {
@@ -103,12 +108,17 @@ public final class DoubleBufferedConfiguration {
     step(Txn.when(notPublished).then(Put.of(draft, mine)));
     step(Txn.when(notPublished, stillMine).then(Delete.range(KeyRange.prefix(buffer))));
     List<Op<?>> batch = new ArrayList<>();
+    long bytes = 0;
     for (var entry : entries.entrySet()) {
-      batch.add(Put.of(buffer.plus(entry.getKey()), entry.getValue()));
-      if (batch.size() == KEYS_AT_ONCE) {
+      Bytes key = buffer.plus(entry.getKey());
+      long size = (long) key.size() + entry.getValue().size();
+      if (batch.size() == KEYS_AT_ONCE || (bytes > 0 && bytes + size > BYTES_AT_ONCE)) {
         step(Txn.when(notPublished, stillMine).then(batch.toArray(Op[]::new)));
         batch.clear();
+        bytes = 0;
       }
+      batch.add(Put.of(key, entry.getValue()));
+      bytes += size;
     }
     batch.add(Put.of(active, Bytes.of(slot)));
     batch.add(Delete.key(draft));
@@ -122,7 +132,7 @@ public final class DoubleBufferedConfiguration {
    */
   public Watcher follow(Consumer<Published> follower) {
     var following = new Following(follower);
-    following.deliver();
+    following.deliver(current());
     Cache<Bytes> pointer =
         Cache.of(client, KeyRange.single(active), Codec.BYTES).listener(following).start();
     return () -> {
@@ -134,47 +144,31 @@ public final class DoubleBufferedConfiguration {
   /** Reads the configuration whenever another one is published. */
   private final class Following implements CacheListener<Bytes> {
     private final Consumer<Published> follower;
-    private final AtomicLong deliveredRevision = new AtomicLong();
+    private volatile Optional<Published> delivered = Optional.empty();
     private volatile boolean closed;
 
     Following(Consumer<Published> follower) {
-      this.follower = follower;
+      this.follower = requireNonNull(follower, "follower");
     }
 
+    /** Also called after a restore, which may change the entries but not the pointer. */
     @Override
-    public void added(KeyValue key, Bytes value) {
-      deliverWithRetries();
-    }
-
-    @Override
-    public void changed(KeyValue key, Bytes before, Bytes value) {
-      deliverWithRetries();
-    }
-
-    /** Retries until the follower has the configuration: the next change may be far off. */
-    private void deliverWithRetries() {
-      while (!closed) {
-        try {
-          deliver();
-          return;
-        } catch (UnavailableException | OverloadedException e) {
-          if (Thread.currentThread().isInterrupted()) {
-            throw e; // every further call would fail at once
-          }
-          LOG.log(
-              Level.WARNING,
-              "failed to read configuration {0}, retrying: {1}",
-              active,
-              e.getMessage());
-          Retries.pause();
-        }
+    public void complete(long revision) {
+      Coordination.Step<Optional<Published>> read =
+          attempt -> Optional.of(closed ? Optional.empty() : current());
+      try {
+        client
+            .coordination()
+            .await(active.toString(), Deadline.never(), read)
+            .ifPresent(this::deliver);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
       }
     }
 
-    private void deliver() {
-      Optional<Published> published = current();
-      if (published.isPresent() && published.get().revision() > deliveredRevision.get()) {
-        deliveredRevision.set(published.get().revision());
+    private void deliver(Optional<Published> published) {
+      if (published.isPresent() && !published.equals(delivered)) {
+        delivered = published;
         follower.accept(published.get());
       }
     }

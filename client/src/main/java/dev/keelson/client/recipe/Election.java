@@ -1,7 +1,10 @@
 package dev.keelson.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Codec;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
@@ -27,6 +30,7 @@ import java.util.function.Consumer;
  */
 public final class Election {
   private final KeelsonClient client;
+  private final QueuedSession.Kind candidacy;
   private final Bytes prefix;
 
   public Election(KeelsonClient client, String name) {
@@ -36,7 +40,8 @@ public final class Election {
   /** Creates an election whose name need not be text. */
   public Election(KeelsonClient client, Bytes name) {
     this.client = client;
-    this.prefix = name.plus("/");
+    this.candidacy = QueuedSession.Kind.exclusive(name);
+    this.prefix = candidacy.prefix();
   }
 
   /**
@@ -72,11 +77,9 @@ public final class Election {
 
   private Optional<Leadership> campaign(KeptLease session, Bytes value, Deadline deadline)
       throws InterruptedException {
-    var candidate =
-        new QueuedSession(client, session, prefix, prefix.plus(QueuedSession.hex(session)));
-    return candidate
-        .enter(new QueuedSession.Mark(value, false), QueuedSession::last, deadline)
-        .map(ownership -> new Leadership(ownership, session));
+    return new QueuedSession(client, session, candidacy)
+        .enter(value, deadline)
+        .map(Leadership::new);
   }
 
   /** Returns the current leader, or an empty optional if there is none. */
@@ -115,7 +118,7 @@ public final class Election {
 
     Line(Bytes prefix, Consumer<Optional<Leader>> observer) {
       this.prefix = prefix;
-      this.observer = observer;
+      this.observer = requireNonNull(observer, "observer");
     }
 
     @Override

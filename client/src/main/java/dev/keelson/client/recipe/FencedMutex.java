@@ -1,6 +1,7 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import java.time.Duration;
@@ -19,8 +20,7 @@ import java.util.Optional;
  * IllegalStateException}.
  */
 public final class FencedMutex {
-  private final Bytes prefix;
-  private final QueuedSession queued;
+  private final Acquisition queued;
 
   public FencedMutex(KeelsonClient client, KeptLease session, String name) {
     this(client, session, Bytes.of(name));
@@ -28,18 +28,17 @@ public final class FencedMutex {
 
   /** Creates a mutex whose name need not be text. */
   public FencedMutex(KeelsonClient client, KeptLease session, Bytes name) {
-    this.prefix = name.plus("/");
-    this.queued =
-        new QueuedSession(client, session, prefix, prefix.plus(QueuedSession.hex(session)));
+    this.queued = new QueuedSession(client, session, QueuedSession.Kind.exclusive(name))::enter;
   }
 
   /**
-   * Acquires the lock, waiting as long as necessary.
+   * Acquires the lock, waiting as long as necessary, also through an outage that the session
+   * survives.
    *
    * @throws InterruptedException if the thread is interrupted, which withdraws the request
    */
   public Ownership lock() throws InterruptedException {
-    return queued.enter(QueuedSession.mark(), QueuedSession::last, Deadline.never()).orElseThrow();
+    return queued.await();
   }
 
   /**
@@ -47,6 +46,6 @@ public final class FencedMutex {
    * optional.
    */
   public Optional<Ownership> tryLock(Duration limit) throws InterruptedException {
-    return queued.enter(QueuedSession.mark(), QueuedSession::last, Deadline.in(limit));
+    return queued.enter(Deadline.in(limit));
   }
 }

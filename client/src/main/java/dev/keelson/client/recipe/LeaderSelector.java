@@ -1,15 +1,14 @@
 package dev.keelson.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Claim;
 import dev.keelson.client.ClientClosedException;
-import dev.keelson.client.Codec;
 import dev.keelson.client.Connection;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
-import dev.keelson.client.KeyRange;
-import dev.keelson.client.KeyValue;
-import dev.keelson.client.cache.Cache;
-import dev.keelson.client.cache.CacheListener;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -35,6 +34,7 @@ public final class LeaderSelector implements AutoCloseable {
   private final KeelsonClient client;
   private final String name;
   private final Contender contender;
+  private final Bytes value;
   private final Task task;
   private final Thread campaigner;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -67,13 +67,13 @@ public final class LeaderSelector implements AutoCloseable {
 
     /** Sets the value that observers of the election see, such as this instance's address. */
     public Builder value(Bytes identity) {
-      value = identity;
+      value = requireNonNull(identity, "identity");
       return this;
     }
 
     /** Sets how long a crashed leader keeps the leadership. The default is 15 seconds. */
     public Builder ttl(Duration leaseTtl) {
-      ttl = leaseTtl;
+      ttl = Contender.checkTtl(leaseTtl);
       return this;
     }
 
@@ -88,8 +88,10 @@ public final class LeaderSelector implements AutoCloseable {
   private LeaderSelector(Builder builder, Task task) {
     this.client = builder.client;
     this.name = builder.name;
-    this.contender = new Contender(client, name, builder.value, builder.ttl);
-    this.task = task;
+    this.contender =
+        new Contender(client, QueuedSession.Kind.exclusive(Bytes.of(name)), builder.ttl);
+    this.value = builder.value;
+    this.task = requireNonNull(task, "task");
     this.campaigner = daemon("keelson-campaign", this::campaign);
   }
 
@@ -111,7 +113,7 @@ public final class LeaderSelector implements AutoCloseable {
     try {
       while (closed.getCount() > 0 && client.connection().state() != Connection.State.CLOSED) {
         boolean failed;
-        try (Ownership owner = contender.enter(Deadline.never(), () -> {}).orElseThrow()) {
+        try (Claim owner = contender.enter(value, Deadline.never()).orElseThrow()) {
           failed = lead(owner);
         } catch (ClientClosedException e) {
           return;
@@ -134,47 +136,25 @@ public final class LeaderSelector implements AutoCloseable {
   }
 
   /** Returns once the task has ended, and whether it failed. */
-  private boolean lead(Ownership owner) throws InterruptedException {
-    var leadership = new Leadership(owner, owner.session());
+  private boolean lead(Claim owner) throws InterruptedException {
+    var leadership = new Leadership(owner);
     var over = new CountDownLatch(1);
     var failed = new CompletableFuture<Boolean>();
-    var unused = owner.session().ended().thenRun(over::countDown);
-    var unusedToo = failed.thenRun(over::countDown);
-    var ownKey =
-        Cache.of(client, KeyRange.single(owner.key()), Codec.BYTES)
-            .listener(onRemoval(over::countDown))
-            .start();
-    try (ownKey) {
-      if (ownKey.size() == 0) {
-        return false;
-      }
-      Thread worker = daemon("keelson-leader", () -> run(leadership, failed));
-      current = leadership;
-      worker.start();
-      try {
-        over.await();
-      } finally {
-        current = null;
-        worker.interrupt();
-        // Resigning earlier would let the next leader run beside this task.
-        Boolean unusedResult = failed.join();
-      }
-      return failed.join();
+    owner.releaseAfter(failed);
+    owner.onLoss(over::countDown);
+    var unused = failed.thenRun(over::countDown);
+    Thread worker = daemon("keelson-leader", () -> run(leadership, failed));
+    current = leadership;
+    worker.start();
+    try {
+      over.await();
+    } finally {
+      current = null;
+      worker.interrupt();
+      // Resigning earlier would let the next leader run together with this task.
+      Boolean unusedResult = failed.join();
     }
-  }
-
-  private static CacheListener<Bytes> onRemoval(Runnable action) {
-    return new CacheListener<>() {
-      @Override
-      public void removed(KeyValue last, Bytes before, long revision) {
-        action.run();
-      }
-
-      @Override
-      public void failed(RuntimeException failure) {
-        action.run();
-      }
-    };
+    return failed.join();
   }
 
   @SuppressWarnings("IllegalCatch") // no failure of the task may end the campaign

@@ -1,7 +1,7 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
-import dev.keelson.client.KeptLease;
+import dev.keelson.client.Claim;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
@@ -9,11 +9,9 @@ import dev.keelson.client.TxnResult;
 /** The leadership won in an {@link Election}. This class is thread-safe. */
 public final class Leadership implements AutoCloseable {
   private final Ownership ownership;
-  private final KeptLease session;
 
-  Leadership(Ownership ownership, KeptLease session) {
-    this.ownership = ownership;
-    this.session = session;
+  Leadership(Claim claim) {
+    this.ownership = new Ownership(claim);
   }
 
   /** Returns the ownership with which the leader guards its writes. */
@@ -33,7 +31,7 @@ public final class Leadership implements AutoCloseable {
    */
   public void proclaim(Bytes value) {
     TxnResult unused =
-        ownership.run(Txn.of(Put.of(ownership.key(), value).withLease(session.id())));
+        ownership.run(Txn.of(Put.of(ownership.key(), value).withLease(ownership.session().id())));
   }
 
   /** Resigns, so that the next candidate becomes the leader. */

@@ -1,14 +1,13 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Claim;
 import dev.keelson.client.Condition;
-import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The ownership of a lock, permit or leadership. This class is thread-safe.
@@ -25,52 +24,52 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 public final class Ownership implements AutoCloseable {
-  private final KeelsonClient client;
-  private final KeptLease session;
-  private final Bytes key;
-  private final long token;
-  private final @Nullable Runnable release;
+  private final Claim claim;
+  private final Runnable afterClose;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  Ownership(KeelsonClient client, KeptLease session, Bytes key, long token) {
-    this(client, session, key, token, null);
+  Ownership(Claim claim) {
+    this(claim, () -> {});
   }
 
-  /** With a release that ends a session which serves only this ownership. */
-  Ownership(
-      KeelsonClient client, KeptLease session, Bytes key, long token, @Nullable Runnable release) {
-    this.release = release;
-    this.client = client;
-    this.session = session;
-    this.key = key;
-    this.token = token;
+  Ownership(Claim claim, Runnable afterClose) {
+    this.claim = claim;
+    this.afterClose = afterClose;
   }
 
   KeptLease session() {
-    return session;
+    return claim.lease();
   }
 
   /** Returns the fencing token, which is greater than the token of every previous owner. */
   public long token() {
-    return token;
+    return claim.token();
   }
 
   /** Returns the key that represents this ownership. */
   public Bytes key() {
-    return key;
+    return claim.key();
   }
 
   /**
-   * Returns whether the session is known to be alive and this ownership has not been released. The
-   * result may be outdated by the time you use it.
+   * Returns whether this ownership is neither released nor known to be lost. The result may be
+   * outdated by the time you use it.
    */
   public boolean isHeld() {
-    return !closed.get() && session.isAlive();
+    return claim.isHeld();
+  }
+
+  /**
+   * Runs the action on a new thread when this ownership is lost: its lease or its key is gone, or
+   * the client is closed. The action does not run after {@link #close}.
+   */
+  public void onLoss(Runnable action) {
+    claim.onLoss(action);
   }
 
   /** Returns a transaction condition that holds as long as this ownership is valid. */
   public Condition guard() {
-    return Condition.on(key).createRevisionIs(token);
+    return Condition.on(key()).createRevisionIs(token());
   }
 
   /**
@@ -81,11 +80,7 @@ public final class Ownership implements AutoCloseable {
    *     not executed
    */
   public TxnResult run(Txn transaction) {
-    TxnResult outer = client.kv().run(Txn.when(guard()).then(transaction));
-    if (!outer.succeeded()) {
-      throw new OwnershipLostException(key + " with token " + token + " is no longer held");
-    }
-    return outer.of(transaction);
+    return claim.run(transaction);
   }
 
   /**
@@ -94,13 +89,9 @@ public final class Ownership implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (closed.getAndSet(true)) {
-      return;
-    }
-    if (release == null) {
-      QueueKeyRemoval.of(client, session, key, guard());
-    } else {
-      release.run();
+    if (!closed.getAndSet(true)) {
+      claim.close();
+      afterClose.run();
     }
   }
 }

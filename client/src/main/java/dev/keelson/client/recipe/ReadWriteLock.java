@@ -1,6 +1,7 @@
 package dev.keelson.client.recipe;
 
 import dev.keelson.client.Bytes;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
 import dev.keelson.client.KeyRange;
@@ -12,40 +13,59 @@ import java.util.Optional;
 /**
  * A fair distributed lock for many readers or one writer. A reader waits for earlier writers, and a
  * writer waits for all earlier requests, so neither starves. This class is thread-safe.
- *
- * <p>A session can have one read request and one write request at a time. Failures are handled as
- * in {@link FencedMutex}.
  */
 public final class ReadWriteLock {
   private static final String READER = "/read";
   private static final String WRITER = "/write";
 
-  private final QueuedSession reader;
-  private final QueuedSession writer;
+  private final Acquisition reader;
+  private final Acquisition writer;
 
+  /** Creates a lock that is released 15 seconds after its owner has crashed. */
+  public ReadWriteLock(KeelsonClient client, String name) {
+    this(client, name, Contender.DEFAULT_TTL);
+  }
+
+  /**
+   * Creates a lock in which each request has a lease of its own. Failures are handled as in {@link
+   * DistributedLock}.
+   */
+  public ReadWriteLock(KeelsonClient client, String name, Duration ttl) {
+    this.reader = new Contender(client, reading(name), ttl)::enter;
+    this.writer = new Contender(client, writing(name), ttl)::enter;
+  }
+
+  /**
+   * Creates a lock on a session, which can have one read request and one write request at a time.
+   * Failures are handled as in {@link FencedMutex}.
+   */
   public ReadWriteLock(KeelsonClient client, KeptLease session, String name) {
-    Bytes prefix = Bytes.of(name + "/");
-    Bytes own = prefix.plus(QueuedSession.hex(session));
-    this.reader = new QueuedSession(client, session, prefix, own.plus(READER));
-    this.writer = new QueuedSession(client, session, prefix, own.plus(WRITER));
+    this.reader = new QueuedSession(client, session, reading(name))::enter;
+    this.writer = new QueuedSession(client, session, writing(name))::enter;
   }
 
   public Ownership lockForReading() throws InterruptedException {
-    return reader
-        .enter(QueuedSession.mark(), ReadWriteLock::lastWriter, Deadline.never())
-        .orElseThrow();
+    return reader.await();
   }
 
   public Optional<Ownership> tryLockForReading(Duration limit) throws InterruptedException {
-    return reader.enter(QueuedSession.mark(), ReadWriteLock::lastWriter, Deadline.in(limit));
+    return reader.enter(Deadline.in(limit));
   }
 
   public Ownership lockForWriting() throws InterruptedException {
-    return writer.enter(QueuedSession.mark(), QueuedSession::last, Deadline.never()).orElseThrow();
+    return writer.await();
   }
 
   public Optional<Ownership> tryLockForWriting(Duration limit) throws InterruptedException {
-    return writer.enter(QueuedSession.mark(), QueuedSession::last, Deadline.in(limit));
+    return writer.enter(Deadline.in(limit));
+  }
+
+  private static QueuedSession.Kind reading(String name) {
+    return new QueuedSession.Kind(Bytes.of(name).plus("/"), READER, ReadWriteLock::lastWriter);
+  }
+
+  private static QueuedSession.Kind writing(String name) {
+    return new QueuedSession.Kind(Bytes.of(name).plus("/"), WRITER, QueuedSession::last);
   }
 
   private static Optional<KeyRange> lastWriter(List<KeyValue> earlier) {

@@ -4,15 +4,13 @@ import dev.keelson.client.Bytes;
 import dev.keelson.client.Condition;
 import dev.keelson.client.Connection;
 import dev.keelson.client.Delete;
-import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
-import dev.keelson.client.OverloadedException;
+import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
-import dev.keelson.client.UnavailableException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -23,7 +21,6 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The lock under which a ShedLock job runs. A job that exceeds {@code lockAtMostFor} loses its lock
@@ -33,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 public final class JobLock {
   private static final Logger LOG = System.getLogger(JobLock.class.getName());
   private static final Duration MIN_TTL = Duration.ofSeconds(1);
-  private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
   /** Concurrent, because another thread may unlock. */
   private static final ThreadLocal<Deque<JobLock>> OPEN =
@@ -42,6 +38,7 @@ public final class JobLock {
   private final KeelsonClient client;
   private final Bytes key;
   private final long token;
+  private final Bytes holder;
   private final Deque<JobLock> openInThread = OPEN.get();
 
   /** Guards the fields below. */
@@ -57,19 +54,20 @@ public final class JobLock {
 
   private Instant until;
 
-  private JobLock(KeelsonClient client, Bytes key, long token, long lease, Instant until) {
+  private JobLock(KeelsonClient client, KeyValue created, Instant until) {
     this.client = client;
-    this.key = key;
-    this.token = token;
-    this.lease = lease;
+    this.key = created.key();
+    this.token = created.createRevision();
+    this.holder = created.value();
+    this.lease = created.lease();
     this.until = until;
     this.expiry = expireAt(until);
   }
 
-  static JobLock open(KeelsonClient client, Bytes key, long token, long lease, Instant until) {
-    var opened = new JobLock(client, key, token, lease, until);
+  static JobLock open(KeelsonClient client, KeyValue created, Instant until) {
+    var opened = new JobLock(client, created, until);
     // A caller may let its locks expire instead of unlocking them.
-    opened.openInThread.removeIf(earlier -> earlier.key.equals(key));
+    opened.openInThread.removeIf(earlier -> earlier.key.equals(opened.key));
     opened.openInThread.addLast(opened);
     return opened;
   }
@@ -107,7 +105,7 @@ public final class JobLock {
    *     not executed
    */
   public TxnResult run(Txn transaction) {
-    TxnResult outer = client.kv().run(Txn.when(guard()).then(transaction));
+    TxnResult outer = client.kv().run(ifHeld().then(transaction));
     if (!outer.succeeded()) {
       throw new OwnershipLostException(key + " with token " + token + " is no longer held");
     }
@@ -124,7 +122,7 @@ public final class JobLock {
       }
       try {
         long next = grantUntil(client, end);
-        Txn move = Txn.when(guard()).then(Put.keepingValue(key, next));
+        Txn move = ifHeld().then(Put.keepingValue(key, next));
         if (!client.kv().run(move).succeeded()) {
           discard(client, next);
           return false;
@@ -175,29 +173,18 @@ public final class JobLock {
 
   /** Runs a repeatable transaction in the background, and retries it through an outage. */
   static void runLater(KeelsonClient client, Txn transaction, Instant from, Instant giveUpAt) {
+    Runnable unlessExpired =
+        () -> {
+          if (!isOver(giveUpAt.plus(MIN_TTL))) {
+            TxnResult unused = client.kv().run(transaction);
+          }
+        };
     Runnable attempt =
         () -> {
-          var unused =
-              client
-                  .kv()
-                  .async()
-                  .run(transaction)
-                  .whenComplete(
-                      (result, failure) -> {
-                        if (isTemporary(failure) && !isOver(giveUpAt)) {
-                          runLater(
-                              client, transaction, ClockProvider.now().plus(RETRY_PAUSE), giveUpAt);
-                        }
-                      });
+          var unused = client.coordination().retryInBackground("release a job lock", unlessExpired);
         };
     CompletableFuture.delayedExecutor(left(from).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(attempt);
-  }
-
-  private static boolean isTemporary(@Nullable Throwable failure) {
-    return failure instanceof IndefiniteException
-        || failure instanceof UnavailableException
-        || failure instanceof OverloadedException;
   }
 
   /** Deletes the key first: after an extension with a lost response, its lease is unknown. */
@@ -207,7 +194,12 @@ public final class JobLock {
   }
 
   private Txn deletion() {
-    return Txn.when(guard()).then(Delete.key(key));
+    return ifHeld().then(Delete.key(key));
+  }
+
+  /** After a restore, another holder can have the same token. */
+  private Txn ifHeld() {
+    return Txn.when(guard()).and(key).valueIs(holder);
   }
 
   private CompletableFuture<Boolean> expireAt(Instant end) {

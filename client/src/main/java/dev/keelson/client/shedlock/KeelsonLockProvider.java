@@ -9,7 +9,6 @@ import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
-import dev.keelson.client.TxnResult;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -59,37 +58,30 @@ public final class KeelsonLockProvider implements ExtensibleLockProvider {
         return Optional.empty();
       }
       long lease = JobLock.grantUntil(client, configuration.getLockAtMostUntil());
-      Optional<Long> token = create(key, lease, configuration.getLockAtMostUntil());
-      if (token.isEmpty()) {
+      Optional<KeyValue> created = create(key, lease, configuration.getLockAtMostUntil());
+      if (created.isEmpty()) {
         JobLock.discard(client, lease);
         return Optional.empty();
       }
-      var lock = JobLock.open(client, key, token.get(), lease, configuration.getLockAtMostUntil());
+      var lock = JobLock.open(client, created.get(), configuration.getLockAtMostUntil());
       return Optional.of(new Handle(lock, configuration));
     } catch (KeelsonException e) {
       throw new LockException("failed to acquire " + key + ": " + e.getMessage(), e);
     }
   }
 
-  /** Returns the create revision of the key, or empty if the key belongs to another lease. */
-  private Optional<Long> create(Bytes key, long lease, Instant until) {
+  /** Returns the key, or empty if it belongs to another lease. */
+  private Optional<KeyValue> create(Bytes key, long lease, Instant until) {
     String holder = "ADDED:" + Utils.toIsoString(ClockProvider.now()) + "@" + Utils.getHostname();
     Get existing = Get.key(key);
     Txn create =
         Txn.when(key)
             .isAbsent()
-            .then(Put.of(key, Bytes.of(holder)).withLease(lease))
+            .then(Put.of(key, Bytes.of(holder)).withLease(lease), existing)
             .orElse(existing);
     for (int attempt = 1; ; attempt++) {
       try {
-        TxnResult result = client.kv().run(create);
-        return result.succeeded()
-            ? Optional.of(result.revision())
-            : result
-                .of(existing)
-                .first()
-                .filter(found -> found.lease() == lease)
-                .map(KeyValue::createRevision);
+        return client.kv().run(create).of(existing).first().filter(found -> found.lease() == lease);
       } catch (KeelsonException e) {
         // The lease identifies a key that an attempt with a lost response has created.
         if (!(e instanceof IndefiniteException) || attempt == MAX_ATTEMPTS) {

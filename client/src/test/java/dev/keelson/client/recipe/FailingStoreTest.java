@@ -12,6 +12,7 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
+import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
@@ -24,6 +25,7 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.client.Bytes;
 import dev.keelson.client.CallReport;
 import dev.keelson.client.ClientObserver;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeptLease;
@@ -58,6 +60,7 @@ class FailingStoreTest {
     private volatile EtcdError entering = EtcdError.TIMEOUT;
     private volatile boolean overloaded;
     private volatile boolean standing;
+    private volatile boolean accepts;
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
@@ -70,6 +73,15 @@ class FailingStoreTest {
       boolean enters = request.getSuccess(0).hasRequestPut();
       if (overloaded) {
         answer.onError(ScriptedMember.failure(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+      } else if (enters && accepts) {
+        var put = ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance());
+        answer.onNext(
+            TxnResponse.newBuilder()
+                .setHeader(HEADER)
+                .setSucceeded(true)
+                .addResponses(put)
+                .build());
+        answer.onCompleted();
       } else if (enters && standing) {
         answer.onNext(leader());
         answer.onCompleted();
@@ -147,8 +159,14 @@ class FailingStoreTest {
   }
 
   @Test
-  void aLockIsGivenBackThoughTheStoreWasOverloaded() {
-    var held = new Ownership(client, session, Bytes.of("m/1"), 7);
+  void aLockIsGivenBackThoughTheStoreWasOverloaded() throws Exception {
+    line.accepts = true;
+    var own = client.leases().keep(ofMinutes(60));
+    var held =
+        client
+            .coordination()
+            .claim(own, Bytes.of("m/1"), Bytes.EMPTY, Deadline.never())
+            .orElseThrow();
     line.overloaded = true;
 
     held.close();

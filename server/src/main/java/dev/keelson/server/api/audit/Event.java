@@ -49,6 +49,7 @@ enum Event {
           entry("keelson.inspect.Inspect/Leases", STATUS),
           entry("keelson.inspect.Inspect/Rights", STATUS),
           entry("keelson.quota.Quota/List", STATUS),
+          entry("keelson.timeline.Timeline/Current", STATUS),
           entry("etcdserverpb.Lease/LeaseKeepAlive", STATUS),
           entry("etcdserverpb.Lease/LeaseTimeToLive", STATUS),
           entry("etcdserverpb.Lease/LeaseLeases", STATUS),

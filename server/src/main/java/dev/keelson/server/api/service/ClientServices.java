@@ -121,6 +121,7 @@ public final class ClientServices implements AutoCloseable {
         leases.methods(),
         new MigrationService(kv).methods(),
         new QuotaService(proposals, reads, member.quotas(), headers).methods(),
+        new TimelineService(reads, headers).methods(),
         new LockService(kv, sessions, queues).methods(),
         new ElectionService(kv, sessions, queues, reads, headers, access).methods(),
         new ClusterService(replica, member.members(), member.reconfiguration(), headers, access)

@@ -11,6 +11,7 @@ import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.migration.MigrationGrpc;
 import dev.keelson.api.quota.QuotaGrpc;
+import dev.keelson.api.timeline.TimelineGrpc;
 import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3lockpb.LockGrpc;
 import dev.keelson.server.api.call.ApiMethod;
@@ -57,7 +58,8 @@ class ClientServicesTest {
             HealthGrpc.getServiceDescriptor(),
             MigrationGrpc.getServiceDescriptor(),
             InspectGrpc.getServiceDescriptor(),
-            QuotaGrpc.getServiceDescriptor());
+            QuotaGrpc.getServiceDescriptor(),
+            TimelineGrpc.getServiceDescriptor());
     var api = Stream.concat(ETCD.stream(), own);
 
     var untyped =

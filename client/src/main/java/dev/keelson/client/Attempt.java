@@ -1,0 +1,100 @@
+package dev.keelson.client;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What a step of {@link Coordination#await} works with. A step without a result names what it waits
+ * for. This class is not thread-safe.
+ */
+public final class Attempt {
+  private static final Duration MIN_CALL = Duration.ofSeconds(3);
+  private static final Duration MAX_CALL = Duration.ofSeconds(15);
+
+  private final Coordination coordination;
+  private final Deadline deadline;
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final Set<Interest> wanted = new HashSet<>();
+  private final Map<Interest, KeySignal> watched = new HashMap<>();
+
+  private final Set<Claim> claims = new HashSet<>();
+
+  private record Interest(KeyRange range, boolean onlyDeletes) {}
+
+  Attempt(Coordination coordination, Deadline deadline) {
+    this.coordination = coordination;
+    this.deadline = deadline;
+  }
+
+  /** Returns a view whose call timeout is the remaining time, but between 3 and 15 seconds. */
+  public KeelsonClient client() {
+    Duration left = deadline.left();
+    Duration atLeast = left.compareTo(MIN_CALL) < 0 ? MIN_CALL : left;
+    return coordination.client().within(atLeast.compareTo(MAX_CALL) > 0 ? MAX_CALL : atLeast);
+  }
+
+  /** Runs the step again when a key in the range may have changed. */
+  public void retryOnChange(KeyRange range) {
+    wanted.add(new Interest(range, false));
+  }
+
+  /** Runs the step again when a key in the range may have been deleted. */
+  public void retryOnDelete(KeyRange range) {
+    wanted.add(new Interest(range, true));
+  }
+
+  /** Runs the step again when the claim is lost. */
+  public void retryOnLoss(Claim claim) {
+    if (claims.add(claim)) {
+      claim.whenEnded(this::retryNow);
+    }
+  }
+
+  /** Runs the step again without waiting, unless the deadline has passed. Thread-safe. */
+  public void retryNow() {
+    wakeUps.release();
+  }
+
+  void begin() {
+    wakeUps.drainPermits();
+    wanted.clear();
+  }
+
+  /** Returns false if the deadline passes first. */
+  boolean awaitWakeUp() throws InterruptedException {
+    if (deadline.isOver()) {
+      return false;
+    }
+    // New watches come first, because the stream is closed with its last watch.
+    for (Interest changes : wanted) {
+      var spec = WatchSpec.of(changes.range);
+      watched.computeIfAbsent(
+          changes,
+          unused ->
+              coordination.signalOn(
+                  changes.onlyDeletes ? spec.withoutPuts() : spec, this::retryNow));
+    }
+    closeUnwanted();
+    return wakeUps.tryAcquire(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  void end() {
+    wanted.clear();
+    closeUnwanted();
+  }
+
+  private void closeUnwanted() {
+    watched.forEach(
+        (changes, signal) -> {
+          if (!wanted.contains(changes)) {
+            signal.close();
+          }
+        });
+    watched.keySet().retainAll(wanted);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.keelson.client;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the client's own blocking work, on threads that the application's callbacks never use. It
+ * also knows what must be released when the client is closed. Thread-safe.
+ */
+final class BackgroundWork implements Executor {
+  private static final long FIRST_PAUSE_MILLIS = 100;
+  private static final long MAX_PAUSE_MILLIS = 1_000;
+
+  private final Set<Supplier<CompletableFuture<?>>> releases = ConcurrentHashMap.newKeySet();
+  private volatile boolean closing;
+
+  /** Created on first use, because most commands need none. Guarded by this. */
+  private @Nullable Executor threads;
+
+  @Override
+  public void execute(Runnable task) {
+    threads().execute(task);
+  }
+
+  private synchronized Executor threads() {
+    if (threads == null) {
+      threads = DefaultExecutor.create();
+    }
+    return threads;
+  }
+
+  /** Runs the action in the background, again after each failure that a retry may overcome. */
+  CompletableFuture<Void> retry(Supplier<String> what, Runnable action) {
+    return CompletableFuture.runAsync(() -> repeat(what, action, Failures::isTemporary), this);
+  }
+
+  /** Runs the action until it succeeds, fails in another way, or the client is closed. */
+  static void repeat(Supplier<String> what, Runnable action, Predicate<Throwable> isRetried) {
+    for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, MAX_PAUSE_MILLIS)) {
+      try {
+        action.run();
+        return;
+      } catch (ClientClosedException e) {
+        return;
+      } catch (KeelsonException e) {
+        if (!isRetried.test(e)) {
+          log().log(Level.WARNING, "failed to {0}: {1}", what.get(), e.getMessage());
+          return;
+        }
+        if (pause == FIRST_PAUSE_MILLIS) {
+          log().log(Level.WARNING, "failed to {0}, retrying: {1}", what.get(), e.getMessage());
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+      }
+    }
+  }
+
+  /** Runs code of the application that neither waits for other callbacks nor delays them. */
+  static void onNewThread(String name, Runnable task) {
+    var thread = new Thread(task, name);
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  /** Registers a release for the client's end, and returns the action that removes it again. */
+  Runnable onClose(Supplier<CompletableFuture<?>> release) {
+    releases.add(release);
+    if (closing) {
+      var unused = release.get();
+    }
+    return () -> releases.remove(release);
+  }
+
+  boolean isClosing() {
+    return closing;
+  }
+
+  /** Starts all registered releases. */
+  CompletableFuture<Void> releaseAll() {
+    closing = true;
+    return CompletableFuture.allOf(
+        List.copyOf(releases).stream().map(Supplier::get).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Created at the first log line: looking up a logger takes longer than a call. */
+  private static Logger log() {
+    return System.getLogger(Coordination.class.getName());
+  }
+}

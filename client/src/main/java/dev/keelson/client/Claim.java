@@ -1,0 +1,157 @@
+package dev.keelson.client;
+
+import static java.util.Objects.requireNonNull;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * A key that this process has created on a lease, and owns until it is released or lost. The claim
+ * is lost if the lease is lost, if the key is deleted or replaced, if a restore removes the key, or
+ * if the client is closed. A lost claim releases itself. This class is thread-safe.
+ *
+ * @see Coordination#claim
+ */
+public final class Claim implements AutoCloseable {
+  private final Coordination coordination;
+  private final KeptLease lease;
+  private final Bytes key;
+  private final long token;
+  private final KeyMonitor monitor;
+
+  /** Completes with whether the claim was lost. */
+  private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
+  private final AtomicBoolean releasing = new AtomicBoolean();
+  private volatile CompletionStage<?> work = CompletableFuture.completedFuture(null);
+  private volatile boolean ownsLease;
+
+  private Claim(Coordination coordination, KeptLease lease, Bytes key, long token) {
+    this.coordination = coordination;
+    this.lease = lease;
+    this.key = key;
+    this.token = token;
+    this.monitor = new KeyMonitor(coordination, key, this::check);
+  }
+
+  static Claim start(Coordination coordination, KeptLease lease, Bytes key, long token) {
+    var claim = new Claim(coordination, lease, key, token);
+    claim.monitor.start();
+    var unused = lease.lostOr(claim.ended).thenRun(claim::lose);
+    var unusedToo = claim.released.thenRun(coordination.calls().background().onClose(claim::lose));
+    return claim;
+  }
+
+  public Bytes key() {
+    return key;
+  }
+
+  /** Returns the create revision of the key. */
+  public long token() {
+    return token;
+  }
+
+  public KeptLease lease() {
+    return lease;
+  }
+
+  /** Returns whether the claim is neither released nor known to be lost. Does not block. */
+  public boolean isHeld() {
+    return !ended.isDone() && lease.isAlive();
+  }
+
+  /**
+   * Executes a transaction if the key is still this claim's. The check is part of the transaction.
+   *
+   * @throws OwnershipLostException if it is not, in which case nothing was executed
+   */
+  public TxnResult run(Txn transaction) {
+    Txn guard = Txn.when(key).createRevisionIs(token).and(key).leaseIs(lease.id());
+    TxnResult outer = coordination.client().kv().run(guard.then(transaction));
+    if (!outer.succeeded()) {
+      var unused = lose();
+      throw new OwnershipLostException(key + " with token " + token + " is no longer held");
+    }
+    return outer.of(transaction);
+  }
+
+  /**
+   * As {@link #run}, but also deletes the key, so that at most one such transaction is executed. An
+   * interrupt does not cancel the call. Close the claim afterwards.
+   */
+  public TxnResult releaseWith(Txn transaction) {
+    ended.complete(false);
+    return coordination
+        .uninterruptibly(() -> run(Txn.of(transaction, Delete.key(key))))
+        .of(transaction);
+  }
+
+  /** Runs the action on a new thread when the claim is lost, or if it has been. */
+  public void onLoss(Runnable action) {
+    requireNonNull(action, "action");
+    var unused =
+        ended.thenAccept(
+            lost -> {
+              if (lost) {
+                BackgroundWork.onNewThread("keelson-loss", action);
+              }
+            });
+  }
+
+  /** Makes the release close the lease, which must serve only this claim. */
+  public void closeLeaseOnRelease() {
+    ownsLease = true;
+    var unused = released.thenRun(lease::release); // it may be lost already
+  }
+
+  /** Delays the release of a lost claim until the work that it protects has stopped. */
+  public void releaseAfter(CompletionStage<?> protectedWork) {
+    work = protectedWork;
+  }
+
+  /**
+   * Deletes the key. Waits up to three seconds for the confirmation, even if the thread is
+   * interrupted. During an outage, the release continues in the background.
+   */
+  @Override
+  public void close() {
+    ended.complete(false);
+    release();
+    boolean unused = coordination.calls().connection().awaitRelease(released);
+  }
+
+  /** The action must not block. */
+  void whenEnded(Runnable action) {
+    var unused = ended.thenRun(action);
+  }
+
+  private void check() {
+    var found = coordination.client().kv().run(Get.key(key)).first();
+    if (found.filter(kv -> kv.createRevision() == token && kv.lease() == lease.id()).isEmpty()) {
+      var unused = lose();
+      lease.claims().removeRestored();
+    }
+  }
+
+  private CompletableFuture<?> lose() {
+    if (ended.complete(true)) {
+      var unused = work.whenComplete((result, failure) -> release());
+    }
+    return released;
+  }
+
+  private void release() {
+    if (releasing.getAndSet(true)) {
+      return;
+    }
+    monitor.close();
+    Bytes fullKey = coordination.namespace().outward(key);
+    var removal =
+        ownsLease || lease.isRevoked()
+            ? lease.release()
+            : lease.claims().remove(fullKey, token, null);
+    var unused = removal.whenComplete((result, failure) -> released.complete(null));
+  }
+}

@@ -1,0 +1,122 @@
+package dev.keelson.client;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys that claims have created on one lease. While the lease lives, nothing else would delete
+ * them, so each removal is retried until it is certain. A restore can bring back a released key
+ * with its lease, so released keys are remembered and removed again. Keys include their namespace.
+ * Thread-safe.
+ */
+final class ClaimedKeys {
+  /** For a key whose creation has an unknown outcome. */
+  static final long UNKNOWN_TOKEN = Long.MAX_VALUE - 1;
+
+  private static final int MAX_RELEASED = 10_000;
+
+  private final Calls calls;
+  private final KeptLease lease;
+  private final Set<Bytes> reserved = new HashSet<>();
+  private final Map<Bytes, CompletableFuture<Void>> removals = new HashMap<>();
+
+  /** The last token of each released key, the oldest release first. */
+  private final Map<Bytes, Long> released = new LinkedHashMap<>();
+
+  ClaimedKeys(Calls calls, KeptLease lease) {
+    this.calls = calls;
+    this.lease = lease;
+  }
+
+  static IllegalStateException inUse(KeptLease lease) {
+    return new IllegalStateException(
+        "session "
+            + Long.toHexString(lease.id())
+            + " already holds or is waiting for this lock, permit or leadership");
+  }
+
+  /** Reserves a key for one claim. Returns false if its last removal outlasts the deadline. */
+  boolean reserve(Bytes key, Deadline deadline) throws InterruptedException {
+    while (true) {
+      CompletableFuture<Void> removal;
+      synchronized (this) {
+        removals.values().removeIf(CompletableFuture::isDone);
+        removal = removals.get(key);
+        if (removal == null) {
+          if (!reserved.add(key)) {
+            throw inUse(lease);
+          }
+          return true;
+        }
+      }
+      try {
+        Object unused = lease.lostOr(removal).get(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+      } catch (TimeoutException | ExecutionException e) {
+        return false;
+      }
+      if (lease.hasEnded()) {
+        throw new OwnershipLostException("session " + Long.toHexString(lease.id()) + " was lost");
+      }
+    }
+  }
+
+  /** Ends the reservation of a key that was not created. */
+  synchronized void cancel(Bytes key) {
+    reserved.remove(key);
+  }
+
+  synchronized boolean wasReleased(Bytes key, KeyValue found) {
+    return found.createRevision() <= released.getOrDefault(key, 0L);
+  }
+
+  /**
+   * Deletes the key, or an older one of that name on this lease, and ends its reservation.
+   *
+   * @param value identifies the key if its token is unknown
+   */
+  synchronized CompletableFuture<Void> remove(Bytes key, long token, @Nullable Bytes value) {
+    reserved.remove(key);
+    released.remove(key);
+    released.put(key, token);
+    if (released.size() > MAX_RELEASED) {
+      released.remove(released.keySet().iterator().next());
+    }
+    Txn own = Txn.when(key).leaseIs(lease.id()).and(key).createRevisionIsLess(token + 1);
+    Txn deletion = (value == null ? own : own.and(key).valueIs(value)).then(Delete.key(key));
+    var removal = calls.background().retry(() -> "delete " + key, () -> kv().run(deletion));
+    removals.put(key, removal);
+    return removal;
+  }
+
+  /** Removes the released keys that exist again. Called when a restore may have happened. */
+  synchronized void removeRestored() {
+    if (!released.isEmpty() && !lease.hasEnded()) {
+      var unused =
+          calls
+              .background()
+              .retry(
+                  () -> "list the keys of lease " + Long.toHexString(lease.id()),
+                  () -> lease.storedKeys().forEach(this::removeIfReleased));
+    }
+  }
+
+  private synchronized void removeIfReleased(Bytes key) {
+    Long token = released.get(key);
+    var earlier = removals.get(key);
+    if (token != null && !reserved.contains(key) && (earlier == null || earlier.isDone())) {
+      var unused = remove(key, token, null);
+    }
+  }
+
+  private Kv kv() {
+    return new Kv(calls, new Requests(Namespace.NONE, calls.config().timing().call()));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.keelson.client;
+
+import java.time.Duration;
+
+/** The end of a wait, on the monotonic clock. Instances are immutable. */
+public final class Deadline {
+  /** Longer than any program runs. */
+  private static final Duration LONGEST = Duration.ofDays(36_500);
+
+  private final long nanos;
+
+  private Deadline(long nanos) {
+    this.nanos = nanos;
+  }
+
+  public static Deadline in(Duration limit) {
+    Duration bounded = limit.compareTo(LONGEST) > 0 ? LONGEST : limit;
+    return new Deadline(System.nanoTime() + (bounded.isNegative() ? 0 : bounded.toNanos()));
+  }
+
+  public static Deadline never() {
+    return in(LONGEST);
+  }
+
+  /** Returns the remaining time, or zero. */
+  public Duration left() {
+    return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
+  }
+
+  public boolean isOver() {
+    return left().isZero();
+  }
+}

@@ -1,0 +1,166 @@
+package dev.keelson.client.matrix;
+
+import static dev.keelson.client.matrix.Scene.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.SnapshotRequest;
+import dev.keelson.client.Background;
+import dev.keelson.client.CuttingProxy;
+import dev.keelson.client.Delete;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.Op;
+import dev.keelson.client.Txn;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Runs all {@link Subjects} in one client through each {@link Fault}. Afterwards, each object must
+ * agree with the store, and nothing may be lost or held twice.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Timeout(600)
+abstract class FaultMatrix {
+  /** Callbacks wait while the test holds the write lock. */
+  private final ReentrantReadWriteLock callbacks = new ReentrantReadWriteLock();
+
+  abstract Store open(int members, Path directory);
+
+  abstract Set<Fault> unsupported();
+
+  Stream<Fault> faults() {
+    return Stream.of(Fault.values())
+        .filter(fault -> !unsupported().contains(fault))
+        .filter(fault -> fault.name().matches(System.getProperty("keelson.fault", ".*")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("faults")
+  void everyRecipeAgreesWithTheStore(Fault fault, @TempDir Path directory) throws Exception {
+    try (var store = open(fault.members(), directory);
+        var proxy = new CuttingProxy(store.endpoints().toArray(String[]::new));
+        var service = service(fault, store, proxy);
+        var admin = KeelsonClient.connect(store.endpoints().get(fault.members() - 1))) {
+      var scene = new Scene(fault, service, admin);
+      var subjects = new ArrayList<Subject>();
+      for (var row : Subjects.ALL) {
+        subjects.add(row.getValue().create(scene));
+      }
+      Path snapshot = directory.resolve("snapshot.db");
+      if (fault.isRestore()) {
+        save(store, snapshot);
+      }
+      for (Subject subject : subjects) {
+        subject.start();
+      }
+
+      inject(scene, store, proxy, snapshot);
+
+      // Later writes must not be sent to a failed leader, where their outcome would be unknown.
+      eventually(() -> admin.kv().put("recovered", ""));
+      eventually(() -> service.kv().put("recovered", ""));
+      subjects.forEach(Subject::checkNoticed);
+      unblockCallbacks();
+      for (Subject subject : subjects) {
+        subject.check();
+      }
+    } finally {
+      unblockCallbacks();
+    }
+  }
+
+  private KeelsonClient service(Fault fault, Store store, CuttingProxy proxy) {
+    boolean listsMembers = fault.members() > 1 && fault != Fault.ONE_NAME;
+    return KeelsonClient.builder()
+        .endpoints(listsMembers ? store.endpoints() : List.of(proxy.endpoint()))
+        .executor(
+            task ->
+                Background.start(
+                    () -> {
+                      callbacks.readLock().lock();
+                      callbacks.readLock().unlock();
+                      task.run();
+                    }))
+        .build();
+  }
+
+  private void unblockCallbacks() {
+    if (callbacks.isWriteLockedByCurrentThread()) {
+      callbacks.writeLock().unlock();
+    }
+  }
+
+  private void inject(Scene scene, Store store, CuttingProxy proxy, Path snapshot)
+      throws Exception {
+    var admin = scene.admin;
+    switch (scene.fault) {
+      case PAUSED_MEMBER, ONE_NAME -> store.pause();
+      case ISOLATED_MEMBER -> store.isolate();
+      case OUTAGE -> {
+        // It outlives the last renewal of every other lease.
+        var last = scene.service.leases().keep(scene.ttl.plusSeconds(1));
+        store.kill();
+        eventually(() -> assertThat(last.isAlive()).isFalse());
+        store.start();
+      }
+      case RESTORE, RESTORE_WITH_BUMP -> restore(scene, store, proxy, snapshot);
+      case COMPACTION -> {
+        proxy.refuse(true);
+        admin.kv().delete("cached/2");
+        admin.kv().put("other", "1");
+        admin.kv().compact(admin.kv().put("other", "2"));
+        proxy.refuse(false);
+      }
+      case DELETED_KEYS -> {
+        var leased = scene.stored("").stream().filter(kv -> kv.lease() != 0);
+        admin.kv().run(Txn.of(leased.map(kv -> Delete.key(kv.key())).toArray(Op<?>[]::new)));
+      }
+      case INTERRUPT -> scene.interruptWaiters();
+      case BLOCKED_CALLBACKS -> {
+        callbacks.writeLock().lock();
+        admin.leases().list().forEach(admin.leases()::revoke);
+      }
+    }
+  }
+
+  private static void restore(Scene scene, Store store, CuttingProxy proxy, Path snapshot)
+      throws Exception {
+    var kv = scene.admin.kv();
+    String peerUrl = scene.admin.cluster().members().get(0).peerUrls().get(0);
+    proxy.refuse(true);
+    long lost = kv.put("other", "lost");
+    store.kill();
+    store.restore(snapshot, peerUrl, scene.fault == Fault.RESTORE ? 0 : 1_000_000_000);
+    store.start();
+    eventually(() -> assertThat(kv.put("other", "restored")).isGreaterThan(lost));
+    proxy.refuse(false);
+  }
+
+  private static void save(Store store, Path snapshot) throws IOException {
+    var channel =
+        Grpc.newChannelBuilder(store.endpoints().get(0), InsecureChannelCredentials.create())
+            .build();
+    try (var file = Files.newOutputStream(snapshot)) {
+      var parts =
+          MaintenanceGrpc.newBlockingStub(channel).snapshot(SnapshotRequest.getDefaultInstance());
+      while (parts.hasNext()) {
+        parts.next().getBlob().writeTo(file);
+      }
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+}

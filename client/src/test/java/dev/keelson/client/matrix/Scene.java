@@ -1,0 +1,104 @@
+package dev.keelson.client.matrix;
+
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.keelson.client.Background;
+import dev.keelson.client.Get;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.client.KeyValue;
+import dev.keelson.client.OwnershipLostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import org.awaitility.core.ThrowingRunnable;
+
+/** What the subjects of one run of the fault matrix share. */
+final class Scene {
+  final Fault fault;
+
+  /** The client of the recipes. */
+  final KeelsonClient service;
+
+  /** A client that the fault does not affect. */
+  final KeelsonClient admin;
+
+  /** Only a lease that the fault is meant to end is short. */
+  final Duration ttl;
+
+  private final List<Thread> waiting = new CopyOnWriteArrayList<>();
+
+  Scene(Fault fault, KeelsonClient service, KeelsonClient admin) {
+    this.fault = fault;
+    this.service = service;
+    this.admin = admin;
+    this.ttl = ofSeconds(fault == Fault.OUTAGE ? 5 : 300);
+  }
+
+  /** Starts a call that waits during the fault. */
+  <T> Waiter<T> waiter(Callable<T> call) {
+    var task = new FutureTask<>(call);
+    waiting.add(Background.start(task));
+    return new Waiter<>(task);
+  }
+
+  void interruptWaiters() throws InterruptedException {
+    waiting.forEach(Thread::interrupt);
+    for (Thread thread : waiting) {
+      thread.join();
+    }
+  }
+
+  List<KeyValue> stored(String prefix) {
+    return admin.kv().run(Get.prefix(prefix)).keyValues();
+  }
+
+  static void eventually(ThrowingRunnable assertion) {
+    await()
+        .atMost(ofSeconds(Long.getLong("keelson.patience", 90)))
+        .pollDelay(Duration.ZERO)
+        .pollInterval(ofMillis(20))
+        .pollInSameThread()
+        .ignoreExceptionsInstanceOf(KeelsonException.class)
+        .untilAsserted(assertion);
+  }
+
+  /** A call on another thread. */
+  final class Waiter<T> {
+    private final FutureTask<T> task;
+
+    private Waiter(FutureTask<T> task) {
+      this.task = task;
+    }
+
+    boolean isDone() {
+      return task.isDone();
+    }
+
+    /** Empty if the call was interrupted, or has reported a loss that the fault explains. */
+    Optional<T> result() throws InterruptedException {
+      eventually(() -> assertThat(task).isDone());
+      try {
+        T result = task.get();
+        assertThat(fault).as("the call has ignored an interrupt").isNotEqualTo(Fault.INTERRUPT);
+        return Optional.of(result);
+      } catch (ExecutionException e) {
+        boolean explained =
+            fault == Fault.INTERRUPT
+                ? e.getCause() instanceof InterruptedException
+                : fault.endsOwnership() && e.getCause() instanceof OwnershipLostException;
+        if (!explained) {
+          throw new AssertionError("the call has failed", e);
+        }
+        return Optional.empty();
+      }
+    }
+  }
+}
