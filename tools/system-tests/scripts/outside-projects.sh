@@ -32,6 +32,8 @@ repository=$work/repository
 passed=0 failed=0 skipped=0
 cluster=
 source=$root
+junit5='<dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>5.12.2</version>'
+junit5+='<type>pom</type><scope>import</scope></dependency>'
 class_path_goal=org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath
 # These JVMs exit too soon to benefit from the optimizing compiler.
 export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1'
@@ -81,6 +83,15 @@ maven() {
 # No daemon: nothing of this is to be left.
 with_gradle() {
   gradle --no-daemon --console=plain -q "-Dmaven.repo.local=$repository" "$@"
+}
+
+# With the flag that docs/start/java-client.md names.
+on_module_path() {
+  local path
+  maven "$class_path_goal" -Dmdep.outputFile=target/path && path=$(<target/path) || return
+  echo 'module app { requires dev.keelson.client; }' >target/module-info.java
+  "$JAVA_HOME/bin/javac" -d target/app -p "$path" target/module-info.java src/main/java/com/example/Service.java &&
+    "$JAVA_HOME/bin/java" -p "target/app:$path" --add-modules ALL-MODULE-PATH -m app/com.example.Service "$endpoints"
 }
 
 # run_released COMMIT: compiles the tests against that release, and runs them with the installed libraries.
@@ -252,6 +263,9 @@ if $all || [ -z "$(jdk 17)" ]; then
 fi
 
 expect 'test kit, Maven, Java 25' '' "$jdk25" cluster maven test
+cp -R "$root/examples/outside/cluster" "$work/junit-5"
+sed -i "0,/<dependencies>/s,,&$junit5," "$work/junit-5/pom.xml"
+expect 'test kit, JUnit 5' '' "$jdk25" junit-5 maven test
 expect_gradle 'test kit, Gradle, Java 25' '' "$jdk25" cluster with_gradle test
 if $all; then
   try_older_java
@@ -267,6 +281,7 @@ done
 expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
 
 expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
+expect 'two Spring Boot 4 services find each other' '' "$jdk25" spring-discovery maven test
 if $all; then
   for project in spring-boot spring-service; do
     cp -R "$root/examples/outside/$project" "$work/$project-3"
@@ -289,6 +304,7 @@ if start_cluster; then
     fi
     expect "client, Maven, Java $version" "$greeting" "$home" service \
       maven compile exec:java "-Dexec.args=$endpoints"
+    expect "client, module path, Java $version" "$greeting" "$home" service on_module_path
     expect_gradle "client, Gradle, Java $version" "$greeting" "$home" service \
       with_gradle run "--args=$endpoints"
   done

@@ -11,6 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -40,6 +43,27 @@ class CallbacksTest {
     pool.execute(() -> last.complete("done"));
 
     assertThat(waiting.stream().map(CompletableFuture::join)).containsOnly("done");
+  }
+
+  @Test
+  void blockedTasksDoNotStarveThePool() throws InterruptedException {
+    var pool = DefaultExecutor.pool();
+    var started = new CountDownLatch(40);
+    var blocker = new ReentrantLock();
+    blocker.lock();
+    try {
+      for (int i = 0; i < 40; i++) {
+        pool.execute(
+            () -> {
+              started.countDown();
+              blocker.lock();
+              blocker.unlock();
+            });
+      }
+      assertThat(started.await(60, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      blocker.unlock();
+    }
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -309,5 +310,16 @@ abstract class KvContract extends Contract {
 
   private static List<String> keys(GetResult result) {
     return result.keyValues().stream().map(kv -> kv.key().utf8()).toList();
+  }
+
+  @Test
+  void callsIgnoreTheCallersGrpcContext() throws Exception {
+    var context = io.grpc.Context.current().withCancellation();
+    var pending = context.call(() -> client.kv().async().put("async", "1"));
+    context.cancel(null);
+
+    assertThat(pending.get(60, TimeUnit.SECONDS)).isPositive();
+    assertThat(context.call(() -> client.kv().async().put("cancelled", "1")).get()).isPositive();
+    assertThat(context.call(() -> client.kv().get("cancelled"))).isPresent();
   }
 }

@@ -1,12 +1,17 @@
 package dev.keelson.client;
 
 import static java.time.Duration.ofSeconds;
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -111,6 +116,36 @@ abstract class TlsContract extends Contract {
       assertThatThrownBy(() -> client(front, unreadable, 60))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("service.key");
+    }
+  }
+
+  @Test
+  void newConnectionsUseRotatedCertificates(@TempDir Path directory) throws IOException {
+    var files =
+        List.of(directory.resolve("ca"), directory.resolve("crt"), directory.resolve("key"));
+    copy(others, files);
+    var managers = new AtomicReference<>(others.withManagers("service", Tls::of));
+    try (var front = front("server", true);
+        var ofFiles =
+            client(front, Tls.trusting(files.get(0)).showing(files.get(1), files.get(2)), 60);
+        var ofManagers = client(front, Tls.rotating(() -> requireNonNull(managers.get())), 60)) {
+      for (var client : List.of(ofFiles, ofManagers)) {
+        assertThatThrownBy(() -> client.kv().within(ofSeconds(1)).get("a"))
+            .isInstanceOf(UnavailableException.class);
+      }
+
+      copy(ours, files);
+      managers.set(ours.withManagers("service", Tls::of));
+
+      assertThat(ofFiles.kv().get("rotated")).isEmpty();
+      assertThat(ofManagers.kv().get("rotated")).isEmpty();
+    }
+  }
+
+  private static void copy(Certificates from, List<Path> files) throws IOException {
+    var sources = List.of(from.authority(), from.certificate("service"), from.key("service"));
+    for (int i = 0; i < files.size(); i++) {
+      Files.write(files.get(i), Files.readAllBytes(sources.get(i)));
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.keelson.client;
 
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -339,5 +341,25 @@ abstract class WatchContract extends Contract {
     assertThat(collected.told().get(0).changes()).hasSize(30);
     assertThat(collected.told().get(0).changes())
         .allMatch(change -> change.previous().orElseThrow().text().equals(large));
+  }
+
+  @Test
+  void invalidWatchFailsWithoutHarmingTheOthers() throws Exception {
+    var first = new CompletableFuture<Changes>();
+    var unused = client.watches().listen(WatchSpec.key("one"), first::complete);
+    for (var empty : List.of(WatchSpec.key(""), WatchSpec.key("").fromRevision(1))) {
+      assertThatThrownBy(() -> client.watches().listen(empty, changes -> {}))
+          .isInstanceOf(IllegalArgumentException.class);
+    }
+    var tooLarge = Collected.all();
+    client
+        .watches()
+        .publisher(WatchSpec.key("k".repeat(3 << 20)).fromRevision(1))
+        .subscribe(tooLarge);
+    await().atMost(ofSeconds(60)).until(() -> tooLarge.failure() != null);
+
+    long revision = client.kv().put("one", "1");
+
+    assertThat(first.get(60, TimeUnit.SECONDS).revision()).isEqualTo(revision);
   }
 }

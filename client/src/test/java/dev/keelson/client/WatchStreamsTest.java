@@ -27,6 +27,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -330,5 +331,12 @@ class WatchStreamsTest {
       await().atMost(PATIENCE).until(() -> collected.failure() != null);
       assertThat(collected.failure()).isInstanceOf(RejectedExecutionException.class);
     }
+  }
+
+  @Test
+  void progressIsTrustedOnlyFromVersionsThatOrderItAfterEvents() {
+    assertThat(List.of("3.4.31", "3.5.13", "3.6.0", "3.7.0-rc.1"))
+        .allMatch(ProgressSupport::isReliable);
+    assertThat(List.of("3.3.40", "3.4.30", "3.5.12", "")).noneMatch(ProgressSupport::isReliable);
   }
 }

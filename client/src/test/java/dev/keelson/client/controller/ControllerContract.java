@@ -20,8 +20,10 @@ import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
+import dev.keelson.client.observe.MicrometerObserver;
 import dev.keelson.client.recipe.Election;
 import dev.keelson.client.recipe.LeaderSelector;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -292,5 +295,48 @@ abstract class ControllerContract extends Contract {
 
   private static void soon(Callable<Boolean> condition) {
     await().atMost(ofMinutes(2)).pollInterval(ofMillis(5)).until(condition);
+  }
+
+  @Test
+  void reconcilerThatExceedsItsTimeoutIsInterruptedRetriedAndCounted() {
+    var meters = new SimpleMeterRegistry();
+    var calls = new AtomicInteger();
+    var sawDepth = new AtomicBoolean();
+    Reconciler<String> hangsOnce =
+        (key, value, context) -> {
+          if (calls.incrementAndGet() == 1) {
+            await()
+                .atMost(ofSeconds(60))
+                .pollInSameThread()
+                .until(() -> meters.get("keelson.controller.queue.depth").gauge().value() == 1);
+            sawDepth.set(true);
+            new CountDownLatch(1).await();
+          }
+          return Result.done();
+        };
+    root().kv().put("timed/a", "");
+    try (var observed =
+        builder().endpoints(store().endpoints()).observer(new MicrometerObserver(meters)).build()) {
+      var controller =
+          Controller.of(observed, "timed/", Codec.UTF8).timeout(ofSeconds(3)).start(hangsOnce);
+      await()
+          .atMost(ofSeconds(60))
+          .ignoreExceptions()
+          .untilAsserted(
+              () -> {
+                for (String outcome : List.of("timeout", "success")) {
+                  var timer =
+                      meters
+                          .get("keelson.controller.reconciles")
+                          .tags("prefix", "timed/", "outcome", outcome)
+                          .timer();
+                  assertThat(timer.count()).isPositive();
+                }
+                assertThat(meters.get("keelson.controller.retries").counter().count()).isPositive();
+                assertThat(meters.get("keelson.controller.queue.depth").gauge().value()).isZero();
+              });
+      controller.close();
+      assertThat(sawDepth).isTrue();
+    }
   }
 }

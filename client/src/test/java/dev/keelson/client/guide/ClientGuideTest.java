@@ -58,7 +58,8 @@ class ClientGuideTest {
       await().atMost(ofSeconds(60)).until(() -> client.kv().get("poller").isPresent());
       selector.close();
       examples.services(client);
-      assertThat(said).contains("10.0.0.7:8080");
+      examples.queue(client);
+      assertThat(said).contains("10.0.0.7:8080", "sending welcome");
     }
   }
 }

@@ -14,6 +14,7 @@ import dev.keelson.client.QuotaExceededException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.WatchSpec;
 import dev.keelson.client.cache.Cache;
+import dev.keelson.client.recipe.AcknowledgedQueue;
 import dev.keelson.client.recipe.DistributedLock;
 import dev.keelson.client.recipe.Election;
 import dev.keelson.client.recipe.LeaderSelector;
@@ -183,6 +184,17 @@ final class GuideExamples {
       usage.prefixes().forEach(one -> out.accept(one.prefix().utf8() + " has " + one.keys()));
     }
     client.quotas().delete("tenants/*/");
+    // end
+  }
+
+  void queue(KeelsonClient client) throws InterruptedException {
+    // guide: queue
+    var queue = new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8);
+    queue.add("welcome");
+    try (var delivery = queue.take()) {
+      out.accept("sending " + delivery.element());
+      delivery.acknowledge();
+    }
     // end
   }
 

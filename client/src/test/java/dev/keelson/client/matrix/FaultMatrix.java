@@ -1,6 +1,7 @@
 package dev.keelson.client.matrix;
 
 import static dev.keelson.client.matrix.Scene.eventually;
+import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
@@ -42,9 +43,7 @@ abstract class FaultMatrix {
   abstract Set<Fault> unsupported();
 
   Stream<Fault> faults() {
-    return Stream.of(Fault.values())
-        .filter(fault -> !unsupported().contains(fault))
-        .filter(fault -> fault.name().matches(System.getProperty("keelson.fault", ".*")));
+    return Stream.of(Fault.values()).filter(fault -> !unsupported().contains(fault));
   }
 
   @ParameterizedTest
@@ -70,8 +69,8 @@ abstract class FaultMatrix {
       inject(scene, store, proxy, snapshot);
 
       // Later writes must not be sent to a failed leader, where their outcome would be unknown.
-      eventually(() -> admin.kv().put("recovered", ""));
-      eventually(() -> service.kv().put("recovered", ""));
+      eventually(() -> admin.kv().within(ofSeconds(3)).put("recovered", ""));
+      eventually(() -> service.kv().within(ofSeconds(3)).put("recovered", ""));
       subjects.forEach(Subject::checkNoticed);
       unblockCallbacks();
       for (Subject subject : subjects) {

@@ -62,7 +62,7 @@ final class Scene {
 
   static void eventually(ThrowingRunnable assertion) {
     await()
-        .atMost(ofSeconds(Long.getLong("keelson.patience", 90)))
+        .atMost(ofSeconds(90))
         .pollDelay(Duration.ZERO)
         .pollInterval(ofMillis(20))
         .pollInSameThread()

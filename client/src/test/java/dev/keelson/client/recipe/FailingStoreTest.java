@@ -12,6 +12,8 @@ import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.LeaseGrantResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
+import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
+import dev.keelson.api.etcdserverpb.LeaseRevokeResponse;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
@@ -49,6 +51,7 @@ class FailingStoreTest {
 
   private final Line line = new Line();
   private final Queue<CallReport> failed = new ConcurrentLinkedQueue<>();
+  private final Queue<Long> revoked = new ConcurrentLinkedQueue<>();
   private ScriptedMember member;
   private KeelsonClient client;
   private KeelsonClient patient;
@@ -114,6 +117,14 @@ class FailingStoreTest {
   void enter() {
     var leases =
         new LeaseGrpc.LeaseImplBase() {
+          @Override
+          public void leaseRevoke(
+              LeaseRevokeRequest request, StreamObserver<LeaseRevokeResponse> answer) {
+            revoked.add(request.getID());
+            answer.onNext(LeaseRevokeResponse.getDefaultInstance());
+            answer.onCompleted();
+          }
+
           @Override
           public void leaseGrant(
               LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> answer) {
@@ -198,5 +209,16 @@ class FailingStoreTest {
     assertThatThrownBy(() -> new Election(client, "e").campaign(session, Bytes.of("me")))
         .isInstanceOf(IllegalStateException.class);
     assertThat(line.withdrawn).hasValue(0);
+  }
+
+  /** A restarted store extends it, and a successor would wait for its keys. */
+  @Test
+  void leaseThatWasNotRenewedIsStillRevoked() {
+    var lease = patient.leases().keep(ofSeconds(5));
+    assertThat(lease.ended().toCompletableFuture().join()).isEqualTo(KeptLease.End.NOT_RENEWED);
+
+    lease.close();
+
+    await().atMost(ofSeconds(60)).until(() -> revoked.contains(lease.id()));
   }
 }

@@ -102,6 +102,13 @@ public final class EmbeddedClusterBuilder {
    * @throws IllegalArgumentException if a flag is invalid
    */
   public EmbeddedCluster start() {
+    String backups = flags.getOrDefault("backup-dir", "");
+    if (directory.isEmpty() && !backups.isEmpty()) {
+      throw new IllegalArgumentException(
+          "a cluster in memory cannot write backups to "
+              + backups
+              + ": call onDisk(), or remove --backup-dir");
+    }
     var settings =
         new ClusterSettings(
             members, directory.map(Path::toString).orElse(null), tls, new LinkedHashMap<>(flags));

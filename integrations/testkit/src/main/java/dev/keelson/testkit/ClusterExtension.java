@@ -1,10 +1,13 @@
 package dev.keelson.testkit;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.lang.reflect.ParameterizedType;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -31,19 +34,32 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
     for (var owner = Optional.of(context); owner.isPresent(); owner = owner.get().getParent()) {
       var wanted = AnnotationSupport.findAnnotation(owner.get().getElement(), KeelsonCluster.class);
       if (wanted.isPresent()) {
-        return store(owner.get())
-            .computeIfAbsent(
-                "cluster of " + owner.get().getUniqueId(),
-                unused -> OpenCluster.start(wanted.get()),
-                OpenCluster.class);
+        return resource(owner.get(), OpenCluster.class, () -> OpenCluster.start(wanted.get()));
       }
     }
     throw new ParameterResolutionException(
         "no cluster is available for a class-level parameter: put @KeelsonCluster on the class");
   }
 
-  private static Store store(ExtensionContext context) {
-    return context.getStore(NAMESPACE);
+  /** Returns the context's resource of this type, which is closed with the context. */
+  @SuppressWarnings("deprecation") // JUnit 5 lacks the replacement
+  private static <T extends AutoCloseable> T resource(
+      ExtensionContext context, Class<T> type, Supplier<T> opener) {
+    var key = List.of(type, context.getUniqueId());
+    Resource stored =
+        context
+            .getStore(NAMESPACE)
+            .getOrComputeIfAbsent(key, unused -> new Resource(opener.get()), Resource.class);
+    return type.cast(requireNonNull(stored).value);
+  }
+
+  /** JUnit before 5.13 closes only its own interface. */
+  @SuppressWarnings({"deprecation", "try"})
+  private record Resource(AutoCloseable value) implements AutoCloseable, Store.CloseableResource {
+    @Override
+    public void close() throws Exception {
+      value.close();
+    }
   }
 
   @Override
@@ -63,7 +79,7 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     OpenCluster opened = opened(context);
-    EmbeddedCluster cluster = opened.cluster();
+    EmbeddedCluster cluster = opened.handOut();
     Class<?> type = parameter.getParameter().getType();
     if (type == EmbeddedCluster.class) {
       return cluster;
@@ -73,10 +89,7 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
 
   /** Each test has its own client, so that whatever it leaves open ends with it. */
   private static KeelsonClient client(OpenCluster opened, ExtensionContext context) {
-    return store(context)
-        .computeIfAbsent(
-            "client of " + context.getUniqueId(),
-            unused -> opened.clientOf(opened.cluster().endpoints()).build(),
-            KeelsonClient.class);
+    return resource(
+        context, KeelsonClient.class, () -> opened.clientOf(opened.cluster().endpoints()).build());
   }
 }

@@ -1,14 +1,14 @@
 package dev.keelson.testkit;
 
 import dev.keelson.client.ClientBuilder;
-import dev.keelson.client.Delete;
+import dev.keelson.client.DefiniteException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
-import dev.keelson.client.KeyRange;
 import dev.keelson.client.Tls;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 
 /** The running cluster of a class or a test. */
 final class OpenCluster implements AutoCloseable {
@@ -17,6 +17,8 @@ final class OpenCluster implements AutoCloseable {
   private final EmbeddedCluster cluster;
   private final boolean keepData;
   private boolean used;
+  private volatile boolean handedOut;
+  private Fixture fixture = Fixture.EMPTY;
 
   private OpenCluster(EmbeddedCluster cluster, boolean keepData) {
     this.cluster = cluster;
@@ -42,6 +44,12 @@ final class OpenCluster implements AutoCloseable {
     return cluster;
   }
 
+  /** For code that may write to the cluster. */
+  EmbeddedCluster handOut() {
+    handedOut = true;
+    return cluster;
+  }
+
   /** For a client of these endpoints, with what their TLS needs. */
   ClientBuilder clientOf(List<String> endpoints) {
     var builder = KeelsonClient.builder().endpoints(endpoints);
@@ -52,10 +60,13 @@ final class OpenCluster implements AutoCloseable {
     return builder;
   }
 
-  /** Restarts members and ends faults that the test before has left, and deletes its data. */
+  /** Restarts members and ends faults that the test before has left, and undoes its writes. */
   void makeReadyForAnotherTest() {
     if (!used) {
       used = true;
+      if (handedOut && !keepData) {
+        fixture = readFixture();
+      }
       return;
     }
     cluster.restore();
@@ -67,16 +78,25 @@ final class OpenCluster implements AutoCloseable {
     }
   }
 
+  /** The setup of a class may leave the cluster without a quorum, or enable authentication. */
+  private Fixture readFixture() {
+    OptionalInt leader = cluster.leader();
+    if (leader.isEmpty()) {
+      return Fixture.EMPTY;
+    }
+    try (var client = clientOf(List.of(cluster.endpoint(leader.getAsInt()))).build()) {
+      return Fixture.of(client);
+    } catch (DefiniteException e) {
+      return Fixture.EMPTY;
+    }
+  }
+
   /** May run twice, so that a failed attempt is repeated. */
-  private static void clear(KeelsonClient client) {
+  private void clear(KeelsonClient client) {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        // A linearizable read returns when this member has applied all earlier writes: then its
-        // list of leases is complete.
-        client.kv().run(Delete.range(KeyRange.all()));
-        var unused = client.kv().get("any");
-        client.leases().list().forEach(client.leases()::revoke);
+        fixture.restore(client);
         return;
       } catch (KeelsonException e) {
         if (System.nanoTime() - deadline > 0) {

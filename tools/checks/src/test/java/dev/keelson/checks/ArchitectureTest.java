@@ -308,6 +308,7 @@ class ArchitectureTest {
         knowsOnly("embedded", "embedded", "server", "api", "raft", "machine", "storage", "tls"),
         knowsOnly("testkit", "testkit", "embedded", "client"),
         knowsOnly("spring.boot", "spring", "client", "api", "embedded", "testcontainers"),
+        knowsOnly("spring.cloud", "spring.cloud", "client"),
         knowsOnly("spring.integration", "spring.integration", "client"),
         knowsOnly("examples", "examples", "embedded", "client", "machine", "tls"),
         noClasses()

@@ -3,6 +3,7 @@ package dev.keelson.spring.boot;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.client.CallReport;
 import dev.keelson.client.ClientObserver;
+import dev.keelson.client.ControllerObservation;
 import dev.keelson.client.observe.MicrometerObserver;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.observation.ObservationRegistry;
@@ -76,6 +77,11 @@ final class CallObserver implements ClientObserver {
   @Override
   public void leaseLost(long lease) {
     counters.leaseLost(lease);
+  }
+
+  @Override
+  public ControllerObservation controllerStarted(String prefix) {
+    return counters.controllerStarted(prefix);
   }
 
   /** Marks the span as failed. A stack trace would show only the I/O thread. */

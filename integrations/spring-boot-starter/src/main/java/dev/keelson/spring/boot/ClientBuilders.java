@@ -5,7 +5,6 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.Tls;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.ssl.SslBundle;
 
 /** Configures the client bean, and the client that reads configuration before beans exist. */
 final class ClientBuilders {
@@ -20,7 +19,8 @@ final class ClientBuilders {
             .readAttemptTimeout(properties.getReadAttemptTimeout());
     String user = details.getUsername();
     if (user != null && !user.isEmpty()) {
-      builder.credentials(user, Objects.requireNonNullElse(details.getPassword(), ""));
+      builder.rotatingCredentials(
+          user, () -> Objects.requireNonNullElse(details.getPassword(), ""));
     }
     Tls tls = tls(details);
     String serverName = properties.getSsl().getServerName();
@@ -31,9 +31,13 @@ final class ClientBuilders {
   }
 
   private static @Nullable Tls tls(KeelsonConnectionDetails details) {
-    SslBundle bundle = details.getSslBundle();
-    if (bundle != null) {
-      return Tls.of(bundle.getManagers().getKeyManagers(), bundle.getManagers().getTrustManagers());
+    if (details.getSslBundle() != null) {
+      // Boot replaces a bundle when it reloads the files.
+      return Tls.rotating(
+          () -> {
+            var managers = Objects.requireNonNull(details.getSslBundle()).getManagers();
+            return Tls.of(managers.getKeyManagers(), managers.getTrustManagers());
+          });
     }
     return PropertyChecks.anyHttps(details.getEndpoints()) ? Tls.systemTrust() : null;
   }

@@ -26,6 +26,7 @@ final class ConfigPreloader
   @Override
   public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
     ConfigurableEnvironment environment = event.getEnvironment();
+
     var config = new ImportedConfig(environment);
     config.adoptMarkers();
     if (config.locations().isEmpty()) {

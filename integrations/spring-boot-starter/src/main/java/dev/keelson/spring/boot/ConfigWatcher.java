@@ -1,17 +1,15 @@
 package dev.keelson.spring.boot;
 
-import dev.keelson.client.Changes;
 import dev.keelson.client.ClientClosedException;
+import dev.keelson.client.Coordination;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
-import dev.keelson.client.WatchListener;
-import dev.keelson.client.WatchSpec;
-import dev.keelson.client.Watcher;
-import java.util.ArrayList;
+import dev.keelson.client.KeyRange;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
@@ -23,9 +21,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.util.ClassUtils;
 
 /**
- * Keeps imported configuration up to date. Its thread reads all imports at one revision, watches
- * from that revision, and reads again after a change. A compaction or a restore ends the watch, and
- * therefore also leads to a new read.
+ * Keeps imported configuration up to date. Its thread reads all imports at one revision, and again
+ * whenever they may have changed.
  */
 final class ConfigWatcher implements SmartLifecycle {
   private static final Log LOG = LogFactory.getLog(ConfigWatcher.class);
@@ -83,56 +80,31 @@ final class ConfigWatcher implements SmartLifecycle {
   }
 
   private void follow(KeelsonClient client) {
-    boolean failing = false;
+    var failing = new AtomicBoolean();
+    Coordination.Step<Boolean> update =
+        attempt -> {
+          config.prefixes().forEach(prefix -> attempt.retryOnChange(KeyRange.prefix(prefix)));
+          publish(config.read(client));
+          failing.set(false);
+          return watch && isCurrent() ? Optional.empty() : Optional.of(true);
+        };
     try {
       while (isCurrent()) {
         try {
-          publish(config.read(client));
-          if (!watch || !isCurrent()) {
-            return;
-          }
-          awaitChange(client);
-          failing = false;
+          var unused =
+              client.coordination().await(config.locations().toString(), Deadline.never(), update);
+          return;
         } catch (ClientClosedException e) {
           return;
-        } catch (KeelsonException | ExecutionException e) {
-          if (!failing && isCurrent()) {
+        } catch (KeelsonException e) {
+          if (!failing.getAndSet(true) && isCurrent()) {
             LOG.warn("Failed to update " + config.locations() + ", retrying: " + e.getMessage());
           }
-          failing = true;
           TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // by stop()
-    }
-  }
-
-  private void awaitChange(KeelsonClient client) throws InterruptedException, ExecutionException {
-    var changed = new CompletableFuture<Boolean>();
-    var listener =
-        new WatchListener() {
-          @Override
-          public void changed(Changes changes) {
-            if (!changes.changes().isEmpty()) {
-              changed.complete(true);
-            }
-          }
-
-          @Override
-          public void failed(RuntimeException cause) {
-            changed.completeExceptionally(cause);
-          }
-        };
-    var watchers = new ArrayList<Watcher>();
-    try {
-      for (String prefix : config.prefixes()) {
-        var spec = WatchSpec.prefix(prefix).fromRevision(config.revision() + 1);
-        watchers.add(client.watches().listen(spec, listener));
-      }
-      changed.get();
-    } finally {
-      watchers.forEach(Watcher::close);
     }
   }
 

@@ -7,7 +7,6 @@ import io.micrometer.observation.ObservationRegistry;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -16,12 +15,16 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /** Creates a {@link KeelsonClient} from the properties, without contacting the cluster. */
 @AutoConfiguration
-@ConditionalOnBooleanProperty(name = "keelson.enabled", matchIfMissing = true)
+@Conditional(KeelsonAutoConfiguration.Enabled.class)
 @EnableConfigurationProperties(KeelsonProperties.class)
 public final class KeelsonAutoConfiguration {
   KeelsonAutoConfiguration(KeelsonProperties properties, Environment environment) {
@@ -63,6 +66,14 @@ public final class KeelsonAutoConfiguration {
       KeelsonProperties properties,
       ConfigurableApplicationContext context) {
     return new ConfigWatcher(client, properties.getConfig().isWatch(), context);
+  }
+
+  /** Matches if {@code keelson.enabled} is true, and fails if it is neither true nor false. */
+  static final class Enabled implements Condition {
+    @Override
+    public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+      return PropertyChecks.checkSwitch(context.getEnvironment(), "keelson.enabled");
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -19,11 +19,12 @@ public interface KeelsonConnectionDetails extends ConnectionDetails {
     return null;
   }
 
+  /** Called for each login, so the password may change. */
   default @Nullable String getPassword() {
     return null;
   }
 
-  /** Returns the certificates for TLS, or null for none. */
+  /** Returns the certificates for TLS, or null for none. Called for each new connection. */
   default @Nullable SslBundle getSslBundle() {
     return null;
   }

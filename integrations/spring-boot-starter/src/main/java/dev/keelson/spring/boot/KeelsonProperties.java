@@ -2,7 +2,9 @@ package dev.keelson.spring.boot;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.convert.DurationUnit;
@@ -38,6 +40,7 @@ public class KeelsonProperties {
   private final Health health = new Health();
   private final Shedlock shedlock = new Shedlock();
   private final LockRegistry lockRegistry = new LockRegistry();
+  private final Discovery discovery = new Discovery();
 
   public boolean isEnabled() {
     return enabled;
@@ -113,6 +116,10 @@ public class KeelsonProperties {
 
   public LockRegistry getLockRegistry() {
     return lockRegistry;
+  }
+
+  public Discovery getDiscovery() {
+    return discovery;
   }
 
   /** TLS settings. */
@@ -277,6 +284,87 @@ public class KeelsonProperties {
 
     public void setLeaderRole(@Nullable String leaderRole) {
       this.leaderRole = leaderRole;
+    }
+  }
+
+  /** Settings of service discovery for Spring Cloud. */
+  public static class Discovery {
+    /** Whether to create a DiscoveryClient for Spring Cloud, and to register this application. */
+    private boolean enabled;
+
+    /** Whether to register this application. Without it, the application only finds others. */
+    private boolean register = true;
+
+    /** Prefix of the keys, which are PREFIX/SERVICE/INSTANCE. */
+    private String prefix = "services/";
+
+    /** Host at which others reach this application. By default, its IP address. */
+    private @Nullable String host;
+
+    /** Port at which others reach this application. By default, that of its web server. */
+    private @Nullable Integer port;
+
+    /** How long a crashed instance remains registered. */
+    @DurationUnit(ChronoUnit.SECONDS)
+    private Duration ttl = Duration.ofSeconds(15);
+
+    /** Metadata of this instance, such as its zone. */
+    private Map<String, String> metadata = new LinkedHashMap<>();
+
+    public boolean isEnabled() {
+      return enabled;
+    }
+
+    public void setEnabled(boolean enabled) {
+      this.enabled = enabled;
+    }
+
+    public boolean isRegister() {
+      return register;
+    }
+
+    public void setRegister(boolean register) {
+      this.register = register;
+    }
+
+    public String getPrefix() {
+      return prefix;
+    }
+
+    public void setPrefix(String prefix) {
+      this.prefix = prefix;
+    }
+
+    public @Nullable String getHost() {
+      return host;
+    }
+
+    public void setHost(@Nullable String host) {
+      this.host = host;
+    }
+
+    public @Nullable Integer getPort() {
+      return port;
+    }
+
+    public void setPort(@Nullable Integer port) {
+      this.port = port;
+    }
+
+    public Duration getTtl() {
+      return ttl;
+    }
+
+    public void setTtl(Duration ttl) {
+      this.ttl = ttl;
+    }
+
+    public Map<String, String> getMetadata() {
+      return metadata;
+    }
+
+    public void setMetadata(Map<String, String> metadata) {
+      this.metadata = metadata;
     }
   }
 }

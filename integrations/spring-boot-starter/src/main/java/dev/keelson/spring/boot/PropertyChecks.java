@@ -35,19 +35,45 @@ final class PropertyChecks {
           "keelson.lock-registry.enabled",
           "keelson.lock-registry.prefix",
           "keelson.lock-registry.ttl",
-          "keelson.lock-registry.leader-role");
+          "keelson.lock-registry.leader-role",
+          "keelson.discovery.enabled",
+          "keelson.discovery.register",
+          "keelson.discovery.prefix",
+          "keelson.discovery.host",
+          "keelson.discovery.port",
+          "keelson.discovery.ttl",
+          "keelson.discovery.metadata");
 
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("keelson");
   private static final ConfigurationPropertyName ENDPOINTS = ROOT.append("endpoints");
+  private static final ConfigurationPropertyName METADATA = ROOT.append("discovery.metadata");
   private static final Pattern ENDPOINT =
       Pattern.compile("(?:https?://)?(?:[\\w.-]+|\\[[\\w:.%]+]):(\\d{1,5})/?");
   private static final int MAX_PORT = 65_535;
 
   private PropertyChecks() {}
 
+  /** Boot's conditions take every other text for false, which would silently remove a bean. */
+  static boolean checkSwitch(Environment environment, String name) {
+    String value = environment.getProperty(name, "true");
+    if (!value.equalsIgnoreCase("true") && !value.matches("(?i)false|off|no|0")) {
+      throw new KeelsonConfigurationException(name + " is '" + value + "'", "Set true or false");
+    }
+    return value.equalsIgnoreCase("true");
+  }
+
   /** Checks the properties that apply whichever bean provides the connection details. */
   static void checkSettings(KeelsonProperties properties, Environment environment) {
     checkNames(environment);
+    NAMES.stream()
+        .filter(name -> name.endsWith(".enabled"))
+        .forEach(name -> checkSwitch(environment, name));
+    checkPositive("keelson.discovery.ttl", properties.getDiscovery().getTtl());
+    Integer port = properties.getDiscovery().getPort();
+    if (port != null && (port < 1 || port > MAX_PORT)) {
+      throw new KeelsonConfigurationException(
+          "keelson.discovery.port is " + port, "Set a port from 1 to 65535");
+    }
     checkPositive("keelson.call-timeout", properties.getCallTimeout());
     checkPositive("keelson.read-attempt-timeout", properties.getReadAttemptTimeout());
     checkPositive("keelson.config.timeout", properties.getConfig().getTimeout());
@@ -123,7 +149,10 @@ final class PropertyChecks {
           && !(underlying instanceof SystemEnvironmentPropertySource)
           && !(underlying instanceof PropertiesPropertySource)) {
         for (var name : names) {
-          if (ROOT.isAncestorOf(name) && !known.contains(name) && !ENDPOINTS.isParentOf(name)) {
+          if (ROOT.isAncestorOf(name)
+              && !known.contains(name)
+              && !ENDPOINTS.isParentOf(name)
+              && !METADATA.isAncestorOf(name)) {
             throw new KeelsonConfigurationException(
                 "Unknown property " + name, "Use one of " + String.join(", ", NAMES));
           }

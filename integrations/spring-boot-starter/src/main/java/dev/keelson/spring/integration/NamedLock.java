@@ -1,20 +1,20 @@
 package dev.keelson.spring.integration;
 
-import dev.keelson.client.Changes;
+import dev.keelson.client.Coordination;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.Get;
-import dev.keelson.client.GetResult;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyRange;
+import dev.keelson.client.KeyValue;
 import dev.keelson.client.Txn;
-import dev.keelson.client.WatchListener;
-import dev.keelson.client.WatchSpec;
 import dev.keelson.client.recipe.DistributedLock;
 import dev.keelson.client.recipe.Ownership;
 import dev.keelson.spring.integration.NamedLocks.Entry;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
-import java.util.concurrent.CountDownLatch;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
@@ -120,7 +120,7 @@ class NamedLock implements Lock {
     return false;
   }
 
-  /** Asks the store, because a renewal notices a revoked lease late and a deleted key never. */
+  /** Asks the store, because a watch reports a loss only after a delay. */
   private boolean isValid(Ownership owner) {
     try {
       return owner.isHeld() && registry.briefReads.run(Txn.when(owner.guard())).succeeded();
@@ -134,38 +134,26 @@ class NamedLock implements Lock {
    * second, and would otherwise fill the history by joining and leaving the queue.
    */
   private boolean outlastsHolder(long deadline) throws InterruptedException {
-    GetResult queue;
-    try {
-      Get first = Get.prefix(name + "/").ascendingBy(Get.Order.CREATE_REVISION).limit(1);
-      queue = registry.briefReads.run(first);
-    } catch (KeelsonException e) {
-      return true; // the acquisition waits through the outage, or reports the error
-    }
-    var holder = queue.first();
-    if (holder.isEmpty() || deadline - System.nanoTime() <= 0) {
-      return holder.isEmpty();
-    }
-    var gone = new CountDownLatch(1);
-    var deletion =
-        WatchSpec.of(KeyRange.single(holder.get().key()))
-            .fromRevision(queue.revision() + 1)
-            .withoutPuts();
-    var watcher = registry.client.watches().listen(deletion, new AnyEvent(gone));
-    try (watcher) {
-      return gone.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
-    }
-  }
-
-  private record AnyEvent(CountDownLatch happened) implements WatchListener {
-    @Override
-    public void changed(Changes changes) {
-      happened.countDown();
-    }
-
-    @Override
-    public void failed(RuntimeException failure) {
-      happened.countDown();
-    }
+    Get first = Get.prefix(name + "/").ascendingBy(Get.Order.CREATE_REVISION).limit(1);
+    var firstHolder = new AtomicLong(Long.MAX_VALUE);
+    Coordination.Step<Boolean> isGone =
+        attempt -> {
+          Optional<KeyValue> holder;
+          try {
+            holder = registry.briefReads.run(first).first();
+          } catch (KeelsonException e) {
+            return Optional.of(
+                true); // the acquisition waits through the outage, or reports the error
+          }
+          long token = holder.map(KeyValue::createRevision).orElse(0L);
+          if (holder.isEmpty() || token > firstHolder.getAndAccumulate(token, Math::min)) {
+            return Optional.of(true);
+          }
+          attempt.retryOnDelete(KeyRange.single(holder.get().key()));
+          return Optional.empty();
+        };
+    var limit = Deadline.in(Duration.ofNanos(deadline - System.nanoTime()));
+    return registry.client.coordination().await(name, limit, isGone).isPresent();
   }
 
   @Override

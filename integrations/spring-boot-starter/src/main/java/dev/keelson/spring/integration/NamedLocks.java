@@ -67,7 +67,7 @@ public abstract class NamedLocks implements AutoCloseable {
 
   /**
    * Waits up to one second for threads to unlock. A leader initiator unlocks in the background when
-   * it stops, and its successor would wait for a whole TTL if the client were closed first.
+   * it stops, and would report the lock as lost if the client were closed first.
    */
   @Override
   public void close() {

@@ -1,0 +1,85 @@
+package dev.keelson.spring.cloud;
+
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeyRange;
+import dev.keelson.client.LeasedKey;
+import dev.keelson.client.cache.Cache;
+import dev.keelson.client.recipe.ServiceRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+
+/**
+ * Finds the instances in a {@link ServiceRegistry}. The first lookup loads all services into a
+ * cache, and fails if the store is down. Later lookups return the last known instances during an
+ * outage. This class is thread-safe.
+ */
+public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoCloseable {
+  private static final String BY_SERVICE = "service";
+
+  private final KeelsonClient client;
+  private final String name;
+  private final AtomicReference<@Nullable Cache<KeelsonServiceInstance>> cache =
+      new AtomicReference<>();
+
+  /**
+   * Creates a client for the keys {@code PREFIX/SERVICE/INSTANCE}, without contacting the store.
+   */
+  public KeelsonDiscoveryClient(KeelsonClient client, String prefix) {
+    this.client = client;
+    this.name = prefix.endsWith("/") ? prefix.substring(0, prefix.length() - 1) : prefix;
+  }
+
+  /** Registers an instance until the result is closed. See {@link ServiceRegistry#register}. */
+  public LeasedKey register(KeelsonServiceInstance instance, Duration ttl) {
+    return new ServiceRegistry<>(client, name, KeelsonServiceInstance.CODEC)
+        .register(instance.service(), instance.getInstanceId(), instance, ttl);
+  }
+
+  @Override
+  public String description() {
+    return "Keelson";
+  }
+
+  /** Service IDs ignore case, because they are also host names in URLs. */
+  @Override
+  public List<ServiceInstance> getInstances(String serviceId) {
+    return List.copyOf(instances().lookup(BY_SERVICE, serviceId.toLowerCase(Locale.ROOT)));
+  }
+
+  @Override
+  public List<String> getServices() {
+    return instances().snapshot().values().stream()
+        .map(KeelsonServiceInstance::service)
+        .distinct()
+        .toList();
+  }
+
+  /** Without a lock, so that callers do not queue behind a failing first lookup. */
+  private Cache<KeelsonServiceInstance> instances() {
+    var known = cache.get();
+    if (known != null) {
+      return known;
+    }
+    var loaded =
+        Cache.of(client, KeyRange.prefix(name + "/"), KeelsonServiceInstance.CODEC)
+            .index(BY_SERVICE, instance -> List.of(instance.service().toLowerCase(Locale.ROOT)))
+            .start();
+    if (!cache.compareAndSet(null, loaded)) {
+      loaded.close();
+    }
+    return instances();
+  }
+
+  @Override
+  public void close() {
+    var known = cache.get();
+    if (known != null) {
+      known.close();
+    }
+  }
+}

@@ -1,0 +1,46 @@
+package dev.keelson.testkit;
+
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.keelson.client.Get;
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeyValue;
+import dev.keelson.client.Put;
+import dev.keelson.embedded.EmbeddedCluster;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@KeelsonCluster
+@Timeout(240)
+class FixtureTest {
+  @BeforeAll
+  static void write(KeelsonClient client) {
+    client.kv().put("changed", "1");
+    client.kv().put("deleted", "2");
+    client.kv().run(Put.of("leased", "3").withLease(client.leases().grant(ofSeconds(600)).id()));
+  }
+
+  @RepeatedTest(2)
+  void everyTestSeesWhatTheSetupHasWritten(KeelsonClient client) {
+    assertThat(client.kv().run(Get.prefix("")).keyValues())
+        .map(KeyValue::text)
+        .containsExactly("1", "2", "3");
+    assertThat(client.leases().list()).hasSize(1);
+
+    client.kv().put("changed", "other");
+    client.kv().delete("deleted");
+    client.kv().put("added", "4");
+    client.leases().grant(ofSeconds(600));
+  }
+
+  @Test
+  void clusterInMemoryRefusesABackupDirectory() {
+    assertThatThrownBy(() -> EmbeddedCluster.builder().flag("backup-dir", "backups").start())
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("onDisk");
+  }
+}
