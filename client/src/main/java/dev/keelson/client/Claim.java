@@ -40,7 +40,8 @@ public final class Claim implements AutoCloseable {
     var claim = new Claim(coordination, lease, key, token);
     claim.monitor.start();
     var unused = lease.lostOr(claim.ended).thenRun(claim::lose);
-    var unusedToo = claim.released.thenRun(coordination.calls().background().onClose(claim::lose));
+    var unusedToo =
+        claim.released.thenRun(coordination.calls().background().onClose(claim::loseAndRelease));
     return claim;
   }
 
@@ -71,7 +72,7 @@ public final class Claim implements AutoCloseable {
     Txn guard = Txn.when(key).createRevisionIs(token).and(key).leaseIs(lease.id());
     TxnResult outer = coordination.client().kv().run(guard.then(transaction));
     if (!outer.succeeded()) {
-      var unused = lose();
+      lose();
       throw new OwnershipLostException(key + " with token " + token + " is no longer held");
     }
     return outer.of(transaction);
@@ -103,7 +104,9 @@ public final class Claim implements AutoCloseable {
   /** Makes the release close the lease, which must serve only this claim. */
   public void closeLeaseOnRelease() {
     ownsLease = true;
-    var unused = released.thenRun(lease::release); // it may be lost already
+    if (releasing.get()) { // it is lost already
+      var unused = lease.release();
+    }
   }
 
   /** Delays the release of a lost claim until the work that it protects has stopped. */
@@ -130,16 +133,20 @@ public final class Claim implements AutoCloseable {
   private void check() {
     var found = coordination.client().kv().run(Get.key(key)).first();
     if (found.filter(kv -> kv.createRevision() == token && kv.lease() == lease.id()).isEmpty()) {
-      var unused = lose();
+      lose();
       lease.claims().removeRestored();
     }
   }
 
-  private CompletableFuture<?> lose() {
+  private CompletableFuture<?> loseAndRelease() {
+    lose();
+    return released;
+  }
+
+  private void lose() {
     if (ended.complete(true)) {
       var unused = work.whenComplete((result, failure) -> release());
     }
-    return released;
   }
 
   private void release() {

@@ -56,7 +56,7 @@ final class DefaultExecutor {
       pool =
           new ThreadPoolExecutor(
               THREADS,
-              MAX_THREADS,
+              THREADS,
               IDLE_SECONDS,
               TimeUnit.SECONDS,
               new LinkedBlockingQueue<>(),
@@ -81,16 +81,21 @@ final class DefaultExecutor {
       }
     }
 
+    private void resize(int threads) {
+      pool.setMaximumPoolSize(MAX_THREADS);
+      pool.setCorePoolSize(Math.min(MAX_THREADS, threads));
+    }
+
     private void check(long completedBefore) {
       long completed = pool.getCompletedTaskCount();
       if (pool.getQueue().isEmpty()) {
-        pool.setCorePoolSize(Math.min(MAX_THREADS, THREADS + pool.getActiveCount()));
+        resize(THREADS + pool.getActiveCount());
         checking.set(false);
         checkIfQueued();
         return;
       }
       if (completed == completedBefore) {
-        pool.setCorePoolSize(Math.min(MAX_THREADS, 2 * pool.getCorePoolSize()));
+        resize(2 * pool.getCorePoolSize());
       }
       SOON.execute(() -> check(completed));
     }

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -232,8 +231,8 @@ final class WatchStreams {
    */
   private void failIfRestored(Watch watch, long seen, Position now) {
     if (seen > now.revision()) {
-      String why = "the store's revision decreased, as after a restore from backup, from %d to %d";
-      fail(watch, new CompactedException(0, String.format(Locale.ROOT, why, seen, now.revision())));
+      String why = "the store's revision decreased, as after a restore from backup, from " + seen;
+      fail(watch, new CompactedException(0, why + " to " + now.revision()));
     } else if (!watch.joins(now)) {
       String why = "the store was restored from a backup or replaced, and is now at " + now;
       fail(watch, new CompactedException(0, why));

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.stream.Stream;
@@ -49,20 +49,18 @@ class CallbacksTest {
   void blockedTasksDoNotStarveThePool() throws InterruptedException {
     var pool = DefaultExecutor.pool();
     var started = new CountDownLatch(40);
-    var blocker = new ReentrantLock();
-    blocker.lock();
+    var blocker = new Semaphore(0);
     try {
       for (int i = 0; i < 40; i++) {
         pool.execute(
             () -> {
               started.countDown();
-              blocker.lock();
-              blocker.unlock();
+              blocker.acquireUninterruptibly();
             });
       }
       assertThat(started.await(60, TimeUnit.SECONDS)).isTrue();
     } finally {
-      blocker.unlock();
+      blocker.release(40);
     }
   }
 

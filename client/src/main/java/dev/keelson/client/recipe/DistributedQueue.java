@@ -14,7 +14,7 @@ import dev.keelson.client.KeyValue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * A distributed FIFO queue. Elements are ordered by when the store accepted them, and each element
@@ -64,8 +64,7 @@ public final class DistributedQueue<T> {
    * element is being removed, returns that element and leaves the interrupt status set.
    */
   public Optional<T> take(Duration limit) throws InterruptedException {
-    var unknown = new AtomicReference<IndefiniteException>();
-    Coordination.Step<Optional<KeyValue>> take =
+    Coordination.Step<Supplier<T>> take =
         attempt -> {
           attempt.retryOnChange(KeyRange.prefix(prefix));
           try {
@@ -73,17 +72,19 @@ public final class DistributedQueue<T> {
             while (first.isPresent() && !remove(first.get())) {
               first = first(attempt.client());
             }
-            return first.map(Optional::of);
+            return first.map(kv -> () -> codec.decode(kv.value()));
           } catch (IndefiniteException e) {
-            unknown.set(e); // a retry would hide the loss of the element
-            return Optional.of(Optional.empty());
+            // Thrown outside the step, because a retry would hide the loss of the element.
+            return Optional.of(
+                () -> {
+                  throw e;
+                });
           }
         };
-    var taken = client.coordination().await("queue " + prefix, Deadline.in(limit), take);
-    if (unknown.get() != null) {
-      throw unknown.get();
-    }
-    return taken.flatMap(found -> found).map(kv -> codec.decode(kv.value()));
+    return client
+        .coordination()
+        .await("queue " + prefix, Deadline.in(limit), take)
+        .map(Supplier::get);
   }
 
   /** An interrupt must not cancel the delete, which would leave its outcome unknown. */

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -35,8 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
 abstract class FaultMatrix {
-  /** Callbacks wait while the test holds the write lock. */
-  private final ReentrantReadWriteLock callbacks = new ReentrantReadWriteLock();
+  /** Callbacks wait for this. */
+  private volatile CompletableFuture<Boolean> unblocked = CompletableFuture.completedFuture(true);
 
   abstract Store open(int members, Path directory);
 
@@ -72,12 +72,12 @@ abstract class FaultMatrix {
       eventually(() -> admin.kv().within(ofSeconds(3)).put("recovered", ""));
       eventually(() -> service.kv().within(ofSeconds(3)).put("recovered", ""));
       subjects.forEach(Subject::checkNoticed);
-      unblockCallbacks();
+      unblocked.complete(true);
       for (Subject subject : subjects) {
         subject.check();
       }
     } finally {
-      unblockCallbacks();
+      unblocked.complete(true);
     }
   }
 
@@ -86,20 +86,10 @@ abstract class FaultMatrix {
     return KeelsonClient.builder()
         .endpoints(listsMembers ? store.endpoints() : List.of(proxy.endpoint()))
         .executor(
-            task ->
-                Background.start(
-                    () -> {
-                      callbacks.readLock().lock();
-                      callbacks.readLock().unlock();
-                      task.run();
-                    }))
+            task -> {
+              var unused = unblocked.thenRun(() -> Background.start(task));
+            })
         .build();
-  }
-
-  private void unblockCallbacks() {
-    if (callbacks.isWriteLockedByCurrentThread()) {
-      callbacks.writeLock().unlock();
-    }
   }
 
   private void inject(Scene scene, Store store, CuttingProxy proxy, Path snapshot)
@@ -129,7 +119,7 @@ abstract class FaultMatrix {
       }
       case INTERRUPT -> scene.interruptWaiters();
       case BLOCKED_CALLBACKS -> {
-        callbacks.writeLock().lock();
+        unblocked = new CompletableFuture<>();
         admin.leases().list().forEach(admin.leases()::revoke);
       }
     }

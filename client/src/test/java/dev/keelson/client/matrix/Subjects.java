@@ -346,7 +346,8 @@ final class Subjects {
           var barrier = new Barrier(scene.admin, "barrier");
           barrier.set();
           var waiter =
-              scene.waiter(() -> new Barrier(scene.service, "barrier").await(ofSeconds(600)));
+              scene.waiter(
+                  () -> new Barrier(scene.service, "barrier").await(Duration.ofMinutes(10)));
           return () -> {
             if (!scene.fault.isRestore()) { // which releases it
               assertThat(waiter.isDone()).isEqualTo(scene.fault == Fault.INTERRUPT);
@@ -364,7 +365,7 @@ final class Subjects {
               scene.waiter(
                   () ->
                       new DistributedQueue<>(scene.service, "queue", Codec.UTF8)
-                          .take(ofSeconds(600)));
+                          .take(Duration.ofMinutes(10)));
           return () -> {
             var queue = new DistributedQueue<>(scene.admin, "queue", Codec.UTF8);
             queue.add("element");
@@ -410,7 +411,8 @@ final class Subjects {
   private static Subject jobLock(Scene scene) {
     return subject(
         () -> {
-          var wanted = new LockConfiguration(Instant.now(), "job", ofSeconds(600), Duration.ZERO);
+          var wanted =
+              new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(10), Duration.ZERO);
           var lock = new KeelsonLockProvider(scene.service).lock(wanted).orElseThrow();
           var fence = JobLock.current();
           return () -> {

@@ -196,7 +196,7 @@ abstract class ContentionContract extends Contract {
         };
     return KeelsonClient.builder()
         .endpoints(store().endpoints())
-        .callTimeout(ofSeconds(300))
+        .callTimeout(Duration.ofMinutes(5))
         .observer(observer)
         .build();
   }

@@ -1,6 +1,5 @@
 package dev.keelson.testkit;
 
-import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Put;
 import dev.keelson.embedded.EmbeddedCluster;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,9 @@ class FixtureTest {
   static void write(KeelsonClient client) {
     client.kv().put("changed", "1");
     client.kv().put("deleted", "2");
-    client.kv().run(Put.of("leased", "3").withLease(client.leases().grant(ofSeconds(600)).id()));
+    client
+        .kv()
+        .run(Put.of("leased", "3").withLease(client.leases().grant(Duration.ofMinutes(10)).id()));
   }
 
   @RepeatedTest(2)
@@ -34,7 +36,7 @@ class FixtureTest {
     client.kv().put("changed", "other");
     client.kv().delete("deleted");
     client.kv().put("added", "4");
-    client.leases().grant(ofSeconds(600));
+    client.leases().grant(Duration.ofMinutes(10));
   }
 
   @Test

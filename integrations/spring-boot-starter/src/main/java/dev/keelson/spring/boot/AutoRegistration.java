@@ -3,6 +3,8 @@ package dev.keelson.spring.boot;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
 import dev.keelson.spring.cloud.KeelsonServiceInstance;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
@@ -82,17 +84,17 @@ final class AutoRegistration
   }
 
   private String host(Environment environment) {
-    return Stream.of(
-            settings.getHost(),
-            environment.getProperty("server.address"),
-            environment.getProperty("spring.cloud.client.ip-address"))
-        .filter(host -> host != null && !host.isBlank() && !host.matches("0\\.0\\.0\\.0|\\[?::]?"))
-        .findFirst()
-        .orElseThrow(
-            () ->
-                new KeelsonConfigurationException(
-                    "Failed to determine the address of this application",
-                    "Set keelson.discovery.host"));
+    for (String host :
+        List.of(
+            Objects.requireNonNullElse(settings.getHost(), ""),
+            environment.getProperty("server.address", ""),
+            environment.getProperty("spring.cloud.client.ip-address", ""))) {
+      if (!host.isBlank() && !host.matches("0\\.0\\.0\\.0|\\[?::]?")) {
+        return host;
+      }
+    }
+    throw new KeelsonConfigurationException(
+        "Failed to determine the address of this application", "Set keelson.discovery.host");
   }
 
   private static boolean isSecure(Environment environment) {
