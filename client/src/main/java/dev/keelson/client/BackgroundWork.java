@@ -41,7 +41,13 @@ final class BackgroundWork implements Executor {
 
   /** Runs the action in the background, again after each failure that a retry may overcome. */
   CompletableFuture<Void> retry(Supplier<String> what, Runnable action) {
-    return CompletableFuture.runAsync(() -> repeat(what, action, Failures::isTemporary), this);
+    return CompletableFuture.runAsync(() -> repeat(what, action, Failures::isTemporary), this)
+        .whenComplete(
+            (result, bug) -> {
+              if (bug != null) {
+                log().log(Level.WARNING, "failed to " + what.get(), bug);
+              }
+            });
   }
 
   /** Runs the action until it succeeds, fails in another way, or the client is closed. */

@@ -158,7 +158,7 @@ public final class Claim implements AutoCloseable {
     var removal =
         ownsLease || lease.isRevoked()
             ? lease.release()
-            : lease.claims().remove(fullKey, token, null);
+            : lease.claims().remove(coordination.calls(), fullKey, token, null);
     var unused = removal.whenComplete((result, failure) -> released.complete(null));
   }
 }

@@ -46,7 +46,8 @@ final class ClaimRequest {
     } finally {
       if (token == 0 && mayExist) {
         // Others would wait for the key for as long as the lease lives.
-        var removal = lease.claims().remove(fullKey, ClaimedKeys.UNKNOWN_TOKEN, value);
+        var removal =
+            lease.claims().remove(coordination.calls(), fullKey, ClaimedKeys.UNKNOWN_TOKEN, value);
         boolean unused = coordination.calls().connection().awaitRelease(removal);
       } else if (token == 0) {
         lease.claims().cancel(fullKey);

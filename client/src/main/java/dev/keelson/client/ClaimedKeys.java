@@ -28,8 +28,11 @@ final class ClaimedKeys {
   private final Set<Bytes> reserved = new HashSet<>();
   private final Map<Bytes, CompletableFuture<Void>> removals = new HashMap<>();
 
-  /** The last token of each released key, the oldest release first. */
-  private final Map<Bytes, Long> released = new LinkedHashMap<>();
+  /** The oldest release first. */
+  private final Map<Bytes, Released> released = new LinkedHashMap<>();
+
+  /** The last token of a key, and the client that has claimed it, which may not be the lease's. */
+  private record Released(long token, Calls owner) {}
 
   ClaimedKeys(Calls calls, KeptLease lease) {
     this.calls = calls;
@@ -74,7 +77,8 @@ final class ClaimedKeys {
   }
 
   synchronized boolean wasReleased(Bytes key, KeyValue found) {
-    return found.createRevision() <= released.getOrDefault(key, 0L);
+    var last = released.get(key);
+    return last != null && found.createRevision() <= last.token;
   }
 
   /**
@@ -82,16 +86,18 @@ final class ClaimedKeys {
    *
    * @param value identifies the key if its token is unknown
    */
-  synchronized CompletableFuture<Void> remove(Bytes key, long token, @Nullable Bytes value) {
+  synchronized CompletableFuture<Void> remove(
+      Calls owner, Bytes key, long token, @Nullable Bytes value) {
     reserved.remove(key);
     released.remove(key);
-    released.put(key, token);
+    released.put(key, new Released(token, owner));
     if (released.size() > MAX_RELEASED) {
       released.remove(released.keySet().iterator().next());
     }
     Txn own = Txn.when(key).leaseIs(lease.id()).and(key).createRevisionIsLess(token + 1);
     Txn deletion = (value == null ? own : own.and(key).valueIs(value)).then(Delete.key(key));
-    var removal = calls.background().retry(() -> "delete " + key, () -> kv().run(deletion));
+    var kv = new Kv(owner, new Requests(Namespace.NONE, owner.config().timing().call()));
+    var removal = owner.background().retry(() -> "delete " + key, () -> kv.run(deletion));
     removals.put(key, removal);
     return removal;
   }
@@ -109,14 +115,10 @@ final class ClaimedKeys {
   }
 
   private synchronized void removeIfReleased(Bytes key) {
-    Long token = released.get(key);
+    var last = released.get(key);
     var earlier = removals.get(key);
-    if (token != null && !reserved.contains(key) && (earlier == null || earlier.isDone())) {
-      var unused = remove(key, token, null);
+    if (last != null && !reserved.contains(key) && (earlier == null || earlier.isDone())) {
+      var unused = remove(last.owner, key, last.token, null);
     }
-  }
-
-  private Kv kv() {
-    return new Kv(calls, new Requests(Namespace.NONE, calls.config().timing().call()));
   }
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -18,6 +19,8 @@ import java.util.function.Supplier;
  */
 public final class Coordination {
   private static final long RETRY_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  private static final Duration REJECTED_PAUSE = Duration.ofSeconds(1);
 
   private final KeelsonClient client;
   private final Calls calls;
@@ -133,9 +136,22 @@ public final class Coordination {
     }
   }
 
-  /** Runs a task on the client's executor after a delay, unless the client is closed by then. */
+  /**
+   * Runs a task on the client's executor after a delay, unless the client is closed by then. If the
+   * executor rejects the task, it is offered again.
+   */
   public void schedule(Duration delay, Runnable task) {
-    calls.loop().after(delay, () -> calls.config().executor().execute(task));
+    calls
+        .loop()
+        .after(
+            delay,
+            () -> {
+              try {
+                calls.config().executor().execute(task);
+              } catch (RejectedExecutionException e) {
+                schedule(REJECTED_PAUSE, task);
+              }
+            });
   }
 
   /** Returns the client's observer, to which recipes report their metrics. */

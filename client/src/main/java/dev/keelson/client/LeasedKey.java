@@ -70,16 +70,16 @@ public final class LeasedKey implements AutoCloseable {
   }
 
   /**
-   * Sets the value of the key. If the key is not currently registered, the value is used for the
-   * next registration.
+   * Sets the value of the key, which registers it again if another client has deleted or replaced
+   * it. If the lease is lost, the value is used for the next registration.
    */
   public void update(Bytes next) {
     requireNonNull(next, "value");
     lock.lock();
     try {
       value = next;
-      if (registered && !closed.isDone()) {
-        write(Txn.when(key).leaseIs(lease.id()));
+      if (!missing && !lease.hasEnded()) {
+        write(Txn.of());
       }
     } finally {
       lock.unlock();

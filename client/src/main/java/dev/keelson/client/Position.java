@@ -1,6 +1,8 @@
 package dev.keelson.client;
 
 import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.timeline.CurrentTimelineResponse;
+import dev.keelson.api.timeline.TimelineInfo.Cause;
 
 /**
  * A revision, together with the history that it belongs to. After a restore from a backup, the same
@@ -11,25 +13,31 @@ import dev.keelson.api.etcdserverpb.ResponseHeader;
 public final class Position {
   private final long clusterId;
   private final String timeline;
+  private final boolean isRestored;
   private final long revision;
 
-  /**
-   * @param timeline empty if the server does not report one
-   */
-  Position(ResponseHeader header, String timeline) {
-    this.clusterId = header.getClusterId();
-    this.timeline = timeline;
-    this.revision = header.getRevision();
+  Position(CurrentTimelineResponse response) {
+    this.clusterId = response.getHeader().getClusterId();
+    this.timeline = response.getId();
+    this.isRestored = response.getCause() == Cause.RESTORE || response.getCause() == Cause.RECOVERY;
+    this.revision = response.getHeader().getRevision();
+  }
+
+  /** For a server that reports no timeline. */
+  Position(ResponseHeader header) {
+    this(CurrentTimelineResponse.newBuilder().setHeader(header).build());
   }
 
   public long revision() {
     return revision;
   }
 
-  /** Whether the two are known to belong to different histories. */
-  boolean conflictsWith(Position other) {
-    return isInOtherCluster(other.clusterId)
-        || (hasTimeline() && other.hasTimeline() && !timeline.equals(other.timeline));
+  /** Whether a later position is known to belong to another history. */
+  boolean conflictsWith(Position later) {
+    // A cluster of an earlier release gets its first timeline ID when it is restored.
+    boolean isOtherTimeline =
+        hasTimeline() ? later.hasTimeline() && !timeline.equals(later.timeline) : later.isRestored;
+    return isOtherTimeline || isInOtherCluster(later.clusterId);
   }
 
   /** A proxy may send responses without a cluster ID. */

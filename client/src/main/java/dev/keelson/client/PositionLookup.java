@@ -52,7 +52,7 @@ record PositionLookup(Calls calls, Namespace namespace, KeyRange readable, Durat
         CallKind.PROBE,
         timeout,
         null,
-        response -> new Position(response.getHeader(), response.getId()));
+        Position::new);
   }
 
   /** Permission to read the range is enough for this read. */
@@ -63,6 +63,6 @@ record PositionLookup(Calls calls, Namespace namespace, KeyRange readable, Durat
         CallKind.LINEARIZABLE_READ,
         timeout,
         null,
-        response -> new Position(response.getHeader(), ""));
+        response -> new Position(response.getHeader()));
   }
 }

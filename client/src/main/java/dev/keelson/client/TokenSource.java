@@ -6,6 +6,7 @@ import dev.keelson.api.etcdserverpb.AuthenticateResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,7 @@ final class TokenSource {
     }
     var unused =
         who.get()
+            .orTimeout(calls.config().timing().call().toNanos(), TimeUnit.NANOSECONDS)
             .whenComplete(
                 (found, failure) -> {
                   if (found == null) {

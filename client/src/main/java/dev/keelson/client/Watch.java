@@ -28,6 +28,9 @@ abstract class Watch {
   final WatchSpec spec;
   final Namespace namespace;
 
+  /** The progress requests that its stream had sent before this watch. */
+  long earlierProgressRequests;
+
   private volatile State state = State.WAITING;
   private long id;
   private long createdAt;

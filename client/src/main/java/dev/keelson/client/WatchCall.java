@@ -40,6 +40,8 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> {
   private final Queue<Watch> creating = new ArrayDeque<>();
   private long lastAnswerNanos;
   private boolean reportsProgress;
+  private long progressRequests;
+  private long progressResponses;
 
   /**
    * @param history of the cluster just before this call; null if the lookup was refused
@@ -91,6 +93,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> {
       return;
     }
     if (reportsProgress) {
+      progressRequests++;
       var request = WatchProgressRequest.getDefaultInstance();
       call.sendMessage(WatchRequest.newBuilder().setProgressRequest(request).build());
       calls.loop().after(PROGRESS_INTERVAL, this::requestProgress);
@@ -125,6 +128,7 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> {
       calls.loop().after(createTimeout(), this::checkSilence);
     }
     watch.state(State.CREATING);
+    watch.earlierProgressRequests = progressRequests;
     creating.add(watch);
     guard.expect();
     call.sendMessage(WatchRequest.newBuilder().setCreateRequest(watch.createRequest()).build());
@@ -184,9 +188,13 @@ final class WatchCall extends ClientCall.Listener<WatchResponse> {
     }
     if (message.getWatchId() == ALL_WATCHES && !message.getCanceled()) {
       long revision = message.getHeader().getRevision();
-      // The response may be older than a watch, and then says nothing about that watch.
+      progressResponses++;
+      // A response may be older than a watch, and then says nothing about that watch. The server
+      // can skip requests, so the n-th response is for the n-th request or a later one.
       active.values().stream()
-          .filter(watch -> watch.createdAt() < revision)
+          .filter(
+              watch ->
+                  watch.createdAt() < revision || watch.earlierProgressRequests < progressResponses)
           .forEach(watch -> watch.progress(revision));
       return;
     }

@@ -297,8 +297,8 @@ abstract class FaultContract extends Contract {
         new FutureTask<>(
             () -> new DistributedQueue<>(through, "queue", Codec.LONG).take(ofMinutes(60)));
     Thread taker = Background.start(taking);
-    await().atMost(ofSeconds(60)).until(() -> isWithin(passer, "NextChange.await"));
-    await().atMost(ofSeconds(60)).until(() -> isWithin(taker, "NextChange.await"));
+    await().atMost(ofSeconds(60)).until(() -> isWithin(passer, "Attempt.awaitWakeUp"));
+    await().atMost(ofSeconds(60)).until(() -> isWithin(taker, "Attempt.awaitWakeUp"));
 
     through.close();
 

@@ -17,6 +17,8 @@ import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.timeline.CurrentTimelineResponse;
+import dev.keelson.api.timeline.TimelineInfo.Cause;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
@@ -331,6 +333,17 @@ class WatchStreamsTest {
       await().atMost(PATIENCE).until(() -> collected.failure() != null);
       assertThat(collected.failure()).isInstanceOf(RejectedExecutionException.class);
     }
+  }
+
+  @Test
+  void firstTimelineOfAClusterIsARestoreOnlyIfItsCauseSaysSo() {
+    var header = ResponseHeader.newBuilder().setClusterId(7).build();
+    var later = CurrentTimelineResponse.newBuilder().setHeader(header).setId("a");
+    var before = new Position(header);
+
+    assertThat(before.conflictsWith(new Position(later.setCause(Cause.RESTORE).build()))).isTrue();
+    assertThat(before.conflictsWith(new Position(later.setCause(Cause.TAKEOVER).build())))
+        .isFalse();
   }
 
   @Test

@@ -66,8 +66,9 @@ final class ElectCommand implements CtlCommand {
     KeptLease lease = session.client().leases().keep(TIME_TO_LIVE);
     try (var release = Release.of(lease, session)) {
       var election = new Election(session.client(), bytes(name));
-      print(election.campaign(lease, bytes(proposal)).ownership().key(), session);
-      if (release.awaitSignal()) {
+      var owner = election.campaign(lease, bytes(proposal)).ownership();
+      print(owner.key(), session);
+      if (release.awaitSignal(owner)) {
         return 0;
       }
       throw expired();

@@ -12,6 +12,7 @@ import dev.keelson.client.recipe.Ownership;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /** {@code lock}: holds a lock until it is interrupted, or while a program runs. */
 final class LockCommand implements CtlCommand {
@@ -66,7 +67,7 @@ final class LockCommand implements CtlCommand {
       Ownership owner = mutex.lock();
       return words.size() == 1
           ? hold(owner, release, session)
-          : run(words.subList(1, words.size()), owner, lease, session);
+          : run(words.subList(1, words.size()), owner, release, session);
     } catch (OwnershipLostException e) {
       throw CtlException.failed(EXPIRED);
     } catch (InterruptedException e) {
@@ -108,14 +109,14 @@ final class LockCommand implements CtlCommand {
     var own = RangeRequest.newBuilder().setKey(owner.key().toByteString());
     session.printer().range(session.read(KVGrpc.getRangeMethod(), own.setKeysOnly(true).build()));
     session.out().flush();
-    if (release.awaitSignal()) {
+    if (release.awaitSignal(owner)) {
       return 0;
     }
     throw CtlException.failed(EXPIRED);
   }
 
   /** Runs the program. It is stopped if the lock is lost: it must not continue without it. */
-  private static int run(List<String> program, Ownership owner, KeptLease lease, Session session)
+  private static int run(List<String> program, Ownership owner, Release release, Session session)
       throws CtlException {
     var variables =
         Map.of(
@@ -124,11 +125,12 @@ final class LockCommand implements CtlCommand {
             "ETCD_LOCK_REV",
             Long.toString(owner.token()));
     Process running = Programs.start(program, variables, session.call());
-    lease.endedOr(running.onExit()).join();
+    var released = release.lossOf(owner);
+    CompletableFuture.anyOf(released, running.onExit()).join();
     if (running.isAlive()) {
       running.destroy();
       var _ = running.onExit().join();
-      if (lease.ended().toCompletableFuture().join() != KeptLease.End.CLOSED) {
+      if (!released.join()) {
         throw CtlException.failed(EXPIRED + ": " + program.getFirst() + " was terminated");
       }
     }

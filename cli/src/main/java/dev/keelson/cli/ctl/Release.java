@@ -1,6 +1,8 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.client.KeptLease;
+import dev.keelson.client.recipe.Ownership;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /**
@@ -34,14 +36,25 @@ final class Release implements AutoCloseable {
   }
 
   /** Waits for a signal. Returns false if the lease is lost first. */
-  boolean awaitSignal() {
+  boolean awaitSignal(Ownership owner) {
     try {
-      return lease.ended().toCompletableFuture().get() == KeptLease.End.CLOSED;
+      return lossOf(owner).get();
     } catch (InterruptedException e) {
       return true;
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Completes when the lease or the key is gone, with whether this process has released it. */
+  CompletableFuture<Boolean> lossOf(Ownership owner) {
+    var lost = new CompletableFuture<Boolean>();
+    owner.onLoss(() -> lost.complete(isClosed()));
+    return lost;
+  }
+
+  private synchronized boolean isClosed() {
+    return closed;
   }
 
   @Override

@@ -30,6 +30,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Cache<V> implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Cache.class.getName());
-  private static final Duration RELOAD_PAUSE = Duration.ofSeconds(1);
+  private static final long MAX_PAUSE_SECONDS = 8;
 
   private final KeelsonClient client;
   private final KeyRange range;
@@ -66,6 +67,10 @@ public final class Cache<V> implements AutoCloseable {
   private @Nullable Watcher watcher;
   private boolean closed;
   private volatile boolean reloading;
+
+  // Only one callback at a time uses these.
+  private volatile long pauseSeconds;
+  private volatile long followedAt;
 
   /** A key with its decoded value. */
   record Entry<V>(KeyValue key, V value) {}
@@ -225,6 +230,7 @@ public final class Cache<V> implements AutoCloseable {
       // Under the lock: a watch that ends at once is replaced by another, which must be kept.
       if (!closed) {
         reloading = false;
+        followedAt = System.nanoTime();
         watcher = client.watches().listen(WatchSpec.of(range).after(from), listener);
       }
     } finally {
@@ -234,30 +240,33 @@ public final class Cache<V> implements AutoCloseable {
 
   private void lost(RuntimeException cause) {
     reloading = true;
+    if (System.nanoTime() - followedAt > TimeUnit.SECONDS.toNanos(MAX_PAUSE_SECONDS)) {
+      pauseSeconds = 0; // otherwise, the last reload has not solved the problem
+    }
     if (cause instanceof CompactedException) {
       LOG.log(Level.INFO, "reloading cache of {0}: {1}", range.key(), cause.getMessage());
-      reload(true);
+      reload();
     } else {
-      retryOrFail(cause, true);
+      retryOrFail(cause);
     }
   }
 
-  private void reload(boolean isFirstTry) {
+  private void reload() {
     try {
       if (isOpen()) {
         follow(list());
       }
     } catch (RuntimeException e) {
-      retryOrFail(e, isFirstTry);
+      retryOrFail(e);
     }
   }
 
-  private void retryOrFail(RuntimeException cause, boolean isFirst) {
+  private void retryOrFail(RuntimeException cause) {
     if (!(cause instanceof KeelsonException) || cause instanceof ClientClosedException) {
       fail(cause);
       return;
     }
-    if (isFirst) {
+    if (pauseSeconds == 0) {
       LOG.log(
           Level.WARNING,
           "failed to update cache of {0}, retrying: {1}",
@@ -267,7 +276,9 @@ public final class Cache<V> implements AutoCloseable {
         notifyListeners(List.of(listener -> listener.failed(cause)));
       }
     }
-    client.coordination().schedule(RELOAD_PAUSE, () -> reload(false));
+    long pause = Math.min(Math.max(1, 2 * pauseSeconds), MAX_PAUSE_SECONDS);
+    pauseSeconds = pause;
+    client.coordination().schedule(Duration.ofSeconds(pause), this::reload);
   }
 
   private void fail(RuntimeException cause) {

@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 
 /**
  * A distributed FIFO queue that keeps each element until a consumer acknowledges it. This class is
- * thread-safe.
+ * thread-safe. Share one instance between the consumers of a process, so that they do not compete.
  *
  * <p>A consumer claims an element under a lease. If it closes the {@link Delivery} without an
  * acknowledgement, crashes or loses the lease, the element is delivered again. Processing must
@@ -44,6 +46,8 @@ import java.util.stream.Collectors;
  * @param <T> the type of the elements
  */
 public final class AcknowledgedQueue<T> {
+  private static final long MIN_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final KeelsonClient client;
   private final Bytes prefix;
   private final Bytes elements;
@@ -51,6 +55,9 @@ public final class AcknowledgedQueue<T> {
   private final Bytes undecodable;
   private final Codec<T> codec;
   private final Duration ttl;
+
+  /** Threads claim in turn, because all of them would compete for the first element. */
+  private final ReentrantLock turn = new ReentrantLock(true);
 
   /** Creates a queue that delivers an element again 15 seconds after its consumer has crashed. */
   public AcknowledgedQueue(KeelsonClient client, String name, Codec<T> codec) {
@@ -110,6 +117,18 @@ public final class AcknowledgedQueue<T> {
       throws InterruptedException {
     attempt.retryOnChange(KeyRange.prefix(elements));
     attempt.retryOnDelete(KeyRange.prefix(claims));
+    if (!turn.tryLock(Math.max(deadline.left().toNanos(), MIN_TURN_NANOS), TimeUnit.NANOSECONDS)) {
+      return Optional.empty();
+    }
+    try {
+      return claimFirst(attempt, deadline);
+    } finally {
+      turn.unlock();
+    }
+  }
+
+  private Optional<Delivery<T>> claimFirst(Attempt attempt, Deadline deadline)
+      throws InterruptedException {
     for (var free = firstFree(attempt); free.isPresent(); free = firstFree(attempt)) {
       KeyValue stored = free.get();
       Bytes claimKey = claims.plus(idOf(stored));
@@ -129,6 +148,9 @@ public final class AcknowledgedQueue<T> {
                   client.coordination().claim(lease, claimKey, Bytes.EMPTY, deadline, unchanged));
       if (claim.isPresent()) {
         return Optional.of(new Delivery<>(claim.get(), stored.key(), element));
+      }
+      if (deadline.isOver()) {
+        break;
       }
     }
     return Optional.empty();

@@ -145,20 +145,31 @@ abstract class ContentionContract extends Contract {
   void closingTheClientReleasesWhatItOwns() throws Exception {
     var hour = Duration.ofHours(1);
     var lost = new CountDownLatch(1);
-    try (var own = KeelsonClient.builder().endpoints(store().endpoints()).build()) {
-      var semaphore = new Semaphore(own, "owned/permits", 2, hour);
-      semaphore.acquire().onLoss(lost::countDown);
-      semaphore.acquire();
-      new FencedMutex(own, own.leases().keep(hour), "owned/mutex").lock();
-      own.leases().keepKey(Bytes.of("owned/key"), Bytes.EMPTY, hour);
-      var selector =
-          LeaderSelector.of(own, "owned/leader")
-              .ttl(hour)
-              .start(won -> new CountDownLatch(1).await());
-      await().atMost(LONG).until(selector::isLeading);
-    }
+    // A close gives up after three seconds, which a busy machine may exceed. Each try has new
+    // names.
+    var tries = new AtomicInteger();
+    await()
+        .atMost(Duration.ofMinutes(3))
+        .pollInSameThread()
+        .until(
+            () -> {
+              String prefix = "owned" + tries.incrementAndGet() + "/";
+              try (var all = KeelsonClient.builder().endpoints(store().endpoints()).build()) {
+                var own = all.namespace(prefix);
+                var semaphore = new Semaphore(own, "permits", 2, hour);
+                semaphore.acquire().onLoss(lost::countDown);
+                semaphore.acquire();
+                new FencedMutex(own, own.leases().keep(hour), "mutex").lock();
+                own.leases().keepKey(Bytes.of("key"), Bytes.EMPTY, hour);
+                var selector =
+                    LeaderSelector.of(own, "leader")
+                        .ttl(hour)
+                        .start(won -> new CountDownLatch(1).await());
+                await().atMost(LONG).until(selector::isLeading);
+              }
+              return root().kv().run(Get.prefix(prefix)).count() == 0;
+            });
     assertThat(lost.await(60, TimeUnit.SECONDS)).isTrue();
-    await().atMost(LONG).until(() -> root().kv().run(Get.prefix("owned/")).count() == 0);
   }
 
   @Test

@@ -3,11 +3,13 @@ package dev.keelson.spring.boot;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
 import dev.keelson.spring.cloud.KeelsonServiceInstance;
-import java.util.List;
-import java.util.Objects;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
@@ -22,6 +24,8 @@ import org.springframework.core.env.Environment;
  */
 final class AutoRegistration
     implements AutoServiceRegistration, ApplicationListener<ApplicationEvent> {
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+
   private final KeelsonClient client;
   private final KeelsonDiscoveryClient discovery;
   private final KeelsonProperties.Discovery settings;
@@ -74,22 +78,37 @@ final class AutoRegistration
     var instance =
         new KeelsonServiceInstance(
             service, host(environment), port, isSecure(environment), settings.getMetadata());
-    Runnable register =
+    register(instance);
+  }
+
+  private void register(KeelsonServiceInstance instance) {
+    var done = new AtomicBoolean();
+    Runnable attempt =
         () -> {
           if (!closed.isDone()) {
             var unused = closed.thenRun(discovery.register(instance, settings.getTtl())::close);
           }
+          done.set(true);
         };
-    var unused = client.coordination().retryInBackground("register " + service, register);
+    var coordination = client.coordination();
+    var unused =
+        coordination
+            .retryInBackground("register " + service, attempt)
+            .thenRun(
+                () -> {
+                  if (!done.get()) { // an operator may disarm the alarm or grant the permission
+                    coordination.schedule(RETRY_PAUSE, () -> register(instance));
+                  }
+                });
   }
 
   private String host(Environment environment) {
     for (String host :
-        List.of(
-            Objects.requireNonNullElse(settings.getHost(), ""),
-            environment.getProperty("server.address", ""),
-            environment.getProperty("spring.cloud.client.ip-address", ""))) {
-      if (!host.isBlank() && !host.matches("0\\.0\\.0\\.0|\\[?::]?")) {
+        Arrays.<@Nullable String>asList(
+            settings.getHost(),
+            environment.getProperty("server.address"),
+            environment.getProperty("spring.cloud.client.ip-address"))) {
+      if (host != null && !host.isBlank() && !host.matches("0\\.0\\.0\\.0|\\[?::]?")) {
         return host;
       }
     }

@@ -39,6 +39,7 @@ record TimelineService(LinearizableReads reads, ResponseHeaders headers) {
         CurrentTimelineResponse.newBuilder()
             .setHeader(headers.at(view.revision()))
             .setId(timeline.origin().getId())
+            .setCause(timeline.origin().getCause())
             .build());
   }
 }
