@@ -3,6 +3,7 @@ package dev.keelson.cli.ctl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.cli.KeelsonCommands;
+import dev.keelson.client.Delete;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.recipe.FencedMutex;
 import dev.keelson.machine.net.ReservedPort;
@@ -130,6 +131,22 @@ class CtlTest {
       holder.close();
 
       assertThat(waiting.get()).isZero();
+    }
+  }
+
+  @Test
+  void lockAndElectFailWhenTheirKeyIsDeleted() throws Exception {
+    try (var member = TestMember.start(scratch);
+        var client = KeelsonClient.connect(member.endpoint())) {
+      for (String command : List.of("lock name", "lock name sleep 600", "elect name me")) {
+        var running = CompletableFuture.supplyAsync(() -> Run.of(command, member.environment()));
+        Awaitility.await()
+            .atMost(PATIENCE)
+            .until(() -> client.kv().run(Delete.prefix("name/")).deleted() == 1);
+
+        assertThat(running.get().exitCode()).as(command).isOne();
+        assertThat(running.get().said()).contains("session expired");
+      }
     }
   }
 

@@ -54,6 +54,7 @@ class AuditCoverageTest {
           "Health/Watch",
           "ServerReflection/ServerReflectionInfo",
           "Quota/List",
+          "Timeline/Current",
           "Inspect/Revision",
           "Inspect/Usage",
           "Inspect/Clients",
