@@ -91,7 +91,7 @@ on_module_path() {
   maven "$class_path_goal" -Dmdep.outputFile=target/path && path=$(<target/path) || return
   echo 'module app { requires dev.keelson.client; }' >target/module-info.java
   "$JAVA_HOME/bin/javac" -d target/app -p "$path" target/module-info.java src/main/java/com/example/Service.java &&
-    "$JAVA_HOME/bin/java" -p "target/app:$path" --add-modules ALL-MODULE-PATH -m app/com.example.Service "$endpoints"
+    "$JAVA_HOME/bin/java" -p "target/app:$path" --add-modules ALL-MODULE-PATH -m app/com.example.Service "${endpoints%% *}"
 }
 
 # run_released COMMIT: compiles the tests against that release, and runs them with the installed libraries.
