@@ -45,6 +45,12 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
     return "Keelson";
   }
 
+  /** The inherited default, which the API comparison would report as a missing method. */
+  @Override
+  public int getOrder() {
+    return DEFAULT_ORDER;
+  }
+
   /** Service IDs ignore case, because they are also host names in URLs. */
   @Override
   public List<ServiceInstance> getInstances(String serviceId) {
