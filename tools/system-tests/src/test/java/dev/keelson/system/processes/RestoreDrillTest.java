@@ -3,8 +3,11 @@ package dev.keelson.system.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.client.Changes;
+import dev.keelson.client.CompactedException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyRange;
+import dev.keelson.client.WatchListener;
 import dev.keelson.client.WatchSpec;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.MemberSpec;
@@ -20,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
@@ -40,7 +44,20 @@ class RestoreDrillTest {
           try (var client = KeelsonClient.connect(cluster.endpoints().toArray(String[]::new))) {
             long first = client.kv().put("k", "1");
             var watch = WatchSpec.of(KeyRange.all()).fromRevision(first);
-            var _ = client.watches().listen(watch, changes -> seen.add(changes.revision()));
+            var failed = new CompletableFuture<RuntimeException>();
+            var listener =
+                new WatchListener() {
+                  @Override
+                  public void changed(Changes changes) {
+                    seen.add(changes.revision());
+                  }
+
+                  @Override
+                  public void failed(RuntimeException failure) {
+                    failed.complete(failure);
+                  }
+                };
+            var _ = client.watches().listen(watch, listener);
             long last = client.kv().put("k", "2");
             await().atMost(Clusters.PATIENCE).until(() -> seen.contains(last));
             Path backup = cluster.scratch().resolve("backup.db");
@@ -56,6 +73,10 @@ class RestoreDrillTest {
 
             assertThat(client.kv().get("k").orElseThrow().text()).isEqualTo("2");
             assertThat(client.kv().put("k", "3")).isEqualTo(last + 1);
+            // The timeline has changed, and the client cannot know that the backup is complete.
+            await().atMost(Clusters.PATIENCE).until(failed::isDone);
+            assertThat(failed.join()).isInstanceOf(CompactedException.class);
+            var _ = client.watches().listen(watch.fromRevision(last + 1), listener);
             await()
                 .atMost(Clusters.PATIENCE)
                 .untilAsserted(() -> assertThat(seen).containsExactly(first, last, last + 1));
