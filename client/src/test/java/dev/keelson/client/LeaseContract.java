@@ -145,7 +145,9 @@ abstract class LeaseContract extends Contract {
       root().kv().delete(key);
       await().atMost(ofSeconds(60)).until(registered::isRegistered);
       assertThat(root().kv().get(key).orElseThrow().text()).isEqualTo("mine again");
+      root().kv().put("successor", "another's");
     }
+    assertThat(root().kv().get(key)).as("closing leaves the successor's key").isPresent();
   }
 
   @Test
