@@ -16,7 +16,7 @@ final class Release implements AutoCloseable {
 
   private final KeptLease lease;
   private final Thread command = Thread.currentThread();
-  private boolean closed;
+  private volatile boolean closed;
 
   private Release(KeptLease lease) {
     this.lease = lease;
@@ -49,12 +49,9 @@ final class Release implements AutoCloseable {
   /** Completes when the lease or the key is gone, with whether this process has released it. */
   CompletableFuture<Boolean> lossOf(Ownership owner) {
     var lost = new CompletableFuture<Boolean>();
-    owner.onLoss(() -> lost.complete(isClosed()));
+    // Without the monitor, which close() holds until the lease is revoked and the process exits.
+    owner.onLoss(() -> lost.complete(closed));
     return lost;
-  }
-
-  private synchronized boolean isClosed() {
-    return closed;
   }
 
   @Override
