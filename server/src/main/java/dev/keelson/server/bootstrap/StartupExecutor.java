@@ -140,8 +140,10 @@ public final class StartupExecutor {
         var emptied = new StartupExecutor(config, context, held);
         return emptied.observer.state() instanceof Empty ? emptied.act(next) : Optional.empty();
       }
-      case CreateStore(var cluster) ->
-          MemberWriter.writeEmpty(context.storage(), directory.home(), cluster.atBirth());
+      case CreateStore(var cluster) -> {
+        directory.recordForced(config.membership().forceNewCluster());
+        MemberWriter.writeEmpty(context.storage(), directory.home(), cluster.atBirth());
+      }
       case ImportEtcd() ->
           EtcdTakeover.run(context.storage(), config, context.lookup().importPeers(config));
       case FinishImport() -> PartialDirectory.finishReplacement(context.disk(), directory.root());

@@ -100,7 +100,7 @@ final class StartupPlanner {
 
   private StartupPlan withMember(MemberData member) {
     var recoveryError = member.recoveryError(directory);
-    if (isForced() && recoveryError.isPresent()) {
+    if (isForced() && recoveryError.isPresent() && member.wal() != WalState.NOT_CREATED) {
       return Refusal.of(recoveryError.get(), directory.root());
     }
     Path wal = directory.wal();
@@ -161,10 +161,16 @@ final class StartupPlanner {
     if (data.newerFormat().isPresent()) {
       return UNUSABLE_DATA.because("%s", data.newerFormat().get());
     }
-    if (!isForced()) {
+    // The flag has no effect on a first start, even if that start was interrupted.
+    boolean isFirstStart =
+        member.wal() == WalState.NOT_CREATED
+            && (data.members().isEmpty() || member.membership().wasForced());
+    if (!isForced() || isFirstStart) {
       return restart(member, data);
     }
-    return data.recoveryError()
+    return member
+        .recoveryError(directory)
+        .or(data::recoveryError)
         .<StartupPlan>map(cause -> Refusal.of(cause, directory.root()))
         .orElseGet(() -> facts.after(new ReplayWal(), latest -> force(member, data, latest)));
   }
@@ -178,16 +184,16 @@ final class StartupPlanner {
     if (latest.isAlone(id)) {
       return restart(member, data);
     }
-    var error = latest.recoveryError(member.file(), directory.root());
-    if (error.isPresent()) {
-      return Refusal.of(error.get(), directory.root());
+    if (member.membership().wasForced()) {
+      return CANNOT_FORCE.because(
+          "--force-new-cluster was already applied at an earlier start, and the cluster now"
+              + " includes %s: remove the flag. If quorum is lost again, run keelson recover %s",
+          names(latest.others(id)), directory.root());
     }
-    return member.membership().wasForced()
-        ? CANNOT_FORCE.because(
-            "--force-new-cluster was already applied at an earlier start, and %s were added since"
-                + " then: remove the flag. If quorum is lost again, run keelson recover %s",
-            names(latest.others(id)), directory.root())
-        : new ForceNewCluster(latest);
+    return latest
+        .recoveryError(member.file(), directory.root())
+        .<StartupPlan>map(cause -> Refusal.of(cause, directory.root()))
+        .orElseGet(() -> new ForceNewCluster(latest));
   }
 
   static String names(List<Member> members) {

@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -280,16 +281,39 @@ public record DirectoryFixture(Disk disk, EngineFactory engines, Path root) {
 
   /** etcd's files are read from the real file system, so a simulated disk gets a copy of them. */
   private DirectoryFixture etcd() throws IOException {
-    Path sample = Samples.directory("dir-clean-3.6.14", Files.createTempDirectory(root, "etcd"));
-    try (var files = Files.walk(sample)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        write(dataDir().resolve(sample.relativize(file)), Files.readAllBytes(file));
+    Path sample = root.resolve("dir-clean-3.6.14");
+    if (!Files.exists(sample)) {
+      Samples.directory("dir-clean-3.6.14", root);
+      for (Path file : filesIn(sample)) {
+        byte[] bytes = withoutPreallocation(file);
+        Files.write(file, bytes);
+        Path copy = dataDir().resolve(sample.relativize(file));
+        Files.createDirectories(requireNonNull(copy.getParent()));
+        Files.write(copy, bytes);
       }
     }
-    if (!Files.exists(dataDir())) {
-      Files.move(sample, dataDir());
+    for (Path file : filesIn(sample)) {
+      write(dataDir().resolve(sample.relativize(file)), Files.readAllBytes(file));
     }
     return this;
+  }
+
+  private static List<Path> filesIn(Path directory) throws IOException {
+    try (var files = Files.walk(directory)) {
+      return files.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  /**
+   * etcd extends its files with megabytes of zeros, which every simulated disk would have to copy.
+   */
+  private static byte[] withoutPreallocation(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    int used = bytes.length;
+    while (used > 0 && bytes[used - 1] == 0) {
+      used--;
+    }
+    return Arrays.copyOf(bytes, Math.min(bytes.length, (used / 4_096 + 2) * 4_096));
   }
 
   private Wal wal(Path directory, MemberTable members, long id) throws IOException {

@@ -33,6 +33,8 @@ class StartupCrashTest {
         StartupDecisions.STARTS.stream().map(StartupDecisions.Row::example),
         Stream.of(
             new StartupCase("restored alone", Flags.NAMED_B, Peers.SILENT),
+            new StartupCase("missing", Flags.FORCE, Peers.SILENT),
+            new StartupCase("missing", Flags.FORCE, Peers.KNOW_A),
             new StartupCase("snapshot half installed", Flags.RENAMED, Peers.SILENT),
             new StartupCase("excluded CONFLICT", Flags.NEW, Peers.SILENT),
             new StartupCase(
@@ -88,6 +90,10 @@ class StartupCrashTest {
         disk.powerLoss(survival);
       }
 
+      boolean hasWal =
+          StartupCase.files(disk, root).keySet().stream()
+              .anyMatch(file -> file.toString().matches(".*/member/wal/.*\\.wal"));
+
       String outcome = start.outcome(disk, root, () -> {});
 
       String crash = "%s, crash after operation %d".formatted(start, operation - first);
@@ -96,14 +102,25 @@ class StartupCrashTest {
           expected.contains("member.lost")
               && start.flags() != Flags.NEW
               && start.flags() != Flags.WAL_DIR;
-      if (!losesPeers) {
-        assertThat(withoutFiles(outcome)).as(crash).isEqualTo(withoutFiles(expected));
+      if (start.flags() == Flags.FORCE && expected.contains("WAL up to 0,") && hasWal) {
+        // A first start counts as complete once its WAL exists, and the flag must then be removed.
+        assertThat(outcome).as(crash).contains("already applied at an earlier start");
+      } else if (!losesPeers) {
+        assertThat(withoutFiles(outcome)).as(crash).isIn(allowedOutcomes(start, expected));
       }
       if (keepsOldData) {
         assertThat(dataIn(disk)).as(crash).containsAll(data);
       }
     }
     return expected;
+  }
+
+  /** A crash between a recovery entry and the new peer URL repeats the recovery entry. */
+  private static List<String> allowedOutcomes(StartupCase start, String expected) {
+    String usual = withoutFiles(expected);
+    return start.directory().equals("etcd") && start.flags() == Flags.FORCE
+        ? List.of(usual, usual.replace("WAL up to 22", "WAL up to 23"))
+        : List.of(usual);
   }
 
   /** A crash may leave a temporary file. */
