@@ -13,6 +13,7 @@
 
   <properties>
     <java.module.name>dev.keelson.spring.boot</java.module.name>
+    <test.forks>3</test.forks>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Boot's BOM is not imported, because Maven would download it for every build of the product. -->
     <spring-boot.version>4.2.0</spring-boot.version>
@@ -125,6 +126,13 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-member-testing</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The fault matrix. -->
+    <dependency>
+      <groupId>dev.keelson</groupId>
+      <artifactId>keelson-client</artifactId>
+      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -30,6 +32,7 @@ public final class CuttingProxy implements AutoCloseable {
   private boolean answersLost;
   private volatile boolean refusing;
   private volatile boolean closed;
+  private volatile String refusedText = "";
 
   /** With several endpoints, it is a load balancer that uses them in turn. */
   public CuttingProxy(String... endpoints) {
@@ -60,6 +63,12 @@ public final class CuttingProxy implements AutoCloseable {
     if (refuse) {
       cut();
     }
+  }
+
+  /** Breaks all present connections, and from now on each one whose request contains this text. */
+  public void refuseRequestsWith(String text) {
+    refusedText = text;
+    cut();
   }
 
   /** Whether data is held back, with all connections open. */
@@ -133,6 +142,9 @@ public final class CuttingProxy implements AutoCloseable {
       while (read >= 0) {
         if (answers) {
           answered.incrementAndGet();
+        } else if (!refusedText.isEmpty()
+            && new String(buffer, 0, read, ISO_8859_1).contains(refusedText)) {
+          return;
         }
         awaitOpen(answers);
         to.getOutputStream().write(buffer, 0, read);

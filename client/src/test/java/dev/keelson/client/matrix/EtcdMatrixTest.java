@@ -2,32 +2,63 @@ package dev.keelson.client.matrix;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.client.CuttingProxy;
+import dev.keelson.client.KeelsonClient;
 import dev.keelson.member.testing.Etcdctl;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 
 /** {@link FaultMatrix} on etcd. A restore uses a new cluster token, as etcd's manual advises. */
 @Tag("full")
 @Tag("safety")
-class EtcdMatrixTest extends FaultMatrix {
-  /** These members cannot be partitioned, and etcd 3.4 cannot bump a revision. */
+public class EtcdMatrixTest extends FaultMatrix {
+  /** etcd 3.4 cannot bump a revision. */
   @Override
   Set<Fault> unsupported() {
-    return Set.of(Fault.ISOLATED_MEMBER, Fault.RESTORE_WITH_BUMP);
+    return Set.of(Fault.RESTORE_WITH_BUMP);
   }
 
   @Override
-  Store open(int members, Path directory) {
+  Store open(Fault fault, Path directory) {
     External.needsEtcd();
-    return new Members(ProcessCluster.start(Program.Etcd.debian(), members, List.of()), directory);
+    var cluster = ProcessCluster.prepare(Program.Etcd.debian(), fault.members(), List.of());
+    var links = fault == Fault.ISOLATED_MEMBER ? proxyPeers(cluster) : List.<CuttingProxy>of();
+    var members = new Members(cluster, links, directory);
+    try {
+      members.start();
+      return members;
+    } catch (RuntimeException e) {
+      members.close();
+      throw e;
+    }
   }
 
-  private record Members(ProcessCluster cluster, Path directory) implements Store {
+  /** Makes each member advertise a proxy as its peer URL. */
+  private static List<CuttingProxy> proxyPeers(ProcessCluster cluster) {
+    var links = new ArrayList<CuttingProxy>();
+    String initial = cluster.member(0).spec().initialCluster();
+    for (var member : cluster.members()) {
+      var link = new CuttingProxy(member.spec().peerUrl());
+      String url = "http://" + link.endpoint();
+      links.add(link);
+      initial = initial.replaceFirst(Pattern.quote(member.spec().peerUrl()) + "\\b", url);
+      member.respecify(member.spec().withFlags("--initial-advertise-peer-urls=" + url));
+    }
+    for (var member : cluster.members()) {
+      member.respecify(member.spec().withInitialCluster(initial));
+    }
+    return links;
+  }
+
+  private record Members(ProcessCluster cluster, List<CuttingProxy> links, Path directory)
+      implements Store {
     @Override
     public List<String> endpoints() {
       return cluster.endpoints();
@@ -40,7 +71,21 @@ class EtcdMatrixTest extends FaultMatrix {
 
     @Override
     public void isolate() {
-      throw new UnsupportedOperationException();
+      try (var first = KeelsonClient.connect(endpoints().get(0))) {
+        String name = cluster.member(0).spec().name();
+        long id =
+            first.cluster().members().stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst()
+                .orElseThrow()
+                .id();
+        links.get(0).refuse(true);
+        links.forEach(link -> link.refuseRequestsWith("X-Server-From: " + Long.toHexString(id)));
+        Scene.eventually(
+            () ->
+                assertThat(new Etcdctl(endpoints().subList(0, 1)).run("get", "a").exitCode())
+                    .isNotZero());
+      }
     }
 
     @Override
@@ -74,6 +119,7 @@ class EtcdMatrixTest extends FaultMatrix {
     @Override
     public void close() {
       cluster.close();
+      links.forEach(CuttingProxy::close);
     }
   }
 }

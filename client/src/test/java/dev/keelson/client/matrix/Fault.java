@@ -1,7 +1,7 @@
 package dev.keelson.client.matrix;
 
 /** The columns of the fault matrix. */
-enum Fault {
+public enum Fault {
   PAUSED_MEMBER,
   ISOLATED_MEMBER,
   /** The member that a load balancer has chosen is paused. */
@@ -14,6 +14,8 @@ enum Fault {
   COMPACTION,
   /** All keys that have a lease are deleted. */
   DELETED_KEYS,
+  /** All keys are deleted, as by a mistyped prefix. */
+  EMPTIED_STORE,
   INTERRUPT,
   /** All leases are revoked while no callback can run. */
   BLOCKED_CALLBACKS;
@@ -22,12 +24,16 @@ enum Fault {
     return this == PAUSED_MEMBER || this == ISOLATED_MEMBER || this == ONE_NAME ? 3 : 1;
   }
 
-  boolean isRestore() {
+  public boolean isRestore() {
     return this == RESTORE || this == RESTORE_WITH_BUMP;
   }
 
+  public boolean deletesKeys() {
+    return this == DELETED_KEYS || this == EMPTIED_STORE;
+  }
+
   /** Whether what was acquired just before the fault must be lost. */
-  boolean endsOwnership() {
-    return isRestore() || this == OUTAGE || this == DELETED_KEYS || this == BLOCKED_CALLBACKS;
+  public boolean endsOwnership() {
+    return isRestore() || this == OUTAGE || deletesKeys() || this == BLOCKED_CALLBACKS;
   }
 }

@@ -10,6 +10,7 @@ import dev.keelson.client.Background;
 import dev.keelson.client.CuttingProxy;
 import dev.keelson.client.Delete;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeyRange;
 import dev.keelson.client.Op;
 import dev.keelson.client.Txn;
 import io.grpc.Grpc;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -34,28 +36,32 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(600)
-abstract class FaultMatrix {
+public abstract class FaultMatrix {
   /** Callbacks wait for this. */
   private volatile CompletableFuture<Boolean> unblocked = CompletableFuture.completedFuture(true);
 
-  abstract Store open(int members, Path directory);
+  abstract Store open(Fault fault, Path directory);
 
   abstract Set<Fault> unsupported();
 
-  Stream<Fault> faults() {
+  protected List<Map.Entry<Class<?>, Subject.Factory>> rows() {
+    return Subjects.ALL;
+  }
+
+  protected Stream<Fault> faults() {
     return Stream.of(Fault.values()).filter(fault -> !unsupported().contains(fault));
   }
 
   @ParameterizedTest
   @MethodSource("faults")
   void everyRecipeAgreesWithTheStore(Fault fault, @TempDir Path directory) throws Exception {
-    try (var store = open(fault.members(), directory);
+    try (var store = open(fault, directory);
         var proxy = new CuttingProxy(store.endpoints().toArray(String[]::new));
         var service = service(fault, store, proxy);
         var admin = KeelsonClient.connect(store.endpoints().get(fault.members() - 1))) {
-      var scene = new Scene(fault, service, admin);
+      var scene = new Scene(fault, service, admin, store.endpoints().get(fault.members() - 1));
       var subjects = new ArrayList<Subject>();
-      for (var row : Subjects.ALL) {
+      for (var row : rows()) {
         subjects.add(row.getValue().create(scene));
       }
       Path snapshot = directory.resolve("snapshot.db");
@@ -117,6 +123,7 @@ abstract class FaultMatrix {
         var leased = scene.stored("").stream().filter(kv -> kv.lease() != 0);
         admin.kv().run(Txn.of(leased.map(kv -> Delete.key(kv.key())).toArray(Op<?>[]::new)));
       }
+      case EMPTIED_STORE -> admin.kv().run(Delete.range(KeyRange.prefix("")));
       case INTERRUPT -> scene.interruptWaiters();
       case BLOCKED_CALLBACKS -> {
         unblocked = new CompletableFuture<>();

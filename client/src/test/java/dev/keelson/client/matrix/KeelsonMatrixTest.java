@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Tag;
 /** {@link FaultMatrix} on Keelson. A restore keeps the cluster ID. */
 @Tag("full")
 @Tag("safety")
-class KeelsonMatrixTest extends FaultMatrix {
+public class KeelsonMatrixTest extends FaultMatrix {
   @Override
   Set<Fault> unsupported() {
     return Set.of();
   }
 
   @Override
-  Store open(int members, Path directory) {
-    var cluster = EmbeddedCluster.builder().members(members).onDisk(directory).start();
+  Store open(Fault fault, Path directory) {
+    var cluster = EmbeddedCluster.builder().members(fault.members()).onDisk(directory).start();
     return new Members(cluster, directory);
   }
 

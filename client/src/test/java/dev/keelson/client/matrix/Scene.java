@@ -21,31 +21,40 @@ import java.util.concurrent.FutureTask;
 import org.awaitility.core.ThrowingRunnable;
 
 /** What the subjects of one run of the fault matrix share. */
-final class Scene {
-  final Fault fault;
+public final class Scene {
+  public final Fault fault;
 
   /** The client of the recipes. */
-  final KeelsonClient service;
+  public final KeelsonClient service;
 
   /** A client that the fault does not affect. */
-  final KeelsonClient admin;
+  public final KeelsonClient admin;
+
+  /** The endpoint of that client. */
+  public final String adminEndpoint;
 
   /** Only a lease that the fault is meant to end is short. */
-  final Duration ttl;
+  public final Duration ttl;
 
   private final List<Thread> waiting = new CopyOnWriteArrayList<>();
 
-  Scene(Fault fault, KeelsonClient service, KeelsonClient admin) {
+  Scene(Fault fault, KeelsonClient service, KeelsonClient admin, String adminEndpoint) {
     this.fault = fault;
     this.service = service;
     this.admin = admin;
+    this.adminEndpoint = adminEndpoint;
     this.ttl = ofSeconds(fault == Fault.OUTAGE ? 5 : 300);
   }
 
-  /** Starts a call that waits during the fault. */
-  <T> Waiter<T> waiter(Callable<T> call) {
+  /** Starts a call, and returns when it waits for a change in the store. */
+  public <T> Waiter<T> waiter(Callable<T> call) {
     var task = new FutureTask<>(call);
-    waiting.add(Background.start(task));
+    Thread thread = Background.start(task);
+    waiting.add(thread);
+    eventually(
+        () ->
+            assertThat(thread.getStackTrace())
+                .anyMatch(frame -> frame.getMethodName().equals("awaitWakeUp")));
     return new Waiter<>(task);
   }
 
@@ -56,11 +65,11 @@ final class Scene {
     }
   }
 
-  List<KeyValue> stored(String prefix) {
+  public List<KeyValue> stored(String prefix) {
     return admin.kv().run(Get.prefix(prefix)).keyValues();
   }
 
-  static void eventually(ThrowingRunnable assertion) {
+  public static void eventually(ThrowingRunnable assertion) {
     await()
         .atMost(ofSeconds(90))
         .pollDelay(Duration.ZERO)
@@ -71,19 +80,19 @@ final class Scene {
   }
 
   /** A call on another thread. */
-  final class Waiter<T> {
+  public final class Waiter<T> {
     private final FutureTask<T> task;
 
     private Waiter(FutureTask<T> task) {
       this.task = task;
     }
 
-    boolean isDone() {
+    public boolean isDone() {
       return task.isDone();
     }
 
     /** Empty if the call was interrupted, or has reported a loss that the fault explains. */
-    Optional<T> result() throws InterruptedException {
+    public Optional<T> result() throws InterruptedException {
       eventually(() -> assertThat(task).isDone());
       try {
         T result = task.get();

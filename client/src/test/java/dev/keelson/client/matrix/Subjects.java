@@ -1,6 +1,7 @@
 package dev.keelson.client.matrix;
 
 import static dev.keelson.client.matrix.Scene.eventually;
+import static dev.keelson.client.matrix.Subject.subject;
 import static java.time.Duration.ofSeconds;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -19,6 +20,7 @@ import dev.keelson.client.controller.Controller;
 import dev.keelson.client.controller.Result;
 import dev.keelson.client.grpc.GrpcEndpoints;
 import dev.keelson.client.grpc.KeelsonNameResolverProvider;
+import dev.keelson.client.matrix.Subject.Factory;
 import dev.keelson.client.recipe.AcknowledgedQueue;
 import dev.keelson.client.recipe.AtomicCounter;
 import dev.keelson.client.recipe.Barrier;
@@ -53,23 +55,6 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 
 /** The rows of the fault matrix, by the class that each covers. */
 final class Subjects {
-  /** Creates a row. */
-  @FunctionalInterface
-  interface Factory {
-    Subject create(Scene scene) throws Exception;
-  }
-
-  @FunctionalInterface
-  private interface Action {
-    void run() throws Exception;
-  }
-
-  /** The part of a row that follows the snapshot. */
-  @FunctionalInterface
-  private interface Start {
-    /** Returns the check. */
-    Action start() throws Exception;
-  }
 
   static final List<Map.Entry<Class<?>, Factory>> ALL =
       List.of(
@@ -128,31 +113,6 @@ final class Subjects {
       Class<?> type, boolean onSession, Function<Scene, LockSubject.Kind> kind) {
     String name = type.getSimpleName() + (onSession ? "-on-session" : "");
     return Map.entry(type, scene -> new LockSubject(scene, name, onSession, kind.apply(scene)));
-  }
-
-  private static Subject subject(Start start) {
-    return subject(start, () -> {});
-  }
-
-  private static Subject subject(Start start, Runnable noticed) {
-    return new Subject() {
-      private Action check = () -> {};
-
-      @Override
-      public void start() throws Exception {
-        check = start.start();
-      }
-
-      @Override
-      public void checkNoticed() {
-        noticed.run();
-      }
-
-      @Override
-      public void check() throws Exception {
-        check.run();
-      }
-    };
   }
 
   private static Subject selector(Scene scene) {
@@ -247,6 +207,10 @@ final class Subjects {
           var follower =
               new DoubleBufferedConfiguration(scene.service, "configuration").follow(seen::set);
           return () -> {
+            if (scene.fault == Fault.EMPTIED_STORE) {
+              assertThat(requireNonNull(seen.get()).entries()).containsOnlyKeys("b");
+              published.publish(Map.of("c", Bytes.of("again")));
+            }
             eventually(() -> assertThat(seen).hasValue(published.current().orElseThrow()));
             follower.close();
           };
@@ -283,7 +247,7 @@ final class Subjects {
   }
 
   private static void checkRegistered(Scene scene, LeasedKey key, Bytes value) {
-    boolean expected = scene.fault != Fault.DELETED_KEYS;
+    boolean expected = !scene.fault.deletesKeys();
     eventually(
         () -> {
           assertThat(key.isRegistered()).as("%s", key.key()).isEqualTo(expected);
@@ -304,7 +268,9 @@ final class Subjects {
           }
 
           @Override
-          public void onError(io.grpc.Status error) {}
+          public void onError(io.grpc.Status error) {
+            addresses.set(0);
+          }
         };
     return subject(
         () -> {
@@ -349,7 +315,8 @@ final class Subjects {
               scene.waiter(
                   () -> new Barrier(scene.service, "barrier").await(Duration.ofMinutes(10)));
           return () -> {
-            if (!scene.fault.isRestore()) { // which releases it
+            if (!scene.fault.isRestore()
+                && scene.fault != Fault.EMPTIED_STORE) { // which release it
               assertThat(waiter.isDone()).isEqualTo(scene.fault == Fault.INTERRUPT);
               eventually(barrier::release);
             }
@@ -390,6 +357,9 @@ final class Subjects {
               assertThatThrownBy(first::acknowledge).isInstanceOf(OwnershipLostException.class);
             }
             first.close();
+            if (scene.fault == Fault.EMPTIED_STORE) {
+              queue.add("task");
+            }
             var again = waiter.result().isPresent() ? waiter.result().get() : queue.take();
             assertThat(again.element()).isEqualTo("task");
             again.acknowledge();
@@ -403,7 +373,8 @@ final class Subjects {
     return subject(
         () -> {
           counter.add(1);
-          return () -> assertThat(counter.add(1)).isEqualTo(scene.fault.isRestore() ? 1 : 2);
+          boolean isReset = scene.fault.isRestore() || scene.fault == Fault.EMPTIED_STORE;
+          return () -> assertThat(counter.add(1)).isEqualTo(isReset ? 1 : 2);
         });
   }
 

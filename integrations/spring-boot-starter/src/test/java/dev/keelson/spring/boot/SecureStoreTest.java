@@ -13,6 +13,7 @@ import dev.keelson.api.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.keelson.api.etcdserverpb.AuthUserAddRequest;
 import dev.keelson.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
 import dev.keelson.client.RawCalls;
 import dev.keelson.client.Tls;
 import dev.keelson.embedded.EmbeddedCluster;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
@@ -128,6 +131,28 @@ class SecureStoreTest {
   void healthNeedsTheRightPasswordButNoPermission() {
     assertHealth("s3cret", Status.UP);
     assertHealth("s3cret-typo", Status.DOWN);
+  }
+
+  @Test
+  void newConnectionsUseAReloadedBundle() {
+    Applications.runner(cluster.endpoint(0))
+        .withPropertyValues(properties("s3cret"))
+        .run(
+            context -> {
+              var bundles = context.getBean(DefaultSslBundleRegistry.class);
+              SslBundle valid = bundles.getBundle("store");
+              var kv = context.getBean(KeelsonClient.class).kv();
+              assertThat(kv.get("config/greeting")).isPresent();
+
+              bundles.updateBundle("store", SslBundle.systemDefault());
+              cluster.stop(0);
+              cluster.restore();
+              assertThatThrownBy(() -> kv.within(Duration.ofSeconds(2)).get("config/greeting"))
+                  .isInstanceOf(KeelsonException.class);
+
+              bundles.updateBundle("store", valid);
+              assertThat(kv.get("config/greeting")).isPresent();
+            });
   }
 
   private void assertHealth(String password, Status expected) {
