@@ -20,7 +20,6 @@ import dev.keelson.client.controller.Controller;
 import dev.keelson.client.controller.Result;
 import dev.keelson.client.grpc.GrpcEndpoints;
 import dev.keelson.client.grpc.KeelsonNameResolverProvider;
-import dev.keelson.client.matrix.Subject.Factory;
 import dev.keelson.client.recipe.AcknowledgedQueue;
 import dev.keelson.client.recipe.AtomicCounter;
 import dev.keelson.client.recipe.Barrier;
@@ -56,7 +55,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 /** The rows of the fault matrix, by the class that each covers. */
 final class Subjects {
 
-  static final List<Map.Entry<Class<?>, Factory>> ALL =
+  static final List<Map.Entry<Class<?>, Subject.Factory>> ALL =
       List.of(
           lock(
               DistributedLock.class,
@@ -109,7 +108,7 @@ final class Subjects {
 
   private Subjects() {}
 
-  private static Map.Entry<Class<?>, Factory> lock(
+  private static Map.Entry<Class<?>, Subject.Factory> lock(
       Class<?> type, boolean onSession, Function<Scene, LockSubject.Kind> kind) {
     String name = type.getSimpleName() + (onSession ? "-on-session" : "");
     return Map.entry(type, scene -> new LockSubject(scene, name, onSession, kind.apply(scene)));
