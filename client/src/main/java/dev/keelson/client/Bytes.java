@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
@@ -19,7 +21,7 @@ public final class Bytes implements Comparable<Bytes> {
 
   /** Returns the UTF-8 encoding of the given string. */
   public static Bytes of(String text) {
-    return new Bytes(ByteString.copyFromUtf8(text));
+    return new Bytes(ByteString.copyFromUtf8(requireNonNull(text, "the text is null")));
   }
 
   /** Returns a byte string that contains a copy of the given array. */

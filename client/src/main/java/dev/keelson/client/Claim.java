@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * A key that this process has created on a lease, and owns until it is released or lost. The claim
@@ -27,6 +28,9 @@ public final class Claim implements AutoCloseable {
   private final AtomicBoolean releasing = new AtomicBoolean();
   private volatile CompletionStage<?> work = CompletableFuture.completedFuture(null);
   private volatile boolean ownsLease;
+
+  /** Keeps the monitor from reporting the deletion by {@link #releaseWith} as a loss. */
+  private final ReentrantLock deleting = new ReentrantLock();
 
   private Claim(Coordination coordination, KeptLease lease, Bytes key, long token) {
     this.coordination = coordination;
@@ -79,14 +83,21 @@ public final class Claim implements AutoCloseable {
   }
 
   /**
-   * As {@link #run}, but also deletes the key, so that at most one such transaction is executed. An
-   * interrupt does not cancel the call. Close the claim afterwards.
+   * As {@link #run}, and releases the claim atomically if the transaction's conditions hold.
+   * Otherwise the claim is still held. An interrupt does not cancel the call.
    */
   public TxnResult releaseWith(Txn transaction) {
-    ended.complete(false);
-    return coordination
-        .uninterruptibly(() -> run(Txn.of(transaction, Delete.key(key))))
-        .of(transaction);
+    Txn withRelease = transaction.then(Delete.key(key));
+    deleting.lock();
+    try {
+      TxnResult result = coordination.uninterruptibly(() -> run(withRelease));
+      if (result.succeeded()) {
+        ended.complete(false);
+      }
+      return result;
+    } finally {
+      deleting.unlock();
+    }
   }
 
   /** Runs the action on a new thread when the claim is lost, or if it has been. */
@@ -133,7 +144,12 @@ public final class Claim implements AutoCloseable {
   private void check() {
     var found = coordination.client().kv().run(Get.key(key)).first();
     if (found.filter(kv -> kv.createRevision() == token && kv.lease() == lease.id()).isEmpty()) {
-      lose();
+      deleting.lock();
+      try {
+        lose();
+      } finally {
+        deleting.unlock();
+      }
       lease.claims().removeRestored();
     }
   }

@@ -74,10 +74,13 @@ public final class ClientBuilder {
     requireNonNull(user, "user");
     requireNonNull(password, "password");
     this.credentials =
-        () ->
-            CompletableFuture.supplyAsync(
-                () -> new Credentials(user, requireNonNull(password.get(), "the password is null")),
-                task -> BackgroundWork.onNewThread("keelson-password", task));
+        (TokenSource.Rotating)
+            () ->
+                CompletableFuture.supplyAsync(
+                    () ->
+                        new Credentials(
+                            user, requireNonNull(password.get(), "the password is null")),
+                    task -> BackgroundWork.onNewThread("keelson-password", task));
     return this;
   }
 

@@ -1,5 +1,7 @@
 package dev.keelson.client;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 
 /** The end of a wait, on the monotonic clock. Instances are immutable. */
@@ -14,7 +16,8 @@ public final class Deadline {
   }
 
   public static Deadline in(Duration limit) {
-    Duration bounded = limit.compareTo(LONGEST) > 0 ? LONGEST : limit;
+    Duration bounded =
+        requireNonNull(limit, "the timeout is null").compareTo(LONGEST) > 0 ? LONGEST : limit;
     return new Deadline(System.nanoTime() + (bounded.isNegative() ? 0 : bounded.toNanos()));
   }
 

@@ -53,6 +53,16 @@ final class TokenSource {
     return credentials != null;
   }
 
+  /** Credentials whose password can change. */
+  interface Rotating extends Supplier<CompletableFuture<Credentials>> {}
+
+  /** Whether a login has failed that may succeed once the supplier has the new password. */
+  boolean awaitsRotation(@Nullable Throwable failure) {
+    return credentials instanceof Rotating
+        && failure instanceof AccessDeniedException
+        && EtcdError.AUTH_FAILED.message().equals(failure.getMessage());
+  }
+
   /** Completes with the token, which is empty if none is needed; shared by all callers. */
   CompletableFuture<String> current() {
     var who = credentials;

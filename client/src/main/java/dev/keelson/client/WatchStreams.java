@@ -6,6 +6,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.client.Watch.State;
 import io.grpc.Status;
+import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -212,7 +213,7 @@ final class WatchStreams {
     lookup(all.stream().max(Comparator.comparingLong(Watch::seen)).orElseThrow())
         .start(
             (now, failure) -> {
-              if (Failures.isTemporary(failure)) {
+              if (Failures.isTemporary(failure) || awaitsPassword(failure)) {
                 opening = false;
                 openLater();
                 return;
@@ -251,13 +252,23 @@ final class WatchStreams {
                               opening = false;
                               if (failure == null) {
                                 connect(token, history);
-                              } else if (failure.getCause()
-                                  instanceof AccessDeniedException denied) {
+                              } else if (failure.getCause() instanceof AccessDeniedException denied
+                                  && !awaitsPassword(denied)) {
                                 failAll(denied);
                               } else {
                                 openLater();
                               }
                             }));
+  }
+
+  private boolean awaitsPassword(@Nullable Throwable failure) {
+    boolean awaits = calls.tokens().awaitsRotation(failure);
+    if (awaits && failures == MOST_DOUBLINGS) {
+      System.getLogger(Watches.class.getName())
+          .log(
+              Level.WARNING, "watches are paused, because the store rejects the supplied password");
+    }
+    return awaits;
   }
 
   private void connect(String token, @Nullable Position history) {

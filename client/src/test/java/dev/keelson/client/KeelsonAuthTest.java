@@ -19,6 +19,8 @@ import dev.keelson.client.cache.Cache;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -99,6 +101,23 @@ class KeelsonAuthTest {
 
     password.set(() -> "new");
     assertThat(ann.kv().get("ann/a")).isEmpty();
+  }
+
+  @Test
+  void watchWaitsForTheSupplierToLearnTheNewPassword() {
+    var seen = new CopyOnWriteArrayList<Long>();
+    var watcher =
+        ann.watches().listen(WatchSpec.prefix("ann/"), changes -> seen.add(changes.revision()));
+    var logins = new AtomicInteger();
+    password.set(() -> logins.incrementAndGet() < 6 ? "pw" : "new");
+    var change = AuthUserChangePasswordRequest.newBuilder().setName("ann").setPassword("new");
+    root.raw().change(AuthGrpc.getUserChangePasswordMethod(), change.build()).join();
+    proxy.cut();
+
+    long written = root.kv().put("ann/a", "1");
+
+    await().atMost(ofSeconds(30)).until(() -> logins.get() >= 6 && seen.contains(written));
+    watcher.close();
   }
 
   @Test

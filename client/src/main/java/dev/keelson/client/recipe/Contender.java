@@ -28,7 +28,7 @@ final class Contender {
   }
 
   static Duration checkTtl(Duration ttl) {
-    if (ttl.isNegative() || ttl.isZero()) {
+    if (requireNonNull(ttl, "the TTL is null").isNegative() || ttl.isZero()) {
       throw new IllegalArgumentException("lease TTL must be positive: " + ttl);
     }
     return ttl;

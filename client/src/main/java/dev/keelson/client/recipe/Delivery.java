@@ -1,8 +1,11 @@
 package dev.keelson.client.recipe;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.client.Bytes;
 import dev.keelson.client.Claim;
 import dev.keelson.client.Delete;
+import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
 
@@ -47,9 +50,9 @@ public final class Delivery<T> implements AutoCloseable {
   }
 
   /**
-   * Executes a transaction and removes the element atomically, and closes this delivery. The
-   * element is removed even if the transaction's own conditions are false. An interrupt does not
-   * cancel the call.
+   * Executes a transaction and removes the element atomically, and closes this delivery. If the
+   * transaction's conditions are false or the store rejects it, the element stays and this delivery
+   * is still held. An interrupt does not cancel the call.
    *
    * @throws dev.keelson.client.OwnershipLostException if the claim has been lost or closed, in
    *     which case nothing was executed
@@ -57,8 +60,16 @@ public final class Delivery<T> implements AutoCloseable {
    *     delivered again unless the transaction was executed
    */
   public TxnResult acknowledge(Txn transaction) {
-    try (claim) {
-      return claim.releaseWith(Txn.of(transaction, Delete.key(key))).of(transaction);
+    Txn withRemoval = requireNonNull(transaction, "transaction").then(Delete.key(key));
+    try {
+      TxnResult result = claim.releaseWith(withRemoval);
+      if (result.succeeded()) {
+        claim.close();
+      }
+      return result;
+    } catch (IndefiniteException e) {
+      claim.close();
+      throw e;
     }
   }
 

@@ -13,6 +13,7 @@ import dev.keelson.client.Codec;
 import dev.keelson.client.Contract;
 import dev.keelson.client.CuttingProxy;
 import dev.keelson.client.Get;
+import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
@@ -134,6 +135,12 @@ abstract class ContentionContract extends Contract {
     var again = queue.take();
     assertThatThrownBy(() -> crashed.acknowledge(Txn.of(Put.of("result", "stale"))))
         .isInstanceOf(OwnershipLostException.class);
+    var conflicting = Txn.when("result").modRevisionIs(1).then(Put.of("result", "conflict"));
+    assertThat(again.acknowledge(conflicting).succeeded()).isFalse();
+    assertThatThrownBy(() -> again.acknowledge(Txn.of(Put.of("a", "1"), Put.of("a", "2"))))
+        .isInstanceOf(InvalidRequestException.class);
+    assertThat(again.isHeld()).isTrue();
+    assertThat(queue.size()).isEqualTo(2);
     again.acknowledge(Txn.of(Put.of("result", "of " + again.element())));
     assertThatThrownBy(again::acknowledge).isInstanceOf(OwnershipLostException.class);
     assertThat(client.kv().get("result").map(KeyValue::text)).contains("of 1");
