@@ -15,12 +15,16 @@ public final class Position {
   private final String timeline;
   private final boolean isRestored;
   private final long revision;
+  private final long sourceClusterId;
+  private final String sourceTimeline;
 
   Position(CurrentTimelineResponse response) {
     this.clusterId = response.getHeader().getClusterId();
     this.timeline = response.getId();
     this.isRestored = response.getCause() == Cause.RESTORE || response.getCause() == Cause.RECOVERY;
     this.revision = response.getHeader().getRevision();
+    this.sourceClusterId = response.getSourceClusterId();
+    this.sourceTimeline = response.getSourceTimeline();
   }
 
   /** For a server that reports no timeline. */
@@ -34,6 +38,11 @@ public final class Position {
 
   /** Whether a later position is known to belong to another history. */
   boolean conflictsWith(Position later) {
+    if (clusterId != 0
+        && later.sourceClusterId == clusterId
+        && later.sourceTimeline.equals(timeline)) {
+      return false; // a migration has copied this history
+    }
     // A cluster of an earlier release gets its first timeline ID when it is restored.
     boolean isOtherTimeline =
         hasTimeline() ? later.hasTimeline() && !timeline.equals(later.timeline) : later.isRestored;

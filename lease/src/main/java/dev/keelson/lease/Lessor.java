@@ -32,6 +32,7 @@ public final class Lessor {
   private final Map<Long, Lease> leases = new HashMap<>();
   private final ExpiryQueue queue = new ExpiryQueue();
   private boolean primary;
+  private boolean held;
 
   public Lessor(LessorConfig config) {
     this.config = config;
@@ -115,6 +116,21 @@ public final class Lessor {
     }
   }
 
+  /** While leases are held, none expires. Afterwards, each has at least its whole TTL. */
+  public void hold(boolean hold, long nowNanos) {
+    if (hold == held) {
+      return;
+    }
+    held = hold;
+    if (primary) {
+      for (var lease : leases.values()) {
+        lease.expiring = false;
+        lease.deadlineNanos = Math.max(lease.deadlineNanos, after(nowNanos, lease.ttlSeconds));
+      }
+      beginAnew(nowNanos);
+    }
+  }
+
   /** Moves the deadlines between now and a later time to that time. Expired leases stay expired. */
   public void postpone(long nowNanos, long untilNanos) {
     var due = new ArrayList<Lease>();
@@ -182,7 +198,7 @@ public final class Lessor {
     if (lease == null) {
       return new Renewal.NotFound();
     }
-    if (lease.expiring || lease.deadlineNanos <= nowNanos) {
+    if (!held && (lease.expiring || lease.deadlineNanos <= nowNanos)) {
       return new Renewal.Ending();
     }
     // Never earlier than before: a new leader may have extended the deadline.
@@ -201,7 +217,7 @@ public final class Lessor {
       return new Remaining.NotFound();
     }
     long nanos = Math.max(0, lease.deadlineNanos - nowNanos);
-    return new Remaining.Living(nanos / SECOND, lease.ttlSeconds);
+    return new Remaining.Living(held ? lease.ttlSeconds : nanos / SECOND, lease.ttlSeconds);
   }
 
   /**
@@ -213,7 +229,7 @@ public final class Lessor {
   public Decisions decide(long nowNanos, int maxExpiries) {
     var expiries = new ArrayList<Decisions.Expiry>();
     var checkpoints = new ArrayList<Decisions.Checkpoint>();
-    for (int looks = 0; looks < MAX_LOOKS && queue.hasDue(nowNanos); looks++) {
+    for (int looks = 0; !held && looks < MAX_LOOKS && queue.hasDue(nowNanos); looks++) {
       var lease = queue.first();
       if (lease.expiring || lease.deadlineNanos <= nowNanos) {
         if (expiries.size() >= maxExpiries) {
@@ -258,7 +274,7 @@ public final class Lessor {
    * known.
    */
   public long nextDueNanos() {
-    return primary && queue.size() > 0 ? queue.first().queuedNanos : Lease.NEVER;
+    return primary && !held && queue.size() > 0 ? queue.first().queuedNanos : Lease.NEVER;
   }
 
   /** The ids of all leases: on a primary by remaining time, elsewhere by id (L11). */

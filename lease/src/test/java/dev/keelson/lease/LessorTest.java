@@ -46,6 +46,24 @@ class LessorTest {
   }
 
   @Test
+  @Tag("LE-min")
+  void heldLeaseOutlivesItsTimeAndThenRestartsWithItsWholeTtl() {
+    primary();
+    lessor.put(1, 10, 2, ++epoch, now);
+    lessor.hold(true, now);
+
+    now += 1_000 * SECOND;
+    assertThat(expired()).isEmpty();
+    assertThat(lessor.timeToLive(1, now)).isEqualTo(new Remaining.Living(10, 10));
+    lessor.hold(false, now);
+
+    now += 10 * SECOND - 1;
+    assertThat(expired()).isEmpty();
+    now++;
+    assertThat(expired()).containsExactly(1L);
+  }
+
+  @Test
   void postponingMovesOnlyTheDeadlinesThatAreNear() {
     primary();
     grant(1, 2);

@@ -214,6 +214,9 @@ public final class KeelsonServer implements AutoCloseable {
     try {
       clientPort = ClientPort.start(portConfig, runtime().services(monitoring));
       closeStack.add(clientPort());
+      clientPort()
+          .takeOver(
+              ListenAddress.toTakeOver(config.listeners()), runtime().store()::hasReplacedSource);
     } catch (IOException e) {
       throw ListenFailure.ofClients(config.listeners(), e);
     }

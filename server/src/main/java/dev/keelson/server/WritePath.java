@@ -178,14 +178,17 @@ final class WritePath {
             limits.requestTimeoutNanos(),
             electionNanos,
             config.timing().leaseCheckpointNanos());
-    return new LeaseLoop(
-        store.current(),
-        writes,
-        transport,
-        timing,
-        environment.events(),
-        machine.random().nextLong(),
-        environment.worker("keelson-lease"));
+    var loop =
+        new LeaseLoop(
+            store.current(),
+            writes,
+            transport,
+            timing,
+            environment.events(),
+            machine.random().nextLong(),
+            environment.worker("keelson-lease"));
+    loop.holdWhile(store.standby()::isStandby);
+    return loop;
   }
 
   /**

@@ -17,7 +17,8 @@ final class AddressBuilder {
           Flag.LISTEN_CLIENT_URLS,
           Flag.LISTEN_PEER_URLS,
           Flag.LISTEN_CLIENT_HTTP_URLS,
-          Flag.LISTEN_METRICS_URLS);
+          Flag.LISTEN_METRICS_URLS,
+          Flag.TAKEOVER_CLIENT_URLS);
 
   private static final Set<Flag> OF_PEERS =
       Set.of(Flag.LISTEN_PEER_URLS, Flag.INITIAL_ADVERTISE_PEER_URLS);
@@ -58,7 +59,8 @@ final class AddressBuilder {
         listening.getOrDefault(Flag.LISTEN_PEER_URLS, List.of()),
         advertisedUrls(Flag.INITIAL_ADVERTISE_PEER_URLS),
         listening.getOrDefault(Flag.LISTEN_METRICS_URLS, List.of()),
-        listening.getOrDefault(Flag.LISTEN_CLIENT_HTTP_URLS, List.of()));
+        listening.getOrDefault(Flag.LISTEN_CLIENT_HTTP_URLS, List.of()),
+        listening.getOrDefault(Flag.TAKEOVER_CLIENT_URLS, List.of()));
   }
 
   private void requireApart(Flag flag, List<MemberUrl> urls, Flag otherFlag, List<MemberUrl> others)
@@ -81,6 +83,10 @@ final class AddressBuilder {
       return places;
     }
     for (MemberUrl url : urls(flag)) {
+      if (flag == Flag.TAKEOVER_CLIENT_URLS && url.isSocketFile()) {
+        throw settings.refuse(
+            flag, url + " is a Unix socket; only TCP addresses can be taken over");
+      }
       if (!url.isAddressOrLocalhost()) {
         throw settings.refuse(
             flag,

@@ -49,6 +49,7 @@ final class EtcdValues {
     return switch (flag) {
       case LISTEN_CLIENT_URLS,
           LISTEN_CLIENT_HTTP_URLS,
+          TAKEOVER_CLIENT_URLS,
           LISTEN_METRICS_URLS,
           LISTEN_PEER_URLS,
           ADVERTISE_CLIENT_URLS,

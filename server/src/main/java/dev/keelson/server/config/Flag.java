@@ -24,6 +24,12 @@ public enum Flag {
       "listen-client-http-urls",
       "",
       "URLs to listen on for HTTP requests; if set, --listen-client-urls serves only gRPC"),
+  TAKEOVER_CLIENT_URLS(
+      Section.MEMBER,
+      "takeover-client-urls",
+      "",
+      "client URLs of the old cluster, to listen on after the cut-over of a migration as soon as"
+          + " they are free"),
   LISTEN_METRICS_URLS(
       Section.MEMBER,
       "listen-metrics-urls",

@@ -68,10 +68,11 @@ public record ServerConfig(
 
   /**
    * The addresses that the member listens on and those that it advertises. Listen URLs hold an IP
-   * or localhost; all lists have at least one element, but for the last two.
+   * or localhost; all lists have at least one element, but for the last three.
    *
    * @param listenMetricsUrls for metrics and probes alone, beside the client port
    * @param listenClientHttpUrls for HTTP; if there are any, the client port speaks gRPC alone
+   * @param takeoverClientUrls further client URLs, after the cut-over of a migration
    */
   public record Listeners(
       List<MemberUrl> listenClientUrls,
@@ -79,7 +80,8 @@ public record ServerConfig(
       List<MemberUrl> listenPeerUrls,
       List<MemberUrl> advertisePeerUrls,
       List<MemberUrl> listenMetricsUrls,
-      List<MemberUrl> listenClientHttpUrls) {
+      List<MemberUrl> listenClientHttpUrls,
+      List<MemberUrl> takeoverClientUrls) {
     public Listeners {
       listenClientUrls = List.copyOf(listenClientUrls);
       advertiseClientUrls = List.copyOf(advertiseClientUrls);
@@ -87,6 +89,7 @@ public record ServerConfig(
       advertisePeerUrls = List.copyOf(advertisePeerUrls);
       listenMetricsUrls = List.copyOf(listenMetricsUrls);
       listenClientHttpUrls = List.copyOf(listenClientHttpUrls);
+      takeoverClientUrls = List.copyOf(takeoverClientUrls);
     }
   }
 

@@ -16,7 +16,11 @@ import java.util.Optional;
 final class TlsBuilder {
   static final int MAX_YEARS = 1_000;
   static final List<Flag> CLIENT_LISTENERS =
-      List.of(Flag.LISTEN_CLIENT_URLS, Flag.LISTEN_CLIENT_HTTP_URLS, Flag.LISTEN_METRICS_URLS);
+      List.of(
+          Flag.LISTEN_CLIENT_URLS,
+          Flag.LISTEN_CLIENT_HTTP_URLS,
+          Flag.LISTEN_METRICS_URLS,
+          Flag.TAKEOVER_CLIENT_URLS);
 
   private final TypedSettings typed;
   private final Settings settings;
@@ -87,7 +91,8 @@ final class TlsBuilder {
         all(
             listeners.listenClientUrls(),
             listeners.listenClientHttpUrls(),
-            listeners.listenMetricsUrls());
+            listeners.listenMetricsUrls(),
+            listeners.takeoverClientUrls());
     var peerUrls = all(listeners.listenPeerUrls(), listeners.advertisePeerUrls());
     var names = new Allowed(List.of(), typed.list(Flag.CLIENT_CERT_ALLOWED_HOSTNAME), true);
     var clients =
@@ -95,7 +100,11 @@ final class TlsBuilder {
             .settings(names, protocols);
     var peers = new Built(PEERS, peerUrls, peerUrls, dataDir).settings(allowedPeers(), protocols);
     if (clients.isOn()) {
-      warnOfPlainUrls(all(listeners.listenClientUrls(), listeners.listenClientHttpUrls()));
+      warnOfPlainUrls(
+          all(
+              listeners.listenClientUrls(),
+              listeners.listenClientHttpUrls(),
+              listeners.takeoverClientUrls()));
     }
     return new ServerConfig.Security(
         clients, peers, clients.isOn() && typed.isOn(Flag.CLIENT_CERT_AUTH));

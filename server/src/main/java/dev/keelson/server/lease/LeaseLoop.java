@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 
 /**
  * The worker that keeps the deadlines of leases ("keelson-lease"). Changes, requests and peer
@@ -47,6 +48,7 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
   private final LeaseExpiry expiry;
   private final Worker worker;
   private long nextTickNanos;
+  private volatile BooleanSupplier isStandby = () -> false;
   private volatile MvccStore store;
 
   /** The last applied index, and when it last changed or no large command was in progress. */
@@ -103,6 +105,11 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
     this.expiry = new LeaseExpiry(lessor, primary, context);
     store.forEachLease(this::put);
     count = lessor.size();
+  }
+
+  /** No lease expires while the condition holds. */
+  public void holdWhile(BooleanSupplier standby) {
+    isStandby = standby;
   }
 
   public void start() {
@@ -271,6 +278,7 @@ public final class LeaseLoop implements Leases, LeaseListener, AutoCloseable {
       if (now - electionNanos > expectedNanos) {
         lessor.resume(now); // TM-pause: renewals may have been missed during a pause
       }
+      lessor.hold(isStandby.getAsBoolean(), now);
       // What is added meanwhile waits for the next round.
       lastBatch = queue.size();
       for (int waiting = lastBatch; waiting > 0; waiting--) {

@@ -55,9 +55,13 @@ public final class FeatureGate implements Replica {
   public void propose(Command command, Completion<ApplyResult> completion) {
     int bytes = CommandWriter.sizeWithout(command);
     if (command.hasQuota()) {
-      proposeQuota(command, completion);
+      proposeAt(FeatureLevel.QUOTAS, "quotas need", command, completion);
+    } else if (command.hasMigration()) {
+      proposeAt(FeatureLevel.STANDBY, "a standby needs", command, completion);
     } else if (bytes > ALWAYS_FITS_BYTES && bytes > Features.maxCommandBytes(usable.get())) {
       completion.complete(new Outcome.Failure<>(EtcdError.REQUEST_EXCEEDS_HEAP));
+    } else if (command.getOnStandby()) {
+      proposeAt(FeatureLevel.STANDBY, "a standby needs", command, completion);
     } else if (bytes > Features.BASE_COMMAND_BYTES
         || (largeLease != 0 && leaseOf(command) == largeLease && hasLevel())) {
       replica.propose(LARGE.mark(command), completion);
@@ -66,12 +70,15 @@ public final class FeatureGate implements Replica {
     }
   }
 
-  private void proposeQuota(Command command, Completion<ApplyResult> completion) {
-    var reason = obstacle.apply(FeatureLevel.QUOTAS);
+  private void proposeAt(
+      FeatureLevel level, String needs, Command command, Completion<ApplyResult> completion) {
+    var reason = obstacle.apply(level);
     if (reason.isEmpty()) {
-      replica.propose(FeatureLevel.QUOTAS.mark(command), completion);
+      replica.propose(level.mark(command), completion);
     } else {
-      var message = "etcdserver: quotas need feature level 2 on every member, but " + reason.get();
+      var message =
+          "etcdserver: %s feature level %d on every member, but %s"
+              .formatted(needs, level.number(), reason.get());
       completion.complete(
           new Outcome.Success<>(new ApplyResult.Rejected(StatusCode.FAILED_PRECONDITION, message)));
     }

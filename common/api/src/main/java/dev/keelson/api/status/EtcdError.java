@@ -86,6 +86,14 @@ public enum EtcdError {
   VERIFY_ONLY(StatusCode.UNKNOWN, "auth: token signing attempted with verify-only key"),
   /** Keelson extension: the call's {@code keelson-cluster-id} header names another cluster. */
   OTHER_CLUSTER(StatusCode.FAILED_PRECONDITION, "keelson: the endpoint belongs to another cluster"),
+  /** Keelson extension: a client writes to the target of a migration before the cut-over. */
+  STANDBY(
+      StatusCode.FAILED_PRECONDITION,
+      "keelson: this cluster is the standby of a migration, and accepts no writes until the"
+          + " cut-over"),
+  /** Keelson extension: a migration writes to a cluster that clients may use. */
+  NOT_STANDBY(
+      StatusCode.FAILED_PRECONDITION, "keelson: this cluster is not the standby of a migration"),
   NO_LEADER(StatusCode.UNAVAILABLE, "etcdserver: no leader"),
   NOT_LEADER(StatusCode.FAILED_PRECONDITION, "etcdserver: not leader"),
   LEADER_CHANGED(StatusCode.UNAVAILABLE, "etcdserver: leader changed"),

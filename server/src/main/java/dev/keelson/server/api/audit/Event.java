@@ -30,6 +30,8 @@ enum Event {
           entry("v3electionpb.Election/Proclaim", WRITE),
           entry("v3electionpb.Election/Resign", WRITE),
           entry("keelson.migration.Migration/Repeat", WRITE),
+          entry("keelson.migration.Migration/Write", WRITE),
+          entry("keelson.migration.Migration/GetState", STATUS),
           entry("etcdserverpb.Auth/Authenticate", LOGIN),
           entry("etcdserverpb.KV/Range", READ),
           entry("etcdserverpb.KV/RangeStream", READ),

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.SocketAddress;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Where clients are served: gRPC and HTTP on the same addresses, told apart by a connection's first
@@ -143,6 +144,13 @@ public final class ClientPort implements AutoCloseable {
                 shed,
                 routes.of(listener),
                 tls));
+  }
+
+  /** Also listens on each of these addresses, once the condition holds and the address is free. */
+  public void takeOver(List<ListenAddress> addresses, BooleanSupplier isDue) {
+    for (var listener : Listener.of(addresses)) {
+      loops.repeat(AddressTakeover.POLL_MILLIS, new AddressTakeover(listener, servers, isDue));
+    }
   }
 
   /** Where it listens, with the ports that were taken. */

@@ -25,6 +25,11 @@ public record ListenAddress(SocketAddress socket, boolean tls, Serves serves) {
         .toList();
   }
 
+  /** The addresses that the member takes over from the old cluster of a migration. */
+  public static List<ListenAddress> toTakeOver(ServerConfig.Listeners listeners) {
+    return of(listeners.takeoverClientUrls(), Serves.EVERYTHING).toList();
+  }
+
   private static Stream<ListenAddress> of(List<MemberUrl> urls, Serves serves) {
     return urls.stream().map(url -> new ListenAddress(url.socketAddress(), url.isTls(), serves));
   }

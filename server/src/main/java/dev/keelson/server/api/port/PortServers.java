@@ -17,8 +17,10 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,13 +77,23 @@ final class PortServers {
   /** Serves at these addresses from now on. */
   void listen(List<ListenAddress> requested) throws IOException {
     for (var listener : Listener.of(requested)) {
-      var bound = bootstrap(listener).bind(prepared(listener.socket())).awaitUninterruptibly();
+      var bound =
+          bootstrap(listener, settings.reusePort())
+              .bind(prepared(listener.socket()))
+              .awaitUninterruptibly();
       if (!bound.isSuccess()) {
         throw new IOException("Failed to bind to address " + listener.socket(), bound.cause());
       }
       channels.add(bound.channel());
       addresses.add(bound.channel().localAddress());
     }
+  }
+
+  /** Does not block, and never shares the TCP port with a process that still listens on it. */
+  void listenExclusively(Listener listener, Consumer<Optional<Throwable>> done) {
+    var bound = bootstrap(listener, false).bind(listener.socket());
+    channels.add(bound.channel());
+    var unused = bound.addListener(future -> done.accept(Optional.ofNullable(future.cause())));
   }
 
   private SocketAddress prepared(SocketAddress address) throws IOException {
@@ -93,7 +105,7 @@ final class PortServers {
     return address;
   }
 
-  private ServerBootstrap bootstrap(Listener listener) {
+  private ServerBootstrap bootstrap(Listener listener, boolean reusePort) {
     var served = protocols.apply(listener);
     var bootstrap =
         new ServerBootstrap()
@@ -112,7 +124,7 @@ final class PortServers {
     if (listener.socket() instanceof UnixDomainSocketAddress) {
       return bootstrap.channel(loops.fileChannelType());
     }
-    if (settings.reusePort()) {
+    if (reusePort) {
       bootstrap.option(loops.reusePort(), true);
     }
     return bootstrap

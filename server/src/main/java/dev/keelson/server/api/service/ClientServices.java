@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -100,18 +101,23 @@ public final class ClientServices implements AutoCloseable {
         new RateGate(
             new RateLimits(member.quotas(), member.clock(), member.monitoring().calls().rates()),
             admission);
-    var proposals = new Proposals(replica, writes, rates, access, limit, member.alarms(), space);
-    var kv =
-        new KvService(
-            proposals,
-            reads,
-            access,
-            space,
-            member.compaction(),
-            headers,
-            new TxnValidator(limits.maxTxnOps()),
-            new RangeStream(replica, headers, access, admission, rates));
+    var proposals =
+        new Proposals(replica, writes, rates, access, limit, member.alarms(), space, false);
+    Function<Proposals, KvService> kvWith =
+        through ->
+            new KvService(
+                through,
+                reads,
+                access,
+                space,
+                member.compaction(),
+                headers,
+                new TxnValidator(limits.maxTxnOps()),
+                new RangeStream(replica, headers, access, admission, rates));
+    var kv = kvWith.apply(proposals);
     var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
+    var standby = proposals.forStandby();
+    var standbyLeases = new LeaseService(standby, reads, access, space, member.leases(), headers);
     var sessions = new SessionLeases(leases);
     var queues = member.leases().watch();
     var logins = new Logins(replica, auth, headers, new LoginLog(member.clock()));
@@ -119,30 +125,39 @@ public final class ClientServices implements AutoCloseable {
     return Stream.of(
         kv.methods(),
         leases.methods(),
-        new MigrationService(kv).methods(),
+        new MigrationService(kv, kvWith.apply(standby), standbyLeases).methods(),
+        new StandbyService(proposals, reads, headers).methods(),
         new QuotaService(proposals, reads, member.quotas(), headers).methods(),
         new TimelineService(reads, headers).methods(),
         new LockService(kv, sessions, queues).methods(),
         new ElectionService(kv, sessions, queues, reads, headers, access).methods(),
         new ClusterService(replica, member.members(), member.reconfiguration(), headers, access)
             .methods(),
-        new MaintenanceService(
-                replica,
-                proposals,
-                member.members(),
-                member.store(),
-                member.leadership(),
-                member.quota(),
-                member.alarms(),
-                new Downgrade(replica, proposals, member.version(), member.quotas(), headers),
-                headers,
-                new SnapshotStream(
-                    replica, new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())))
-            .methods(),
+        maintenance(member, limits, proposals, headers).methods(),
         new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
         new WatchService(member.watch(), headers, fragmentBytes, access, admission.streaming())
             .methods(),
         new HealthService(() -> member.monitoring().standstill().get().isEmpty()).methods());
+  }
+
+  private static MaintenanceService maintenance(
+      ServiceDependencies member,
+      ServerConfig.Limits limits,
+      Proposals proposals,
+      ResponseHeaders headers) {
+    var replica = member.replica();
+    return new MaintenanceService(
+        replica,
+        proposals,
+        member.members(),
+        member.store(),
+        member.leadership(),
+        member.quota(),
+        member.alarms(),
+        new Downgrade(replica, proposals, member.version(), member.quotas(), headers),
+        headers,
+        new SnapshotStream(
+            replica, new ReadRate(limits.snapshotSaveBytesPerSecond(), member.clock())));
   }
 
   /** Stops the thread of the Inspect service, if a call has started it. */

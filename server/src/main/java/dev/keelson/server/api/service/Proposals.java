@@ -23,6 +23,7 @@ import java.util.function.Supplier;
  * an alarm, is refused before it is in the log.
  *
  * @param alarms as of the last applied entry
+ * @param onStandby whether the commands come from a migration
  */
 record Proposals(
     Replica replica,
@@ -31,7 +32,12 @@ record Proposals(
     Access access,
     RequestLimit limit,
     Supplier<List<AlarmMember>> alarms,
-    OutOfSpace space) {
+    OutOfSpace space,
+    boolean onStandby) {
+  Proposals forStandby() {
+    return new Proposals(replica, writes, rates, access, limit, alarms, space, true);
+  }
+
   /** Goes on with the result of a command; answers why it was refused. */
   <T extends ApplyResult> void propose(
       Command.Builder command,
@@ -76,6 +82,9 @@ record Proposals(
     var tooLarge = limit.refusal(command);
     if (tooLarge.isPresent()) {
       answer.fail(tooLarge.get());
+    } else if (onStandby) {
+      // The source has accepted the write, so rate limits do not apply again.
+      submit(command.toBuilder().setOnStandby(true).build(), call, answer, result);
     } else if (AlarmGate.refusal(command, alarms.get()).isPresent()) {
       replica.awaitReadIndex(
           call.then(answer, unused -> confirmAlarm(command, call, answer, result)));

@@ -3,14 +3,17 @@ package dev.keelson.server.api.service;
 import static dev.keelson.server.api.call.ApiMethod.unary;
 import static dev.keelson.server.api.call.Right.USER;
 
+import dev.keelson.api.migration.MigrationState;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.api.timeline.CurrentTimelineRequest;
 import dev.keelson.api.timeline.CurrentTimelineResponse;
 import dev.keelson.api.timeline.TimelineGrpc;
+import dev.keelson.api.timeline.TimelineInfo;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.LinearizableReads;
+import dev.keelson.server.state.apply.StandbyRegister;
 import dev.keelson.server.state.timeline.StoreTimeline;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
@@ -35,11 +38,19 @@ record TimelineService(LinearizableReads reads, ResponseHeaders headers) {
       answer.fail(StatusCode.UNAVAILABLE, "etcdserver: the timeline has no ID yet");
       return;
     }
-    answer.success(
+    var response =
         CurrentTimelineResponse.newBuilder()
             .setHeader(headers.at(view.revision()))
             .setId(timeline.origin().getId())
-            .setCause(timeline.origin().getCause())
-            .build());
+            .setCause(timeline.origin().getCause());
+    var migration = StandbyRegister.of(view.content());
+    if (migration.getRole() == MigrationState.Role.PROMOTED
+        && !migration.getForced()
+        && response.getCause() != TimelineInfo.Cause.RECOVERY) {
+      response
+          .setSourceClusterId(migration.getSourceClusterId())
+          .setSourceTimeline(migration.getSourceTimeline());
+    }
+    answer.success(response.build());
   }
 }

@@ -14,10 +14,13 @@ public enum FeatureLevel {
   LARGE_REQUESTS(1),
 
   /** Commands that change quotas by prefix. */
-  QUOTAS(2);
+  QUOTAS(2),
+
+  /** Commands that make a cluster the standby of a migration, write to it and promote it. */
+  STANDBY(3);
 
   /** The highest level that this build supports. */
-  public static final FeatureLevel NEWEST = QUOTAS;
+  public static final FeatureLevel NEWEST = STANDBY;
 
   private final int number;
 

@@ -1,14 +1,15 @@
 package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import dev.keelson.server.state.apply.AlarmRegister;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Explains the alarms of a cluster. Every member reports all of them. */
 final class Alarms {
-  /** The member for which {@code keelson migrate} raises CORRUPT: "migrate" in ASCII. */
-  private static final long MIGRATION = 0x6d696772617465L;
+  private static final long MIGRATION = AlarmRegister.MIGRATED.getMemberID();
 
   /** The text form of a message, whose spaces vary, and in which etcd omits a member id of 0. */
   private static final Pattern IN_STATUS =
@@ -19,13 +20,31 @@ final class Alarms {
   private Alarms() {}
 
   static List<Finding> of(ClusterView cluster) {
+    var alarms =
+        cluster
+            .probes()
+            .filter(probe -> !probe.isWaiting())
+            .flatMap(Alarms::reportedBy)
+            .distinct()
+            .map(alarm -> explain(alarm, cluster));
+    return Stream.concat(alarms, standby(cluster).stream()).toList();
+  }
+
+  private static Optional<Finding> standby(ClusterView cluster) {
     return cluster
         .probes()
-        .filter(probe -> !probe.isWaiting())
-        .flatMap(Alarms::reportedBy)
-        .distinct()
-        .map(alarm -> explain(alarm, cluster))
-        .toList();
+        .flatMap(probe -> probe.metrics().named("keelson_migration_standby").stream())
+        .filter(sample -> sample.value() > 0)
+        .findAny()
+        .map(
+            unused ->
+                new Finding(
+                    Level.WARNING,
+                    Finding.CLUSTER,
+                    "is the standby of a migration, and rejects the writes of clients",
+                    ("Keep `keelson migrate %s --endpoints=OLD_ENDPOINTS` running. Add --cut-over"
+                            + " when you are ready to switch.")
+                        .formatted(cluster.endpoints())));
   }
 
   private static Stream<Alarm> reportedBy(Probe probe) {
@@ -66,7 +85,7 @@ final class Alarms {
           "a migration has halted it; no data is corrupt",
           ("If this is the new cluster, the migration is paused: resume it with `keelson migrate %s"
                   + " --endpoints=OLD_ENDPOINTS`. If this is the old cluster, it has been cut"
-                  + " over: point clients to the new cluster and stop this one. Do not disarm the"
+                  + " over: stop this one, and let `keelson migrate` finish. Do not disarm the"
                   + " alarm, unless you abandon the migration and no client has written to the new"
                   + " cluster.")
               .formatted(cluster.endpoints()));

@@ -136,6 +136,11 @@ record ServerMeters(MetricSources sources) {
 
   private void registerAlarms(MetricFamilies families) {
     families.gauges(
+        "keelson_migration_standby",
+        "1 while the cluster is the standby of a migration, and rejects the writes of clients.",
+        List.of(),
+        sink -> sink.value(sources.store().standby().isStandby() ? 1 : 0));
+    families.gauges(
         "etcd_debugging_server_alarms",
         "1 for each active alarm, by member and type. Absent without alarms.",
         List.of("server_id", "alarm_type"),

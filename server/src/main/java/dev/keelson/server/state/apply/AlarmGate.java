@@ -38,6 +38,7 @@ public final class AlarmGate {
           ALARM,
           AUTH,
           QUOTA,
+          MIGRATION,
           MEMBER_CHANGE,
           STATE_CLAIM,
           OPERATION_NOT_SET ->

@@ -25,6 +25,10 @@ public final class AlarmRegister {
   /** Clients may name any member id, so the number of alarms needs a bound. */
   static final int MAX_ALARMS = 1_024;
 
+  /** With this alarm, {@code keelson migrate} blocks writes. The ID is "migrate" in ASCII. */
+  public static final AlarmMember MIGRATED =
+      AlarmMember.newBuilder().setMemberID(0x6d696772617465L).setAlarm(AlarmType.CORRUPT).build();
+
   private static final Bytes KEY = Bytes.wrap("alarms".getBytes(StandardCharsets.UTF_8));
   private static final Comparator<AlarmMember> ORDER =
       Comparator.<AlarmMember, Integer>comparing(AlarmMember::getAlarmValue)

@@ -2,10 +2,12 @@ package dev.keelson.server.state.apply;
 
 import dev.keelson.api.command.Command;
 import dev.keelson.api.command.MemberAttributes;
+import dev.keelson.api.command.VersionChange;
 import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.raft.membership.ConfigurationCodec;
@@ -28,6 +30,7 @@ final class Applier {
   private final MvccStore store;
   private final MemberRegister members;
   private final AlarmRegister alarms;
+  private final StandbyRegister standby;
   private final AuthRegister auth;
   private final VersionRegister version;
   private final QuotaRegister quotas;
@@ -39,6 +42,7 @@ final class Applier {
       MvccStore store,
       MemberRegister members,
       AlarmRegister alarms,
+      StandbyRegister standby,
       AuthRegister auth,
       VersionRegister version,
       QuotaRegister quotas,
@@ -47,6 +51,7 @@ final class Applier {
     this.store = store;
     this.members = members;
     this.alarms = alarms;
+    this.standby = standby;
     this.auth = auth;
     this.version = version;
     this.quotas = quotas;
@@ -71,7 +76,8 @@ final class Applier {
     answers.beginCommand();
     Optional<EtcdError> refusal =
         AlarmGate.refusal(command, alarms.raised()) // alarms (P6) come before permissions (AU40)
-            .or(() -> CommandAccess.refusal(command, auth.state(), store::attachedKeys));
+            .or(() -> CommandAccess.refusal(command, auth.state(), store::attachedKeys))
+            .or(() -> standby.refusal(command));
     if (refusal.isPresent()) {
       return new ApplyResult.Refused(refusal.get());
     }
@@ -98,9 +104,10 @@ final class Applier {
       case LEASE_REVOCATION -> leases.revoke(command.getLeaseRevocation(), entry);
       case LEASE_CHECKPOINTS -> leases.checkpoint(command.getLeaseCheckpoints(), entry);
       case QUOTA -> quotaCommands.apply(command, entry);
+      case MIGRATION -> migrate(command, entry);
       case STATE_CLAIM ->
           command.hasVersionChange()
-              ? quotaCommands.changeVersion(command.getVersionChange(), entry)
+              ? changeVersion(command.getVersionChange(), entry)
               : new ApplyResult.ClaimNoted();
       case MEMBER_CHANGE, OPERATION_NOT_SET ->
           throw new IllegalStateException(
@@ -121,6 +128,20 @@ final class Applier {
       timeline.recovered();
     }
     return done;
+  }
+
+  private ApplyResult migrate(Command command, LogPosition entry) {
+    var result = standby.apply(store, command.getMigration(), currentRevision());
+    if (standby.isStandby()) {
+      quotaCommands.cancelDowngrade(command, entry);
+    }
+    return result;
+  }
+
+  private ApplyResult changeVersion(VersionChange change, LogPosition entry) {
+    return change.hasDowngradeTo() && standby.isStandby()
+        ? new ApplyResult.Rejected(StatusCode.FAILED_PRECONDITION, StandbyRegister.NO_DOWNGRADE)
+        : quotaCommands.changeVersion(change, entry);
   }
 
   private ApplyResult put(PutRequest request, boolean unlimited, boolean answered) {

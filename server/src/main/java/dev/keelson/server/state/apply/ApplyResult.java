@@ -2,6 +2,7 @@ package dev.keelson.server.state.apply;
 
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.migration.MigrationState;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.cluster.MemberTable;
@@ -81,6 +82,9 @@ public sealed interface ApplyResult {
    * @param counting whether existing keys remain to be counted
    */
   record QuotaDone(long revision, boolean counting) implements ApplyResult {}
+
+  /** The cluster has this role in a migration. */
+  record MigrationDone(long revision, MigrationState state) implements ApplyResult {}
 
   /** The command changed nothing, for a reason that has no fixed message. */
   record Rejected(StatusCode code, String message) implements ApplyResult {}

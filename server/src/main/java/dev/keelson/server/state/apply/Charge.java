@@ -28,6 +28,7 @@ public final class Charge {
           ALARM,
           AUTH,
           QUOTA,
+          MIGRATION,
           MEMBER_CHANGE,
           STATE_CLAIM,
           OPERATION_NOT_SET ->

@@ -39,9 +39,12 @@ public final class CommandAccess {
   /** Why the command is refused; empty if it is not. */
   static Optional<EtcdError> refusal(
       Command command, AuthState state, LongFunction<? extends Iterable<Bytes>> leaseKeys) {
-    return state.enabled()
-        ? new CommandAccess(state, callerOf(command), leaseKeys).refusal(command)
-        : Optional.empty();
+    if (!state.enabled()) {
+      return Optional.empty();
+    }
+    return command.getOnStandby()
+        ? state.adminRefusal(callerOf(command))
+        : new CommandAccess(state, callerOf(command), leaseKeys).refusal(command);
   }
 
   /**
@@ -66,7 +69,7 @@ public final class CommandAccess {
       case PUT -> ofPut(command.getPut());
       case DELETE_RANGE -> ofDelete(command.getDeleteRange());
       case TXN -> ofTxn(command.getTxn());
-      case COMPACTION, QUOTA -> state.adminRefusal(caller);
+      case COMPACTION, QUOTA, MIGRATION -> state.adminRefusal(caller);
       case LEASE_GRANT -> state.anonymousRefusal(caller);
       case LEASE_REVOCATION ->
           command.getLeaseRevocation().hasExpiry()

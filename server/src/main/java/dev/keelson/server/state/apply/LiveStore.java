@@ -21,6 +21,7 @@ import java.util.function.LongPredicate;
 public final class LiveStore implements AutoCloseable {
   private final MemberRegister members;
   private final AlarmRegister alarms;
+  private final StandbyRegister standby;
   private final AuthRegister auth;
   private final VersionRegister version;
   private final QuotaRegister quotas;
@@ -61,6 +62,7 @@ public final class LiveStore implements AutoCloseable {
     this.generation = generation(store);
     this.members = members;
     this.alarms = AlarmRegister.load(store);
+    this.standby = StandbyRegister.load(store);
     this.auth = AuthRegister.load(store);
     this.version = VersionRegister.load(store);
     this.quotas = QuotaRegister.load(store);
@@ -80,6 +82,15 @@ public final class LiveStore implements AutoCloseable {
     return alarms;
   }
 
+  public StandbyRegister standby() {
+    return standby;
+  }
+
+  /** Whether a migration to this cluster is complete, and no migration away from it has begun. */
+  public boolean hasReplacedSource() {
+    return standby.isPromoted() && !alarms.raised().contains(AlarmRegister.MIGRATED);
+  }
+
   public AuthRegister auth() {
     return auth;
   }
@@ -94,7 +105,7 @@ public final class LiveStore implements AutoCloseable {
 
   /** Creates the applier of the next batch. Apply thread only. */
   Applier applier(PendingAnswers answers) {
-    return new Applier(current(), members, alarms, auth, version, quotas, answers);
+    return new Applier(current(), members, alarms, standby, auth, version, quotas, answers);
   }
 
   /** Sets the listener for all later changes. */
@@ -157,6 +168,7 @@ public final class LiveStore implements AutoCloseable {
   public void replace(MvccStore installed, Runnable oldClosed) {
     var old = generation;
     alarms.reload(installed);
+    standby.reload(installed);
     auth.reload(installed);
     version.reload(installed);
     quotas.reload(installed);

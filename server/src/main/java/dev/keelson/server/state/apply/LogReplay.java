@@ -20,6 +20,7 @@ public final class LogReplay {
             store,
             MemberRegister.load(store).orElseThrow(),
             AlarmRegister.load(store),
+            StandbyRegister.load(store),
             AuthRegister.load(store),
             VersionRegister.load(store),
             QuotaRegister.load(store),

@@ -103,9 +103,9 @@ public final class QuotaCommands {
    * A downgrade can overtake a rule that is already proposed. The rule wins, because the version
    * record may differ between members and so must not decide what a command does.
    */
-  private void cancelDowngrade(Command command, LogPosition entry) {
+  void cancelDowngrade(Command command, LogPosition entry) {
     if (version.current().isDowngrading()) {
-      log.warn("cancelled the downgrade, because a quota was set at the same time");
+      log.warn("cancelled the downgrade, because a concurrent change needs this release");
       var unused = changeVersion(VersionChange.newBuilder().setEndDowngrade(true).build(), entry);
       version.recordUse(store, command);
     }

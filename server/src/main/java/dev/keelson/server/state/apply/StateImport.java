@@ -60,6 +60,7 @@ public final class StateImport {
             store,
             register,
             AlarmRegister.load(store),
+            StandbyRegister.load(store),
             AuthRegister.load(store),
             VersionRegister.load(store),
             QuotaRegister.load(store),

@@ -53,6 +53,7 @@ class AuditCoverageTest {
           "Health/List",
           "Health/Watch",
           "ServerReflection/ServerReflectionInfo",
+          "Migration/GetState",
           "Quota/List",
           "Timeline/Current",
           "Inspect/Revision",

@@ -245,7 +245,7 @@ public final class FakeReplica implements Replica, AutoCloseable {
           throw new IllegalArgumentException("there are no leases here");
       case MEMBER_ATTRIBUTES -> new ApplyResult.MemberPublished();
       case STATE_CLAIM -> new ApplyResult.ClaimNoted();
-      case AUTH, QUOTA, MEMBER_CHANGE, OPERATION_NOT_SET ->
+      case AUTH, QUOTA, MIGRATION, MEMBER_CHANGE, OPERATION_NOT_SET ->
           throw new IllegalArgumentException("empty command");
     };
   }

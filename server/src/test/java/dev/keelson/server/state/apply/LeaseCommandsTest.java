@@ -33,6 +33,7 @@ class LeaseCommandsTest {
           test.store,
           MemberRegister.create(test.store, new MemberTable(1, List.of())),
           AlarmRegister.load(test.store),
+          StandbyRegister.load(test.store),
           AuthRegister.load(test.store),
           VersionRegister.load(test.store),
           QuotaRegister.load(test.store),

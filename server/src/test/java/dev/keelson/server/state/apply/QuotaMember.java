@@ -47,6 +47,7 @@ final class QuotaMember {
             MemberRegister.load(store)
                 .orElseGet(() -> MemberRegister.create(store, new MemberTable(1, List.of()))),
             AlarmRegister.load(store),
+            StandbyRegister.load(store),
             AuthRegister.load(store),
             version,
             QuotaRegister.load(store, maxCounters),

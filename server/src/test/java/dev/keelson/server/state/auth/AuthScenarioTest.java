@@ -155,6 +155,9 @@ class AuthScenarioTest {
             judged("action: ACTIVATE memberID: 1 alarm: NOSPACE", DENIED),
             judged("action: DEACTIVATE memberID: 1 alarm: NOSPACE", DENIED)));
     rows.put("Status", List.of(judged("", SERVED)));
+    rows.put("GetState", List.of(judged("", SERVED)));
+    rows.put("SetState", List.of(judged("role: STANDBY", DENIED)));
+    rows.put("Write", List.of(judged("put { key: 'mine' }", DENIED)));
     for (var method :
         List.of("Defragment", "Downgrade", "Hash", "HashKV", "MoveLeader", "Snapshot")) {
       rows.put(method, List.of(judged("", DENIED)));

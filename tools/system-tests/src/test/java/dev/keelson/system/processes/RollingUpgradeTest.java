@@ -265,7 +265,7 @@ class RollingUpgradeTest {
           assertAllRefuseTheDelete(cluster);
 
           replace(last, Programs.underTest());
-          cluster.members().forEach(member -> member.awaitLine("feature level set to 2"));
+          cluster.members().forEach(member -> member.awaitLine("feature level set to 3"));
           assertThat(deleteLongKeys(last)).isEqualTo(LONG_KEYS);
           StoreCheck.hashesAgree(cluster);
 

@@ -1,0 +1,113 @@
+package dev.keelson.server.state.apply;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.keelson.api.command.Command;
+import dev.keelson.api.migration.MigrationState;
+import dev.keelson.api.migration.MigrationState.Role;
+import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
+import dev.keelson.raft.Bytes;
+import dev.keelson.server.state.journal.CommandWriter;
+import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.StoreContent;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Whether the cluster is the standby of a migration, as of the last applied entry. The apply thread
+ * changes it, and any thread reads it.
+ */
+public final class StandbyRegister {
+  static final String NO_DOWNGRADE =
+      "etcdserver: cannot downgrade the standby of a migration, because older releases would accept"
+          + " writes; complete the cut-over first";
+
+  private static final Logger log = LoggerFactory.getLogger(StandbyRegister.class);
+  private static final Bytes KEY = Bytes.wrap("migration".getBytes(StandardCharsets.UTF_8));
+
+  private volatile MigrationState state;
+
+  private StandbyRegister(MigrationState state) {
+    this.state = state;
+  }
+
+  public static StandbyRegister load(MvccStore store) {
+    return new StandbyRegister(decode(store.getMeta(KEY)));
+  }
+
+  /** The state in a view of the store. */
+  public static MigrationState of(StoreContent content) {
+    return decode(content.meta(KEY));
+  }
+
+  /** Loads the state of a newly installed snapshot. */
+  void reload(MvccStore store) {
+    state = decode(store.getMeta(KEY));
+  }
+
+  public boolean isStandby() {
+    return state.getRole() == Role.STANDBY;
+  }
+
+  public boolean isPromoted() {
+    return state.getRole() == Role.PROMOTED;
+  }
+
+  /** Either the migration or the clients can change keys and leases, never both. */
+  Optional<EtcdError> refusal(Command command) {
+    if (command.getOnStandby()) {
+      return isStandby() ? Optional.empty() : Optional.of(EtcdError.NOT_STANDBY);
+    }
+    return isStandby() && (CommandWriter.canWrite(command) || command.hasLeaseGrant())
+        ? Optional.of(EtcdError.STANDBY)
+        : Optional.empty();
+  }
+
+  ApplyResult apply(MvccStore store, MigrationState next, long revision) {
+    if (next.equals(state)) {
+      return new ApplyResult.MigrationDone(revision, state);
+    }
+    var obstacle = obstacle(next, revision);
+    if (obstacle.isPresent()) {
+      return new ApplyResult.Rejected(StatusCode.FAILED_PRECONDITION, "keelson: " + obstacle.get());
+    }
+    state = next;
+    store.putMeta(KEY, Bytes.wrap(next.toByteArray()));
+    log.info(
+        isStandby()
+            ? "this cluster is now the standby of a migration source={} revision={}"
+            : "the migration is complete: accepting writes source={} revision={}",
+        Long.toHexString(next.getSourceClusterId()),
+        revision);
+    return new ApplyResult.MigrationDone(revision, state);
+  }
+
+  private Optional<String> obstacle(MigrationState next, long revision) {
+    if (isPromoted()) {
+      return Optional.of("this cluster is already promoted");
+    }
+    if (isStandby() && next.getSourceClusterId() != state.getSourceClusterId()) {
+      return Optional.of("this cluster follows cluster %x".formatted(state.getSourceClusterId()));
+    }
+    if (next.getRole() != (isStandby() ? Role.PROMOTED : Role.STANDBY)) {
+      return Optional.of(
+          "cannot change the role from " + state.getRole() + " to " + next.getRole());
+    }
+    return isStandby() && next.getLastRevision() != revision
+        ? Optional.of(
+            "this cluster is at revision %d, not at %d".formatted(revision, next.getLastRevision()))
+        : Optional.empty();
+  }
+
+  private static MigrationState decode(Optional<Bytes> stored) {
+    try {
+      return stored.isEmpty()
+          ? MigrationState.getDefaultInstance()
+          : MigrationState.parseFrom(stored.get().toArray());
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("failed to parse the stored state of the migration", e);
+    }
+  }
+}
