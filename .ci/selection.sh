@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Chooses test classes and shards. Sourced by .ci/run, which sets $since to a commit or to nothing.
 
-extended_shards=30
+extended_shards=60
 
 # These need containers or a bare system, and run in shards of their own instead of the rotating ones.
 container_tests=(ComposeTest GuideTest KeelsonContainerTest ServiceConnectionTest)
