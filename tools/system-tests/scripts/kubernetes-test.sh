@@ -243,6 +243,8 @@ leader() {
 
 # --- Kubernetes
 
+# api_server [FLAG...]
+# shellcheck disable=SC2120 # kubernetes-migration-test.sh passes flags.
 api_server() {
   local pki=$state/m1/pki
   kube-apiserver \
@@ -265,6 +267,7 @@ api_server() {
     --service-cluster-ip-range=10.96.0.0/12 \
     --tls-cert-file="$pki/apiserver.crt" \
     --tls-private-key-file="$pki/apiserver.key" \
+    "$@" \
     >"$state/kube-apiserver.log" 2>&1 &
   processes[0]=$!
   # Not only its first answer: the controller manager gives up after ten seconds.

@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -121,7 +122,7 @@ public final class Session implements AutoCloseable {
   }
 
   /** The same session with an advertised endpoint, whose cluster is checked before any call. */
-  Session at(Advertised endpoint) {
+  public Session at(Advertised endpoint) {
     var session = at(List.of(endpoint.url()));
     session.unchecked = endpoint;
     return session;
@@ -186,6 +187,11 @@ public final class Session implements AutoCloseable {
     if (call.isEtcdctl() && terminal.isOfProcess()) {
       Signals.terminate();
     }
+  }
+
+  /** Starts a shell command. Its output goes to standard error, so that it mixes with no JSON. */
+  public Process startShell(String command) throws CtlException {
+    return Programs.start(List.of("/bin/sh", "-c", "exec >&2\n" + command), Map.of(), call);
   }
 
   /** Describes a failed call in one line. */

@@ -90,6 +90,12 @@ record Access(
         : "";
   }
 
+  static String advice(String difference) {
+    return "users or roles have changed since the snapshot ("
+        + difference
+        + "): make the same changes in the new cluster before you cut over";
+  }
+
   private String state() {
     return (enabled ? "on" : "off")
         + (changes.isPresent() ? ", " + changes.getAsLong() + " changes" : "");

@@ -40,6 +40,9 @@ final class Batches {
       var _ = Calls.await(target.change(MigrationGrpc.getRepeatMethod(), nothing));
       return new Batches(target, true);
     } catch (CallFailedException e) {
+      if (e.isPassing()) {
+        throw e;
+      }
       return new Batches(target, false);
     }
   }

@@ -12,6 +12,8 @@ import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import java.util.ArrayList;
@@ -41,8 +43,24 @@ final class Calls {
 
   /** The revision of the newest write. */
   static long revision(Cluster cluster) throws InterruptedException {
+    return await(header(cluster)).getRevision();
+  }
+
+  /** The header of a linearizable read. */
+  static CompletableFuture<ResponseHeader> header(Cluster cluster) {
     var nothing = RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true).build();
-    return await(cluster.read(KVGrpc.getRangeMethod(), nothing)).getHeader().getRevision();
+    return cluster.read(KVGrpc.getRangeMethod(), nothing).thenApply(RangeResponse::getHeader);
+  }
+
+  /** The number of keys at a revision. */
+  static long count(Cluster cluster, long revision) throws InterruptedException {
+    var all =
+        RangeRequest.newBuilder()
+            .setKey(ZERO)
+            .setRangeEnd(ZERO)
+            .setRevision(revision)
+            .setCountOnly(true);
+    return await(cluster.read(KVGrpc.getRangeMethod(), all.build())).getCount();
   }
 
   /** False if the revision is compacted. */
@@ -52,7 +70,7 @@ final class Calls {
       var _ = await(cluster.read(KVGrpc.getRangeMethod(), one));
       return true;
     } catch (CallFailedException e) {
-      if (e.isPassing()) {
+      if (!e.isCompacted()) {
         throw e;
       }
       return false;

@@ -121,13 +121,13 @@ public final class Checks {
 
   /** Reads all of them, for the largest. */
   private void ofKeys() throws InterruptedException {
-    var pages = new Pages(0);
+    var pages = new Pages();
     long count = 0;
     long bytes = 0;
     long large = 0;
     KeyValue largest = KeyValue.getDefaultInstance();
     while (pages.hasNext()) {
-      for (KeyValue kv : pages.take(Calls.await(pages.read(source)))) {
+      for (KeyValue kv : pages.take(Calls.await(pages.read(source, 0)))) {
         int size = kv.getSerializedSize();
         count++;
         bytes += size;

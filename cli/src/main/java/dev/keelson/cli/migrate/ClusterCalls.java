@@ -1,10 +1,16 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
+import dev.keelson.api.etcdserverpb.Member;
+import dev.keelson.api.etcdserverpb.MemberListRequest;
+import dev.keelson.cli.ctl.Advertised;
+import dev.keelson.cli.ctl.AnonymousCheck;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Failures;
+import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Stream;
 import dev.keelson.client.IndefiniteException;
@@ -13,14 +19,17 @@ import dev.keelson.client.OverloadedException;
 import dev.keelson.client.RawCalls;
 import dev.keelson.client.SpaceExceededException;
 import dev.keelson.client.UnavailableException;
+import dev.keelson.client.UnsupportedException;
 import io.grpc.MethodDescriptor;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /** The calls of a migration to the cluster of a session. */
-final class ClusterCalls implements Cluster {
+final class ClusterCalls implements Cluster, Addresses {
   /** While these wait, others are copied. Each may hold as much as a request. */
   private static final int MESSAGES_AHEAD = 32;
 
@@ -66,7 +75,8 @@ final class ClusterCalls implements Cluster {
           case IndefiniteException _, UnavailableException _, OverloadedException _ -> true;
           default -> false;
         };
-    return new CallFailedException(passing, session.line(known));
+    return new CallFailedException(
+        passing, known instanceof UnsupportedException, session.line(known));
   }
 
   /** Opens a stream, for which there may be no token. */
@@ -76,6 +86,36 @@ final class ClusterCalls implements Cluster {
     } catch (UnavailableException e) {
       throw new CallFailedException(true, String.valueOf(e.getMessage()));
     }
+  }
+
+  @Override
+  public PortProbe probe(String url) {
+    return PortProbe.of(url);
+  }
+
+  @Override
+  public OptionalLong memberAt(String url, long clusterId) {
+    try (var one = session.at(new Advertised(url, Member.getDefaultInstance(), clusterId))) {
+      var members = MemberListRequest.getDefaultInstance();
+      return OptionalLong.of(
+          one.readLocally(ClusterGrpc.getMemberListMethod(), members).getHeader().getMemberId());
+    } catch (CtlException | KeelsonException e) {
+      return OptionalLong.empty();
+    }
+  }
+
+  @Override
+  public boolean isOtherCluster(String url, long clusterId) {
+    try (var one = session.at(List.of(url))) {
+      return AnonymousCheck.isOfOtherCluster(one, clusterId);
+    } catch (CtlException | KeelsonException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public List<String> endpoints() {
+    return session.settings().endpoints();
   }
 
   @Override

@@ -2,11 +2,8 @@ package dev.keelson.cli.migrate;
 
 import dev.keelson.api.etcdserverpb.HashKVRequest;
 import dev.keelson.api.etcdserverpb.HashKVResponse;
-import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
-import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
-import java.time.Duration;
 
 /** Compares what two clusters hold at a revision. */
 final class Comparison {
@@ -20,29 +17,12 @@ final class Comparison {
     this.revision = revision;
   }
 
-  /**
-   * Compares keys, with their values, revisions and leases, for as long as it may take.
-   *
-   * @param start when it began
-   * @param most how long it may take
-   * @return how many keys are the same, which are all if it took less
-   */
-  long begin(Timing timing, long start, Duration most)
-      throws InterruptedException, MigrationException {
-    var pages = new Pages(revision);
-    long count = 0;
-    while (pages.hasNext() && timing.nanos() - start < most.toNanos()) {
-      count += compare(pages);
-    }
-    return count;
-  }
-
   /** Compares all, and returns the number of keys. */
   long run() throws InterruptedException, MigrationException {
     if (haveSameHash()) {
-      return count();
+      return Calls.count(source, revision);
     }
-    var pages = new Pages(revision);
+    var pages = new Pages();
     long count = 0;
     while (pages.hasNext()) {
       count += compare(pages);
@@ -65,21 +45,10 @@ final class Comparison {
     }
   }
 
-  private long count() throws InterruptedException {
-    var all =
-        RangeRequest.newBuilder()
-            .setKey(Calls.ZERO)
-            .setRangeEnd(Calls.ZERO)
-            .setRevision(revision)
-            .setCountOnly(true)
-            .build();
-    return Calls.await(source.read(KVGrpc.getRangeMethod(), all)).getCount();
-  }
-
   /** Compares the next page, and returns the number of its keys. */
-  private int compare(Pages pages) throws InterruptedException, MigrationException {
-    var expected = pages.read(source);
-    RangeResponse found = Calls.await(pages.read(target));
+  int compare(Pages pages) throws InterruptedException, MigrationException {
+    var expected = pages.read(source, revision);
+    RangeResponse found = Calls.await(pages.read(target, revision));
     requireEqual(Calls.await(expected), found);
     return pages.take(found).size();
   }

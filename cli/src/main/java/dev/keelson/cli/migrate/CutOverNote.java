@@ -3,11 +3,9 @@ package dev.keelson.cli.migrate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 
-/** A file next to the snapshot with the last revision of a cut-over that raised no alarm. */
+/** The file in which earlier releases recorded a cut-over that raised no alarm. */
 public final class CutOverNote {
   private final Path file;
 
@@ -22,20 +20,5 @@ public final class CutOverNote {
     } catch (IOException | NumberFormatException e) {
       return OptionalLong.empty();
     }
-  }
-
-  /** Passes news on, and records the cut-over before clients are told to change over. */
-  public Consumer<News> recording(Consumer<News> report) {
-    return news -> {
-      if (news.event() == News.Event.CUT_OVER) {
-        try {
-          Files.writeString(file, news.figures().get("revision") + "\n");
-        } catch (IOException e) {
-          String text = "cannot record the cut-over in " + file + ": do not run migrate again";
-          report.accept(new News(News.Event.WARNING, text, Map.of()));
-        }
-      }
-      report.accept(news);
-    };
   }
 }

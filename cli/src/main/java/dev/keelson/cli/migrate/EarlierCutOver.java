@@ -1,5 +1,6 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.migration.MigrationState;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -23,14 +24,15 @@ public final class EarlierCutOver {
    * @param recorded the last revision of a cut-over that left the source without an alarm
    */
   public boolean isComplete(OptionalLong recorded) throws InterruptedException {
-    boolean halted = Halt.alarms(source).contains(Halt.ALARM);
+    boolean halted = Halt.isOn(source);
     if (!halted && recorded.isEmpty()) {
       return false;
     }
     long last = Calls.revision(source); // after the alarm, so that it is final
     return (halted || recorded.equals(OptionalLong.of(last)))
         && Calls.revision(target) >= last
-        && !Halt.alarms(target).contains(Halt.ALARM);
+        && !Halt.isOn(target)
+        && !Standby.hasRole(target, MigrationState.Role.STANDBY);
   }
 
   /** Compares both clusters at the last revision of the source, and reports the result. */
@@ -47,7 +49,7 @@ public final class EarlierCutOver {
     long keys = new Comparison(source, target, last).run();
     if (Calls.revision(target) == last) {
       // The cut-over may have been killed before it copied the leases that have no keys.
-      var leases = new LeaseCare(source, target, timing);
+      var leases = new LeaseCare(source, target, timing, new Retries(report, timing));
       var _ = leases.begin();
       var _ = leases.grantMissing();
     }

@@ -3,8 +3,8 @@ package dev.keelson.cli.migrate;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmRequest.AlarmAction;
-import dev.keelson.api.etcdserverpb.AlarmType;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.server.state.apply.AlarmRegister;
 import java.util.List;
 
 /**
@@ -12,15 +12,18 @@ import java.util.List;
  * NOSPACE would let deletes and the ends of leases pass.
  */
 final class Halt {
-  /** The alarm's member, which no cluster has: it tells this alarm from one of a real damage. */
-  static final AlarmMember ALARM =
-      AlarmMember.newBuilder().setMemberID(0x6d696772617465L).setAlarm(AlarmType.CORRUPT).build();
+  /** Its member ID belongs to no cluster, which distinguishes it from real corruption. */
+  static final AlarmMember ALARM = AlarmRegister.MIGRATED;
 
   private Halt() {}
 
   static List<AlarmMember> alarms(Cluster cluster) throws InterruptedException {
     var list = AlarmRequest.newBuilder().setAction(AlarmAction.GET).build();
     return Calls.await(cluster.read(MaintenanceGrpc.getAlarmMethod(), list)).getAlarmsList();
+  }
+
+  static boolean isOn(Cluster cluster) throws InterruptedException {
+    return alarms(cluster).contains(ALARM);
   }
 
   static void begin(Cluster cluster) throws InterruptedException {

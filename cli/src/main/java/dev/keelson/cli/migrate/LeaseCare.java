@@ -5,7 +5,6 @@ import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -28,8 +27,6 @@ final class LeaseCare {
   /** For a lease that the source has ended while changes with it are still to come. */
   private static final long TTL_OF_ENDED = 600;
 
-  private static final Duration PAUSE = Duration.ofMillis(250);
-
   /** The time of a lease at the target, which may have more. */
   private record Time(long ttlSeconds, long deadlineNanos) {
     static Time from(long nowNanos, long ttlSeconds, long leftSeconds) {
@@ -45,12 +42,14 @@ final class LeaseCare {
   private final Cluster source;
   private final Cluster target;
   private final Timing timing;
+  private final Retries retries;
   private final Map<Long, Time> known = new ConcurrentHashMap<>();
 
   /** The source's time to live of leases whose id it has granted again with another one. */
   private final Map<Long, Long> regranted = new HashMap<>();
 
-  LeaseCare(Cluster source, Cluster target, Timing timing) {
+  LeaseCare(Cluster source, Cluster target, Timing timing, Retries retries) {
+    this.retries = retries;
     this.source = source;
     this.target = target;
     this.timing = timing;
@@ -178,10 +177,7 @@ final class LeaseCare {
           known.put(id, Time.from(now, found.getGrantedTTL(), found.getTTL()));
           return;
         }
-        if (!e.isPassing()) {
-          throw e;
-        }
-        timing.pause(PAUSE);
+        retries.after(e);
       }
     }
   }
@@ -221,21 +217,5 @@ final class LeaseCare {
         var _ = revoke(lease.getID());
       }
     }
-  }
-
-  /** Renews those that have less time at the target than at the source. */
-  void equalize() throws InterruptedException {
-    List<Long> leases = List.copyOf(known.keySet());
-    long now = timing.nanos();
-    renew(
-        Calls.times(source, leases).stream()
-            .filter(lease -> isShort(lease, now))
-            .map(LeaseTimeToLiveResponse::getID));
-  }
-
-  private boolean isShort(LeaseTimeToLiveResponse lease, long now) {
-    var time = known.get(lease.getID());
-    return time != null
-        && time.deadlineNanos() - now < TimeUnit.SECONDS.toNanos(lease.getTTL() + 1);
   }
 }

@@ -10,6 +10,7 @@ import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Settings;
 import dev.keelson.cli.ctl.SnapshotSaveCommand;
 import dev.keelson.cli.ctl.print.Format;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +20,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code migrate}: moves a cluster to other members while clients go on, from etcd to Keelson or
@@ -49,12 +52,27 @@ public final class MigrateCommand implements CtlCommand {
         List.of(
             Flag.on("dry-run", "check for problems without changing anything"),
             Flag.text("snapshot", "migrate.db", "snapshot file to restore the new members from"),
+            Flag.duration(
+                "compare-interval", "1h", "time between two comparisons of all keys; 0 for none"),
+            Flag.text("listen-metrics", "", "HOST:PORT at which to serve /metrics"),
             Flag.on(
-                "cut-over", "stop writes to the old cluster, copy the remaining changes, and exit"),
+                "cut-over",
+                "block writes to the old cluster, copy the remaining changes, and switch when the"
+                    + " old cluster is stopped"),
+            Flag.text(
+                "stop-command", "", "with --cut-over: shell command that stops every old member"),
+            Flag.duration(
+                "stop-timeout",
+                "10m",
+                "with --cut-over: how long to wait for the old cluster to stop"),
             Flag.on(
                 "writers-stopped",
-                "with --cut-over: all writers are stopped, so do not block writes to the old"
-                    + " cluster")));
+                "with --cut-over: all writers and lock holders are stopped, so do not block writes"
+                    + " to the old cluster or wait for it to stop"),
+            Flag.on(
+                "old-cluster-stopped",
+                "with --cut-over: switch although the old cluster cannot be reached; writes that"
+                    + " were not copied are lost")));
   }
 
   @Override
@@ -69,6 +87,16 @@ public final class MigrateCommand implements CtlCommand {
     if (arguments.isOn("writers-stopped") && !arguments.isOn("cut-over")) {
       // Not an error, because released scripts may pass it.
       session.terminal().say("Warning: --writers-stopped has no effect without --cut-over");
+    }
+    for (String flag : List.of("stop-command", "stop-timeout", "old-cluster-stopped")) {
+      if (arguments.isGiven(flag) && !arguments.isOn("cut-over")) {
+        throw CtlException.badArgs("--" + flag + " requires --cut-over");
+      }
+    }
+    if (arguments.duration("compare-interval").isNegative()
+        || !arguments.duration("stop-timeout").isPositive()) {
+      throw CtlException.badArgs(
+          "--compare-interval must not be negative, and --stop-timeout must be positive");
     }
     var endpoints = Arrays.stream(newCluster.split(",", -1)).toList();
     var there =
@@ -103,41 +131,107 @@ public final class MigrateCommand implements CtlCommand {
       if (arguments.isOn("dry-run")) {
         return check(source, target, report);
       }
-      try {
-        awaitRestored(Path.of(arguments.text("snapshot")), session, source, target, report);
-      } catch (InterruptedException e) {
-        report.print("paused", "stopped before the new members were restored");
+      Path snapshot = Path.of(arguments.text("snapshot"));
+      Path file = CutOverRecord.fileOf(snapshot);
+      var cutOver = cutOverOptions(arguments, session, file);
+      var resumption = new Resumption(source, source, target, report, Timing.REAL);
+      if (arguments.isOn("old-cluster-stopped")) {
+        resumption.force(file);
         return 0;
       }
-      // A migration runs for long, and its endpoints may be pointed elsewhere in that time.
-      session.requireCluster(DistinctClusters.idOf(source));
-      destination.requireCluster(DistinctClusters.idOf(target));
-      DistinctClusters.require(source, target);
-      var note = new CutOverNote(Path.of(arguments.text("snapshot")));
-      boolean halts = arguments.isOn("cut-over") && !arguments.isOn("writers-stopped");
-      var earlier = new EarlierCutOver(source, target);
-      if (earlier.isComplete(halts ? OptionalLong.empty() : note.revision())) {
-        earlier.confirm(report, Timing.REAL);
-        // A paused migration looks complete if the operator has swapped the clusters.
+      var unreachable = resumption.unreachable(file);
+      if (unreachable.isEmpty()
+          && (resumption.completes(file, cutOver)
+              || isCompleteByAlarm(source, target, snapshot, cutOver, report))) {
+        // A paused migration of an earlier release looks complete if the clusters are swapped.
         report.print(
             "clusters",
             "old cluster: %s; new cluster: %s"
                 .formatted(
-                    String.join(",", session.settings().endpoints()),
-                    String.join(",", there.endpoints())));
+                    String.join(",", source.endpoints()), String.join(",", there.endpoints())));
         report.print("end", "the old cluster can be stopped");
         return 0;
       }
-      var news = halts ? report : note.recording(report);
-      try (var migration = Migration.begin(source, target, news, Timing.REAL)) {
-        if (!arguments.isOn("cut-over")) {
-          migration.follow();
-        } else if (migration.cutOver(halts)) {
-          report.print("end", "the old cluster can be stopped");
+      try (var metrics = metrics(arguments.text("listen-metrics"))) {
+        try {
+          var missing = unreachable.isPresent() ? unreachable : Migration.missing(source, target);
+          awaitRestored(snapshot, missing, session, source, target, report);
+        } catch (InterruptedException e) {
+          report.print("paused", "stopped before the new members were restored");
+          return 0;
+        }
+        // A migration runs for long, and its endpoints may be pointed elsewhere in that time.
+        session.requireCluster(DistinctClusters.idOf(source));
+        destination.requireCluster(DistinctClusters.idOf(target));
+        DistinctClusters.require(source, target);
+        Consumer<News> news = metrics == null ? report : report.andThen(metrics);
+        var interval = arguments.duration("compare-interval");
+        try (var migration = Migration.begin(source, target, news, Timing.REAL, interval)) {
+          if (cutOver.isEmpty()) {
+            migration.follow();
+          } else if (new CutOver(source, source, cutOver.get(), news, Timing.REAL).run(migration)) {
+            report.print(
+                "end",
+                cutOver.get().awaitsStop()
+                    ? "the old cluster is stopped: make sure that it does not start again"
+                    : "the old cluster can be stopped");
+          }
         }
       }
       return 0;
     }
+  }
+
+  private static Optional<CutOver.Options> cutOverOptions(
+      Arguments arguments, Session session, Path file) {
+    String script = arguments.text("stop-command");
+    CutOver.Command command =
+        () -> {
+          try {
+            return session.startShell(script).onExit().thenApply(Process::exitValue);
+          } catch (CtlException e) {
+            throw new MigrationException("failed to run --stop-command: " + e.line());
+          }
+        };
+    var options =
+        new CutOver.Options(
+            !arguments.isOn("writers-stopped"),
+            Optional.of(command).filter(_ -> !script.isBlank()),
+            arguments.duration("stop-timeout"),
+            file);
+    return Optional.of(options).filter(_ -> arguments.isOn("cut-over"));
+  }
+
+  private static @Nullable MigrationMetrics metrics(String address) throws CtlException {
+    try {
+      return address.isEmpty() ? null : new MigrationMetrics(address, Timing.REAL);
+    } catch (IOException e) {
+      throw CtlException.failed("--listen-metrics=" + address + ": " + e.getMessage());
+    }
+  }
+
+  /** Recognizes and confirms a cut-over by an earlier release, which left no record. */
+  private static boolean isCompleteByAlarm(
+      Cluster source,
+      Cluster target,
+      Path snapshot,
+      Optional<CutOver.Options> cutOver,
+      MigrationReport report)
+      throws InterruptedException, MigrationException {
+    if (Migration.missing(source, target).isPresent()) {
+      return false;
+    }
+    DistinctClusters.require(source, target);
+    boolean halts = cutOver.filter(CutOver.Options::halts).isPresent();
+    var earlier = new EarlierCutOver(source, target);
+    if (CutOverRecord.read(CutOverRecord.fileOf(snapshot), DistinctClusters.idOf(target))
+            .isPresent()
+        || !earlier.isComplete(
+            halts ? OptionalLong.empty() : new CutOverNote(snapshot).revision())) {
+      return false;
+    }
+    earlier.confirm(report, Timing.REAL);
+    return true;
   }
 
   private static int check(Cluster source, Cluster target, MigrationReport report)
@@ -153,12 +247,18 @@ public final class MigrateCommand implements CtlCommand {
 
   /** Returns once the new members have what is in the snapshot, which is saved if need be. */
   private static void awaitRestored(
-      Path file, Session session, Cluster source, Cluster target, MigrationReport report)
+      Path file,
+      Optional<String> missingAtFirst,
+      Session session,
+      Cluster source,
+      Cluster target,
+      MigrationReport report)
       throws CtlException, InterruptedException {
-    Optional<String> missing = Migration.missing(source, target);
+    Optional<String> missing = missingAtFirst;
     if (missing.isEmpty()) {
       return;
     }
+    long _ = Calls.revision(source); // fails early if the old cluster is unreachable too
     if (!Files.exists(file)) {
       String member = session.settings().endpoints().getFirst();
       try (var one = session.at(List.of(member))) {

@@ -1,12 +1,12 @@
 package dev.keelson.cli.migrate;
 
-import dev.keelson.api.etcdserverpb.AlarmMember;
-import dev.keelson.api.etcdserverpb.KVGrpc;
-import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.migration.MigrationState;
+import dev.keelson.api.migration.MigrationState.Role;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -15,87 +15,84 @@ import java.util.function.Consumer;
 
 /**
  * Follows the source with a target that was restored from a snapshot of it. The target's own
- * revision tells where to go on, so that nothing else need be remembered. Used by one thread.
+ * revision shows where to continue, so nothing else must be remembered. Used by one thread.
  */
 public final class Migration implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMillis(200);
-  private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(500);
-  private static final Duration FIRST_COMPARISON = Duration.ofSeconds(10);
+  private static final Duration WAIT_FOR_CHANGES = Duration.ofMillis(200);
+
+  /** Not longer, because the source may compact what is still to be copied. */
+  private static final long FIRST_COMPARISON_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int LOOKS_PER_RECONCILIATION = 5;
 
-  /** So far behind the cut-over begins: the rest takes a fraction of a second. */
-  private static final long NEAR = 200;
-
-  /** When the cut-over is given up: a member of the source may have failed at that moment. */
-  private static final long MOST_WITHOUT_WRITES_NANOS = TimeUnit.SECONDS.toNanos(15);
-
   private final Cluster source;
-  private final Cluster target;
+  private final Target target;
   private final Consumer<News> report;
   private final Timing timing;
-  private final LeaseCare leases;
+  private final Retries retries;
   private final Lag lag = new Lag();
   private final Replay replay;
   private final ChangeFeed changes;
+  private final Compactions compactions;
+  private final RollingComparison comparison;
   private final Deque<Revision> pending = new ArrayDeque<>();
-  private final Thread renewing;
+  private final long sourceId;
   private long lookedNanos;
-  private final EarlierCutOver earlier;
   private int looks;
-  private boolean isCutOver;
 
   private Migration(
-      Cluster source, Cluster target, Consumer<News> report, Timing timing, LeaseCare leases)
+      Cluster source,
+      Target target,
+      Consumer<News> report,
+      Timing timing,
+      Retries retries,
+      Duration compareInterval)
       throws InterruptedException {
     this.source = source;
     this.target = target;
     this.report = report;
     this.timing = timing;
-    this.leases = leases;
-    this.earlier = new EarlierCutOver(source, target);
+    this.retries = retries;
+    this.sourceId = Calls.await(Calls.header(source)).getClusterId();
     this.lookedNanos = timing.nanos();
-    long reached = Calls.revision(target);
-    this.replay = new Replay(target, leases, timing, reached);
+    long reached = Calls.revision(target.writes());
+    this.replay = new Replay(target.writes(), target.leases(), retries, reached);
     this.changes = source.changes(reached + 1);
-    this.renewing = new Thread(this::renew, "migrate-leases");
-    renewing.setDaemon(true);
+    this.compactions = new Compactions(source, target.writes());
+    this.comparison = new RollingComparison(source, target.writes(), timing, compareInterval);
   }
 
-  /** Makes sure that the target is a copy of the source, and from then on keeps its leases. */
+  /** Makes sure that the target is a copy of the source, and protects it from then on. */
   public static Migration begin(
-      Cluster source, Cluster target, Consumer<News> report, Timing timing)
+      Cluster source,
+      Cluster cluster,
+      Consumer<News> report,
+      Timing timing,
+      Duration compareInterval)
       throws InterruptedException, MigrationException {
-    List<AlarmMember> alarms = Halt.alarms(target);
-    if (alarms.stream().anyMatch(alarm -> !alarm.equals(Halt.ALARM))) {
-      throw new MigrationException(
-          "the new cluster has active alarms and rejects writes: clear them with `alarm"
-              + " disarm`");
-    }
-    requireCopy(source, target);
-    var leases = new LeaseCare(source, target, timing);
-    if (alarms.isEmpty()) {
-      var _ = leases.begin();
-    } else {
-      new Revival(target, leases, timing).run();
-    }
-    var migration = new Migration(source, target, report, timing, leases);
-    migration.renewing.start();
+    requireCopy(source, cluster);
+    var retries = new Retries(report, timing);
+    var target = new Target(source, cluster, timing, retries);
+    boolean wasHalted = target.keepLeases();
     try {
+      var migration = new Migration(source, target, report, timing, retries, compareInterval);
       migration.compareFirst();
       migration.warn();
       return migration;
     } catch (InterruptedException | MigrationException | RuntimeException e) {
-      try (migration) {
-        if (!alarms.isEmpty()) {
-          migration.holdAfter(e);
+      try (target) {
+        if (wasHalted) {
+          target.pause();
         }
+      } catch (CallFailedException second) {
+        e.addSuppressed(second);
       }
       throw e;
     }
   }
 
-  /** Why the target cannot be followed with yet; empty if it can, or never will. */
+  /** Why the target cannot follow yet; empty if it can, or never will. */
   public static Optional<String> missing(Cluster source, Cluster target)
       throws InterruptedException {
     long newest = Calls.revision(source);
@@ -108,9 +105,10 @@ public final class Migration implements AutoCloseable {
     }
   }
 
-  /** By the revisions alone, which is quick. */
+  /** Checks only the roles and the revisions, which is quick. */
   static void requireCopy(Cluster source, Cluster target)
       throws InterruptedException, MigrationException {
+    requireRoles(source, target);
     long reached = Calls.revision(target);
     long newest = Calls.revision(source);
     if (reached > newest) {
@@ -124,290 +122,255 @@ public final class Migration implements AutoCloseable {
           "the new cluster is empty: stop its members, restore them from the snapshot, and start"
               + " them again");
     }
-    var one = RangeRequest.newBuilder().setKey(Calls.ZERO).setRevision(reached).build();
-    try {
-      var _ = Calls.await(source.read(KVGrpc.getRangeMethod(), one));
-    } catch (CallFailedException e) {
+    if (!Calls.hasRevision(source, reached)) {
       throw new MigrationException(
-          ("failed to read the old cluster's changes since revision %d: %s. Restore the new"
-                      + " members")
-                  .formatted(reached, e.reason())
-              + " from a new snapshot");
+          ("the old cluster has compacted its changes since revision %d. Restore the new members"
+                  + " from a new snapshot")
+              .formatted(reached));
     }
   }
 
-  /** Not for long: the source may compact what is still to be copied. */
-  private void compareFirst() throws InterruptedException, MigrationException {
-    long revision = replay.reached();
-    LastRevisions.requireEqual(source, target, revision);
-    long keys =
-        new Comparison(source, target, revision).begin(timing, timing.nanos(), FIRST_COMPARISON);
-    tell(
-        News.Event.COMPARED,
-        "the new cluster is a copy of revision %d: %d keys compared".formatted(revision, keys),
-        Map.of("revision", revision, "keys", keys));
+  private static void requireRoles(Cluster source, Cluster target)
+      throws InterruptedException, MigrationException {
+    if (Standby.hasRole(source, Role.STANDBY)) {
+      throw new MigrationException(
+          "--endpoints names the standby of a migration: pass the old cluster in --endpoints, and"
+              + " the new one as the argument");
+    }
+    var state = Standby.stateOf(target).orElse(MigrationState.getDefaultInstance());
+    if (state.getRole() == Role.PROMOTED) {
+      throw new MigrationException(
+          "the new cluster has already replaced cluster %x, and clients may use it"
+              .formatted(state.getSourceClusterId()));
+    }
+    var wanted = Standby.following(source);
+    if (state.getRole() == Role.STANDBY && !state.equals(wanted)) {
+      throw new MigrationException(
+          ("the new cluster follows cluster %x, but --endpoints names cluster %x, or a restored"
+               + " copy of it. Correct --endpoints, or restore the new members from a new snapshot")
+              .formatted(state.getSourceClusterId(), wanted.getSourceClusterId()));
+    }
   }
 
-  private void tell(News.Event event, String text, Map<String, Long> figures) {
-    report.accept(new News(event, text, figures));
+  private void compareFirst() throws InterruptedException, MigrationException {
+    long revision = replay.reached();
+    LastRevisions.requireEqual(source, target.writes(), revision);
+    long start = timing.nanos();
+    var all = OptionalLong.empty();
+    while (all.isEmpty() && timing.nanos() - start < FIRST_COMPARISON_NANOS) {
+      all = comparison.advance(revision);
+    }
+    target.protect(source, report);
+    if (Calls.revision(target.writes()) != revision) {
+      throw Replay.foreign(revision + 1);
+    }
+    long keys = all.orElse(comparison.keys());
+    report.accept(
+        new News(
+            News.Event.COMPARED,
+            "the new cluster is a copy of revision %d: %d keys compared".formatted(revision, keys),
+            Map.of("revision", revision, "keys", keys)));
   }
 
   private void warn() throws InterruptedException {
-    if (Halt.alarms(source).contains(Halt.ALARM)) {
-      tell(
-          News.Event.WARNING,
-          "an earlier cut-over has blocked writes to the old cluster: `alarm disarm`"
-              + " allows them again",
-          Map.of());
+    if (Halt.isOn(source)) {
+      report.accept(
+          News.warning(
+              "an earlier cut-over has blocked writes to the old cluster: --cut-over finishes it,"
+                  + " and `alarm disarm` allows them again"));
     }
-    String difference = Access.of(source).difference(Access.of(target));
+    warnOfChangedUsers();
+  }
+
+  private void warnOfChangedUsers() throws InterruptedException {
+    String difference = Access.of(source).difference(Access.of(target.writes()));
     if (!difference.isEmpty()) {
-      tell(News.Event.WARNING, changed(difference), Map.of());
+      report.accept(News.warning(Access.advice(difference)));
     }
   }
 
-  private static String changed(String difference) {
-    return "users or roles have changed since the snapshot ("
-        + difference
-        + "): make the same changes in the new cluster before you cut over";
+  Target target() {
+    return target;
   }
 
-  private void renew() {
-    try {
-      while (true) {
-        try {
-          leases.renewDue();
-        } catch (CallFailedException e) {
-          // The next round comes soon, and each lease has time for many.
-        }
-        timing.pause(BETWEEN_RENEWALS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the end
-    }
+  Retries retries() {
+    return retries;
   }
 
-  /**
-   * Follows the source until this thread is interrupted. Then it halts the target, so that no lease
-   * ends there while nobody follows. Returns sooner if a cut-over turns out to be complete.
-   */
+  /** The last revision that the target has for certain. */
+  long reached() {
+    return replay.reached();
+  }
+
+  /** Follows the source until this thread is interrupted. */
   public void follow() throws MigrationException, InterruptedException {
     try {
-      while (!isCutOver) {
+      while (true) {
         step();
       }
-      earlier.confirm(report, timing);
     } catch (InterruptedException e) {
-      hold();
+      pause();
     } catch (MigrationException | CallFailedException e) {
-      holdAfter(e);
+      pauseAfter(e);
       throw e;
     }
   }
 
-  private void hold() throws InterruptedException {
-    if (mayBeInUse()) {
-      tell(
-          News.Event.WARNING,
-          "stopped; the new cluster still accepts writes, because clients may have"
-              + " switched to it",
-          Map.of());
+  /** Leaves the target so that a later run can continue. */
+  void pause() throws InterruptedException {
+    if (!target.isStandby() && mayBeInUse()) {
+      report.accept(
+          News.warning(
+              "stopped; the new cluster still accepts writes, because clients may have"
+                  + " switched to it"));
       return;
     }
-    Halt.begin(target);
-    long reached = Calls.revision(target);
-    tell(
-        News.Event.PAUSED,
-        ("stopped at revision %d; run the same command to resume. Until then the new"
-                    + " cluster accepts")
-                .formatted(reached)
-            + " no writes",
-        Map.of("revision", reached));
+    target.pause();
+    long reached = target.isStandby() ? replay.reached() : Calls.revision(target.writes());
+    report.accept(
+        new News(
+            News.Event.PAUSED,
+            ("stopped at revision %d; run the same command to resume. Until then the new"
+                    + " cluster accepts no writes")
+                .formatted(reached),
+            Map.of("revision", reached)));
   }
 
   private boolean mayBeInUse() throws InterruptedException {
     try {
-      return isCutOver
-          || earlier.isComplete(OptionalLong.empty())
-          || Calls.revision(target) > Calls.revision(source);
+      return new EarlierCutOver(source, target.writes()).isComplete(OptionalLong.empty())
+          || Calls.revision(target.writes()) > Calls.revision(source);
     } catch (CallFailedException e) {
       return false; // the source is down, and the target's leases must outlast that
     }
   }
 
-  /** The operator may have to mend something before it goes on. */
-  private void holdAfter(Exception failure) throws InterruptedException {
+  /** The operator may have to fix something before the migration can continue. */
+  void pauseAfter(Exception failure) throws InterruptedException {
     try {
-      hold();
+      pause();
     } catch (CallFailedException e) {
       failure.addSuppressed(e);
     }
   }
 
-  private void step() throws InterruptedException, MigrationException {
+  /** Copies what has changed, or waits briefly for changes. */
+  void step() throws InterruptedException, MigrationException {
+    step(WAIT_FOR_CHANGES);
+  }
+
+  private void step(Duration wait) throws InterruptedException, MigrationException {
     try {
-      copy();
+      copy(wait);
       look();
     } catch (CallFailedException e) {
-      if (!e.isPassing()) {
-        throw e;
-      }
-      tell(News.Event.WARNING, "request failed, retrying: " + e.reason(), Map.of());
-      timing.pause(PATIENCE);
+      retries.after(e);
     }
   }
 
-  /** Copies what has changed, or waits a little for changes. */
-  private void copy() throws InterruptedException, MigrationException {
+  /** A revision stays pending if a call fails before it was sent. */
+  private void copy(Duration wait) throws InterruptedException, MigrationException {
     if (pending.isEmpty()) {
       pending.addAll(changes.next(Duration.ZERO));
     }
     if (pending.isEmpty()) {
       replay.settle();
-      pending.addAll(changes.next(PATIENCE));
+      pending.addAll(changes.next(wait));
     }
-    copyPending();
-  }
-
-  /** A revision stays pending when a call fails before it was sent. */
-  private void copyPending() throws InterruptedException, MigrationException {
-    leases.findRegranted(pending);
+    target.leases().findRegranted(pending);
     while (!pending.isEmpty()) {
       replay.add(pending.getFirst());
       pending.removeFirst();
     }
   }
 
-  /** Once a second, tells how it goes. */
+  /** Copies the next changes, and returns when the target has them. */
+  void copyAndSettle(Duration wait) throws InterruptedException, MigrationException {
+    copy(wait);
+    replay.settle();
+  }
+
+  void copyCompactions() throws InterruptedException {
+    compactions.copy(replay.reached());
+  }
+
+  /** Compares all keys without pauses, and keeps copying between the pages. */
+  void compareAll() throws InterruptedException, MigrationException {
+    comparison.restart();
+    do {
+      step(Duration.ZERO);
+    } while (!retries.get(this::comparePage));
+  }
+
+  private boolean comparePage() throws InterruptedException, MigrationException {
+    var all = comparison.advance(replay.reached());
+    if (all.isPresent()) {
+      report.accept(
+          new News(
+              News.Event.COMPARED,
+              "compared %d keys up to revision %d: no differences"
+                  .formatted(all.getAsLong(), replay.reached()),
+              Map.of("revision", replay.reached(), "keys", all.getAsLong())));
+    }
+    return all.isPresent();
+  }
+
+  /** Once a second, copies what a watch does not report, and reports the lag. */
   private void look() throws InterruptedException, MigrationException {
     long now = timing.nanos();
     if (now - lookedNanos < LOOK_NANOS) {
       return;
     }
     lookedNanos = now;
+    long reached = replay.reached();
+    lag.sample(requireSameSource(reached).getRevision(), now);
+    compactions.copy(reached);
     if (looks++ % LOOKS_PER_RECONCILIATION == 0) {
       replay.settle();
-      leases.reconcile();
+      target.leases().reconcile();
     }
-    isCutOver = earlier.isComplete(OptionalLong.empty());
-    lag.sample(Calls.revision(source), now);
+    if (comparison.isDue() && comparePage()) {
+      warnOfChangedUsers();
+    }
+    reportProgress(now);
+  }
+
+  private ResponseHeader requireSameSource(long reached)
+      throws InterruptedException, MigrationException {
+    var header = Calls.await(Calls.header(source));
+    if (header.getClusterId() != sourceId || header.getRevision() < reached) {
+      throw new MigrationException(
+          ("the old cluster was restored or replaced: --endpoints led to cluster %x at revision %d,"
+                  + " and now leads to cluster %x at revision %d")
+              .formatted(sourceId, reached, header.getClusterId(), header.getRevision()));
+    }
+    return header;
+  }
+
+  private void reportProgress(long now) {
     long reached = replay.reached();
     long revisions = lag.revisions(reached);
     long seconds = lag.seconds(reached, now);
-    tell(
-        News.Event.FOLLOWING,
-        "revision %d, %d revisions%s behind, %d leases"
+    var figures =
+        new HashMap<>(Map.of("revision", reached, "behind", revisions, "behind_seconds", seconds));
+    var compared = comparison.secondsSincePass();
+    compared.ifPresent(age -> figures.put("compared_seconds_ago", age));
+    String text =
+        "revision %d, %d revisions%s behind, %d leases, %s"
             .formatted(
-                reached, revisions, seconds > 0 ? " or " + seconds + " s" : "", leases.count()),
-        Map.of("revision", reached, "behind", revisions, "behind_seconds", seconds));
-  }
-
-  /**
-   * Ends the migration.
-   *
-   * @param halts whether to stop the writes at the source; else nobody writes there any more
-   * @return false if this thread was interrupted before: then it can be taken up again
-   */
-  public boolean cutOver(boolean halts) throws InterruptedException, MigrationException {
-    long start;
-    long last;
-    try {
-      Access access = prepare();
-      start = timing.nanos();
-      last = copyRest(halts, start, access);
-    } catch (InterruptedException e) {
-      hold();
-      return false;
-    } catch (MigrationException | CallFailedException e) {
-      holdAfter(e);
-      throw e;
-    }
-    long millis = TimeUnit.NANOSECONDS.toMillis(timing.nanos() - start);
-    tell(
-        News.Event.CUT_OVER,
-        ("switch clients to the new cluster: the old cluster's last revision is %d, %d ms"
-                + " without writes")
-            .formatted(last, millis),
-        Map.of("revision", last, "milliseconds", millis));
-    leases.equalize();
-    long keys = new Comparison(source, target, last).run();
-    tell(
-        News.Event.DONE,
-        "both clusters have the same %d keys at revision %d".formatted(keys, last),
-        Map.of("revision", last, "keys", keys));
-    long newest = Calls.revision(source);
-    if (newest != last) {
-      throw new MigrationException(
-          ("a client is still writing to the old cluster: its revisions %d to %d are not in"
-                  + " the new cluster")
-              .formatted(last + 1, newest));
-    }
-    return true;
-  }
-
-  /** Returns the users and roles of the target. */
-  private Access prepare() throws InterruptedException, MigrationException {
-    do {
-      step();
-    } while (Calls.revision(source) - replay.reached() > NEAR);
-    Access access = Access.of(target);
-    requireAtSource(access);
-    for (AlarmMember alarm : Halt.alarms(source)) {
-      if (!alarm.equals(Halt.ALARM)) {
-        tell(
-            News.Event.WARNING,
-            "the old cluster has the alarm %s of member %x, which is not copied"
-                .formatted(alarm.getAlarm(), alarm.getMemberID()),
-            Map.of());
-      }
-    }
-    replay.settle();
-    leases.reconcile();
-    leases.findAllRegranted(); // one call for each lease, so before the writes stop
-    return access;
-  }
-
-  private void requireAtSource(Access access) throws InterruptedException, MigrationException {
-    String difference = Access.of(source).difference(access);
-    if (!difference.isEmpty()) {
-      throw new MigrationException(changed(difference));
-    }
-  }
-
-  /** Returns the last revision of the source. */
-  private long copyRest(boolean halts, long start, Access access)
-      throws InterruptedException, MigrationException {
-    boolean done = false;
-    try {
-      if (halts) {
-        Halt.begin(source);
-      }
-      long last = Calls.revision(source);
-      while (replay.reached() < last) {
-        if (timing.nanos() - start > MOST_WITHOUT_WRITES_NANOS) {
-          throw new MigrationException(
-              "timed out copying the last changes: the old cluster still accepts writes; run"
-                  + " the command again");
-        }
-        pending.addAll(changes.next(PATIENCE));
-        copyPending();
-        replay.settle();
-      }
-      leases.reconcile();
-      leases.regrantRest();
-      requireAtSource(access); // the alarm does not stop changes of users and roles
-      done = true;
-      return last;
-    } finally {
-      if (halts && !done) {
-        Halt.end(source);
-      }
-    }
+                reached,
+                revisions,
+                seconds > 0 ? " or " + seconds + " s" : "",
+                target.leases().count(),
+                compared.isPresent()
+                    ? "no differences " + compared.getAsLong() + " s ago"
+                    : comparison.keys() + " keys compared so far");
+    report.accept(new News(News.Event.FOLLOWING, text, figures));
   }
 
   @Override
   public void close() {
-    renewing.interrupt();
+    target.close();
     changes.close();
   }
 }

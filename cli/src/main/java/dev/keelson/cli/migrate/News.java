@@ -16,6 +16,8 @@ public record News(Event event, String text, Map<String, Long> figures) {
     /** Comes every second. */
     FOLLOWING,
     WARNING,
+    /** The new cluster has everything, and the old cluster must now be stopped. */
+    BLOCKED,
     /** Clients can change over. */
     CUT_OVER,
     /** Both have the same content after the cut-over. */
@@ -26,5 +28,9 @@ public record News(Event event, String text, Map<String, Long> figures) {
 
   public News {
     figures = Map.copyOf(figures);
+  }
+
+  static News warning(String text) {
+    return new News(Event.WARNING, text, Map.of());
   }
 }

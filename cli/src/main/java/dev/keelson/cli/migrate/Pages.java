@@ -15,24 +15,16 @@ final class Pages {
   private static final int MOST_KEYS = 10_000;
   private static final long BYTES = 2 << 20;
 
-  private final long revision;
   private ByteString from = Calls.ZERO;
   private long limit = FIRST;
   private boolean more = true;
-
-  /**
-   * @param revision 0 for the latest
-   */
-  Pages(long revision) {
-    this.revision = revision;
-  }
 
   boolean hasNext() {
     return more;
   }
 
-  /** Asks for the next page. */
-  CompletableFuture<RangeResponse> read(Cluster cluster) {
+  /** Asks for the next page at a revision, or with 0 at the latest. */
+  CompletableFuture<RangeResponse> read(Cluster cluster, long revision) {
     var request =
         RangeRequest.newBuilder()
             .setKey(from)

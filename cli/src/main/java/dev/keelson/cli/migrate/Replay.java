@@ -1,7 +1,6 @@
 package dev.keelson.cli.migrate;
 
 import dev.keelson.api.etcdserverpb.Compare;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -22,16 +21,13 @@ final class Replay {
   /** How often the first of several transactions may be refused: each time fewer go with it. */
   private static final int MOST_REFUSALS = 3;
 
-  private static final int MOST_FAILURES = 120;
-  private static final Duration PAUSE = Duration.ofMillis(500);
-
   /** A transaction whose answer is awaited. */
   private record Sent(List<Compare> marks, Revision revision, Batches.Reply reply) {}
 
   private final Cluster target;
   private final Batches batches;
   private final LeaseCare leases;
-  private final Timing timing;
+  private final Retries retries;
   private final Deque<Sent> underway = new ArrayDeque<>();
 
   /** What had no effect, and goes again as the window has room; empty unless that is full. */
@@ -49,12 +45,12 @@ final class Replay {
   /**
    * @param reached the target's revision
    */
-  Replay(Cluster target, LeaseCare leases, Timing timing, long reached)
+  Replay(Cluster target, LeaseCare leases, Retries retries, long reached)
       throws InterruptedException {
     this.target = target;
     this.batches = Batches.to(target);
     this.leases = leases;
-    this.timing = timing;
+    this.retries = retries;
     this.reached = reached;
     this.latest = reached;
   }
@@ -137,10 +133,8 @@ final class Replay {
     long found = revisionAfter(failure);
     if (found >= all.getFirst().revision().number()) {
       attempts = 0;
-    } else if (++attempts > (failure.isPresent() ? MOST_FAILURES : MOST_REFUSALS)) {
-      throw failure.isPresent()
-          ? refused(all.getFirst().revision(), failure.get())
-          : foreign(all.getFirst().revision().number());
+    } else if (failure.isEmpty() && ++attempts > MOST_REFUSALS) {
+      throw foreign(all.getFirst().revision().number());
     }
     if (found > all.getLast().revision().number() || found < reached) {
       throw foreign(found);
@@ -173,28 +167,19 @@ final class Replay {
   private long revisionAfter(Optional<CallFailedException> failure)
       throws InterruptedException, MigrationException {
     if (failure.isPresent()) {
-      timing.pause(PAUSE);
+      retries.after(failure.get());
     }
-    for (int i = 1; ; i++) {
-      try {
-        return Calls.revision(target);
-      } catch (CallFailedException e) {
-        if (i == MOST_FAILURES || !e.isPassing()) {
-          throw new MigrationException("the new cluster does not respond: " + e.reason());
-        }
-        timing.pause(PAUSE);
-      }
-    }
+    return retries.get(() -> Calls.revision(target));
   }
 
   /** Repeats a revision that may be as large as a request can be, while no other is under way. */
   private void alone(Revision revision) throws InterruptedException, MigrationException {
-    for (int i = 1; ; i++) {
+    while (true) {
       try {
         confirm(revision, new LargeRevision(target, leases, revision).repeat());
         return;
       } catch (CallFailedException e) {
-        if (i == MOST_FAILURES || !e.isPassing()) {
+        if (!e.isPassing()) {
           throw refused(revision, e);
         }
         long found = revisionAfter(Optional.of(e));
@@ -213,7 +198,7 @@ final class Replay {
     reached = found;
   }
 
-  private static MigrationException foreign(long revision) {
+  static MigrationException foreign(long revision) {
     return new MigrationException(
         "the new cluster has a revision "
             + revision

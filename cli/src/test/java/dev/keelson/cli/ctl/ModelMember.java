@@ -59,6 +59,12 @@ public final class ModelMember implements AutoCloseable {
     return this;
   }
 
+  /** Stops the member, which can start again on the same ports. */
+  public void stop() {
+    server.ifPresent(KeelsonServer::close);
+    server = Optional.empty();
+  }
+
   public String endpoint() {
     return clientPort.url();
   }

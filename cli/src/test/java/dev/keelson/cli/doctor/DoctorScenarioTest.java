@@ -171,10 +171,14 @@ class DoctorScenarioTest {
       var _ = first.stop();
       old.run("put later 1");
 
-      var paused = fresh.doctor("").about("cluster", "a migration has halted it");
+      var paused = fresh.doctor("").about("cluster", "is the standby of a migration");
 
       String resume = paused.command("migrate").replace("OLD_ENDPOINTS", old.endpoint(1));
-      old.run(resume + " --cut-over");
+      var last = RunningCommand.start(old.environment(), (resume + " --cut-over").split(" ", -1));
+      last.awaitText("waiting until the old cluster is stopped");
+      old.stop(1);
+      assertThat(last.awaitEnd().exitCode()).as(last.said()).isZero();
+      old.start(1);
       fresh.awaitRepaired();
       assertThat(fresh.run("get later")).isEqualTo("later\n1\n");
 

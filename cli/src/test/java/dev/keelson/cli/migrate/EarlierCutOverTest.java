@@ -2,6 +2,8 @@ package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,13 +48,11 @@ class EarlierCutOverTest {
 
   @Test
   void cutOverWithoutAnAlarmCountsUntilTheSourceChanges(@TempDir Path folder)
-      throws InterruptedException, MigrationException {
+      throws InterruptedException, IOException {
     var note = new CutOverNote(folder.resolve("migrate.db"));
     assertThat(earlier.isComplete(note.revision())).isFalse();
 
-    try (var migration = Migration.begin(source, target, note.recording(_ -> {}), Timing.REAL)) {
-      assertThat(migration.cutOver(false)).isTrue();
-    }
+    Files.writeString(folder.resolve("migrate.db.done"), "2\n");
     assertThat(earlier.isComplete(note.revision())).isTrue();
 
     long _ = source.put("b", "2", 0);

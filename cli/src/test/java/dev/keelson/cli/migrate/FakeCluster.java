@@ -14,6 +14,8 @@ import dev.keelson.api.etcdserverpb.AuthUserGetResponse;
 import dev.keelson.api.etcdserverpb.AuthUserListRequest;
 import dev.keelson.api.etcdserverpb.AuthUserListResponse;
 import dev.keelson.api.etcdserverpb.AuthenticateRequest;
+import dev.keelson.api.etcdserverpb.CompactionRequest;
+import dev.keelson.api.etcdserverpb.CompactionResponse;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeResponse;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
@@ -46,16 +48,18 @@ import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** A cluster in memory, of two members, whose calls can be made to fail. Thread-safe. */
+/** A cluster in memory, of three members, whose calls can be made to fail. Thread-safe. */
 final class FakeCluster implements Cluster {
   /** Runs a transaction, or loses it, its answer or its place among others. */
   @FunctionalInterface
@@ -69,9 +73,15 @@ final class FakeCluster implements Cluster {
   final TreeSet<String> users = new TreeSet<>();
   String version = "3.5.1";
   boolean authEnabled;
+  long id = 1;
+
+  /** Whether no member responds. */
+  volatile boolean isDown;
 
   /** Runs when an alarm is raised. */
   Runnable onAlarm = () -> {};
+
+  final Set<Long> renewed = new HashSet<>();
 
   /** Leases whose time is over. */
   final TreeSet<Long> over = new TreeSet<>();
@@ -95,6 +105,7 @@ final class FakeCluster implements Cluster {
   /** One that was restored from a snapshot of this. */
   synchronized FakeCluster restored() {
     var restored = new FakeCluster(store.copy());
+    restored.id = id + 1;
     restored.leases.putAll(leases);
     restored.users.addAll(users);
     return restored;
@@ -127,6 +138,9 @@ final class FakeCluster implements Cluster {
 
   @SuppressWarnings("unchecked") // each request has its own response
   private synchronized <R> CompletableFuture<R> answer(Object request) {
+    if (isDown) {
+      return CompletableFuture.failedFuture(new CallFailedException(true, "connection refused"));
+    }
     try {
       return request instanceof TxnRequest || (takesBatches && request instanceof RepeatRequest)
           ? (CompletableFuture<R>) line.carry(() -> respond(request))
@@ -137,7 +151,7 @@ final class FakeCluster implements Cluster {
   }
 
   private ResponseHeader header() {
-    return ResponseHeader.newBuilder().setRevision(store.revision()).build();
+    return ResponseHeader.newBuilder().setClusterId(id).setRevision(store.revision()).build();
   }
 
   private synchronized Object respond(Object request) {
@@ -168,6 +182,10 @@ final class FakeCluster implements Cluster {
         requireWritable();
         store.write(delete);
         yield DeleteRangeResponse.newBuilder().setHeader(header()).build();
+      }
+      case CompactionRequest compaction -> {
+        store.compact(compaction.getRevision());
+        yield CompactionResponse.getDefaultInstance();
       }
       case AlarmRequest alarm -> alarm(alarm);
       default -> ofLeases(request).or(() -> ofMembers(request)).orElseThrow();
@@ -232,6 +250,14 @@ final class FakeCluster implements Cluster {
     };
   }
 
+  private Member member(int number) {
+    return Member.newBuilder()
+        .setID(number)
+        .addClientURLs("client" + number)
+        .addPeerURLs("peer" + number + "-of-" + id)
+        .build();
+  }
+
   private Optional<Object> ofMembers(Object request) {
     return switch (request) {
       case StatusRequest _ ->
@@ -244,8 +270,9 @@ final class FakeCluster implements Cluster {
       case MemberListRequest _ ->
           Optional.of(
               MemberListResponse.newBuilder()
-                  .addMembers(Member.newBuilder().setID(1))
-                  .addMembers(Member.newBuilder().setID(2))
+                  .addMembers(member(1))
+                  .addMembers(member(2))
+                  .addMembers(member(3))
                   .build());
       case MoveLeaderRequest _ -> {
         over.clear(); // a new leader begins all leases anew
@@ -260,12 +287,13 @@ final class FakeCluster implements Cluster {
           Optional.of(AuthUserListResponse.newBuilder().addAllUsers(users).build());
       case AuthUserGetRequest _ -> Optional.of(AuthUserGetResponse.getDefaultInstance());
       case AuthRoleListRequest _ -> Optional.of(AuthRoleListResponse.getDefaultInstance());
-      default -> throw new CallFailedException(false, "unimplemented");
+      default -> throw new CallFailedException(false, true, "unimplemented");
     };
   }
 
   @Override
   public synchronized Map<Long, Long> renew(Collection<Long> renewed) {
+    this.renewed.addAll(renewed);
     return renewed.stream().collect(Collectors.toMap(id -> id, id -> leases.getOrDefault(id, 0L)));
   }
 

@@ -10,6 +10,7 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.api.status.EtcdError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -67,7 +68,7 @@ final class FakeStore {
 
   RangeResponse range(RangeRequest request) {
     if (request.getRevision() != 0 && request.getRevision() < compacted) {
-      throw new CallFailedException(false, "required revision has been compacted");
+      throw new CallFailedException(false, EtcdError.COMPACTED.message());
     }
     var found =
         List.copyOf(

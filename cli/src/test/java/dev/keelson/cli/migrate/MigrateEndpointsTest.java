@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.ModelMember;
 import dev.keelson.cli.ctl.Run;
+import dev.keelson.cli.ctl.RunningCommand;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -55,10 +56,14 @@ class MigrateEndpointsTest {
       assertThat(Run.of("snapshot save " + file, environment).exitCode()).isZero();
       assertThat(target.restore(file).exitCode()).isZero();
       var _ = target.start();
-      Run cutOver = Run.of(migrate + " --cut-over", environment);
-      assertThat(cutOver.exitCode()).as(cutOver.said()).isZero();
+      var cutOver = RunningCommand.start(environment, (migrate + " --cut-over").split(" ", -1));
+      cutOver.awaitText("waiting until the old cluster is stopped");
+      source.stop();
+      assertThat(cutOver.awaitEnd().exitCode()).as(cutOver.said()).isZero();
+      var _ = source.start();
 
       assertThat(Run.of(migrate, environment).said())
+          .contains("the old cluster is still running")
           .contains("old cluster: " + source.endpoint() + "; new cluster: " + target.endpoint());
       assertThat(Run.of("put a 2", environment).said())
           .contains("etcdserver: corrupt cluster", "`keelson migrate`", "`keelson doctor`")

@@ -71,10 +71,12 @@ class MigrateModelTest {
         var _ = follow.stop();
       }
       write(source, history);
-      var cutOver =
+      var running =
           RunningCommand.start(
-                  environment, "migrate", target.endpoint(), "--snapshot=" + file, "--cut-over")
-              .awaitEnd();
+              environment, "migrate", target.endpoint(), "--snapshot=" + file, "--cut-over");
+      running.awaitText("waiting until the old cluster is stopped");
+      source.stop();
+      var cutOver = running.awaitEnd();
 
       assertThat(cutOver.exitCode()).as(follow.said() + cutOver.said()).isZero();
       model.assertIsNewest(target.image());

@@ -107,6 +107,8 @@ class MigrateTest {
       clients.awaitWrites(SOME);
 
       var last = RunningCommand.start(environment, with(migrate, "--cut-over"));
+      last.awaitText("waiting until the old cluster is stopped");
+      old.member(0).kill();
       last.awaitText("switch clients to the new cluster");
       clients.change(endpoint);
       clients.awaitWrites(SOME);

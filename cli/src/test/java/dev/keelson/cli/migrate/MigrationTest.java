@@ -2,22 +2,37 @@ package dev.keelson.cli.migrate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.keelson.cli.migrate.News.Event;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The course of a migration, over clusters in memory. */
 class MigrationTest {
   private final FakeCluster source = new FakeCluster();
   private final List<Event> news = new ArrayList<>();
+  @TempDir private Path folder;
 
   private Migration begin(FakeCluster target) throws InterruptedException, MigrationException {
-    return Migration.begin(source, target, one -> news.add(one.event()), Timing.REAL);
+    return Migration.begin(
+        source, target, one -> news.add(one.event()), Timing.REAL, Duration.ZERO);
+  }
+
+  private boolean cutOver(Migration migration, boolean halts)
+      throws InterruptedException, MigrationException {
+    var addresses = new FakeAddresses();
+    Optional<CutOver.Command> stop = Optional.of(addresses::stopAll);
+    var options =
+        new CutOver.Options(
+            halts, stop.filter(_ -> halts), Duration.ofMinutes(1), folder.resolve("record"));
+    return new CutOver(source, addresses, options, one -> news.add(one.event()), Timing.REAL)
+        .run(migration);
   }
 
   private void refuses(FakeCluster target, String why) {
@@ -85,7 +100,7 @@ class MigrationTest {
     long _ = source.put("b", "2", 7);
 
     try (var migration = begin(target)) {
-      assertThat(migration.cutOver(true)).isTrue();
+      assertThat(cutOver(migration, true)).isTrue();
     }
 
     assertThat(news).endsWith(Event.CUT_OVER, Event.DONE);
@@ -103,7 +118,7 @@ class MigrationTest {
 
     try (var migration = begin(target)) {
       assertThat(news).contains(Event.WARNING);
-      assertThatThrownBy(() -> migration.cutOver(true)).hasMessageContaining("user new");
+      assertThatThrownBy(() -> cutOver(migration, true)).hasMessageContaining("user new");
     }
     assertThat(source.alarms).as("its writes go on").isEmpty();
     assertThat(target.alarms)
@@ -112,7 +127,7 @@ class MigrationTest {
 
     target.users.add("new");
     try (var migration = begin(target)) {
-      assertThat(migration.cutOver(true)).isTrue();
+      assertThat(cutOver(migration, true)).isTrue();
     }
   }
 
@@ -122,7 +137,7 @@ class MigrationTest {
     source.onAlarm = () -> source.users.add("late");
 
     try (var migration = begin(source.restored())) {
-      assertThatThrownBy(() -> migration.cutOver(true)).hasMessageContaining("user late");
+      assertThatThrownBy(() -> cutOver(migration, true)).hasMessageContaining("user late");
     }
     assertThat(source.alarms).isEmpty();
   }
@@ -136,7 +151,7 @@ class MigrationTest {
     source.authEnabled = true;
 
     try (var migration = begin(target)) {
-      assertThatThrownBy(() -> migration.cutOver(true))
+      assertThatThrownBy(() -> cutOver(migration, true))
           .hasMessageContaining("authentication is on in the old cluster");
     }
   }
@@ -145,7 +160,7 @@ class MigrationTest {
     long _ = source.put("a", "1", 0);
     FakeCluster target = source.restored();
     try (var migration = begin(target)) {
-      assertThat(migration.cutOver(halts)).isTrue();
+      assertThat(cutOver(migration, halts)).isTrue();
     }
     return target;
   }
@@ -174,22 +189,6 @@ class MigrationTest {
       migration.follow();
     }
 
-    assertThat(target.alarms).isEmpty();
-  }
-
-  @Test
-  void followingCompletesACutOverThatWasKilled() throws InterruptedException, MigrationException {
-    long _ = source.put("a", "1", 0);
-    FakeCluster target = source.restored();
-    long _ = source.put("b", "2", 0);
-    source.alarms.add(Halt.ALARM);
-
-    try (var migration = begin(target)) {
-      assertTimeoutPreemptively(Duration.ofMinutes(1), migration::follow);
-    }
-
-    assertThat(news).endsWith(Event.DONE);
-    assertThat(target.keys()).isEqualTo(source.keys());
     assertThat(target.alarms).isEmpty();
   }
 

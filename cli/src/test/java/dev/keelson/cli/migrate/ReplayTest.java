@@ -80,8 +80,8 @@ class ReplayTest {
 
   private void replay(FakeCluster target, long reached)
       throws InterruptedException, MigrationException {
-    var leases = new LeaseCare(source, target, AT_ONCE);
-    var replay = new Replay(target, leases, AT_ONCE, reached);
+    var leases = new LeaseCare(source, target, AT_ONCE, new Retries(_ -> {}, AT_ONCE));
+    var replay = new Replay(target, leases, new Retries(_ -> {}, AT_ONCE), reached);
     for (Revision revision : source.store.from(reached + 1)) {
       replay.add(revision);
     }

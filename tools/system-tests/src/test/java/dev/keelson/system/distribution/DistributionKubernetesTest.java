@@ -1,5 +1,7 @@
 package dev.keelson.system.distribution;
 
+import dev.keelson.member.testing.External;
+import dev.keelson.testing.Tier;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -15,5 +17,13 @@ class DistributionKubernetesTest {
   @Test
   void itServesWhileTheLeaderIsKilled() throws IOException, InterruptedException {
     DeployScript.run(scratch, "tools/system-tests/scripts/kubernetes-test.sh").assertWorked();
+  }
+
+  @Test
+  void itMovesFromEtcdWithoutARestart() throws IOException, InterruptedException {
+    External.needsEtcd();
+    String[] steps = Tier.choose("move", "events move back").split(" ", -1);
+    DeployScript.run(scratch, "tools/system-tests/scripts/kubernetes-migration-test.sh", steps)
+        .assertWorked();
   }
 }

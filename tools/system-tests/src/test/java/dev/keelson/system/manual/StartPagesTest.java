@@ -24,6 +24,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(900)
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs all of 127.0.0.0/8")
 class StartPagesTest {
+  private static final String FLAGS_OF_M1 =
+      " --name=m1 --data-dir=/var/lib/etcd --initial-cluster=m1=http://10.0.0.1:2380"
+          + " --listen-client-urls=http://10.0.0.1:2379"
+          + " --advertise-client-urls=http://10.0.0.1:2379"
+          + " --listen-peer-urls=http://10.0.0.1:2380"
+          + " --initial-advertise-peer-urls=http://10.0.0.1:2380";
+
   private Site site;
   private Terminal terminal;
 
@@ -93,21 +100,47 @@ class StartPagesTest {
     TestProcess migrate = terminal.start(page.take("keelson migrate"));
     TestProcess target = terminal.start(page.take("keelson snapshot restore"));
     terminal.run("keelson put --endpoints=10.0.0.1:2379 during 2");
-    terminal.awaitServing(target, "curl -fsS http://10.0.0.4:2379/readyz");
-    terminal.awaitServing(migrate, "keelson get --endpoints=10.0.0.4:2379 during | grep 2");
+    terminal.awaitServing(target, "curl -fsS http://10.0.0.1:12379/readyz");
+    terminal.awaitServing(migrate, "keelson get --endpoints=10.0.0.1:12379 during | grep 2");
     migrate.stop();
-    terminal.run(page.take("keelson migrate"));
-    terminal.run("keelson put --endpoints=10.0.0.4:2379 after 3", "OK");
+    TestProcess cutOver = terminal.start(page.take("keelson migrate"));
+    etcd.stop();
+    assertThat(cutOver.awaitExit()).as(cutOver.logTail()).isZero();
+    terminal.run("keelson put --endpoints=10.0.0.1:2379 after 3", "OK");
     target.stop();
 
     // The same etcd member is then migrated in place.
-    terminal.run("keelson alarm disarm --endpoints=10.0.0.1:2379");
-    etcd.stop();
     TestProcess keelson = terminal.start(page.take("systemctl stop etcd"));
     terminal.awaitServing(keelson, "curl -fsS http://10.0.0.1:2379/readyz");
     terminal.run("keelson get --endpoints=10.0.0.1:2379 before", "before", "1");
     assertThat(terminal.file("/var/lib/etcd/member.etcd")).isDirectory();
 
+    page.assertCovered();
+  }
+
+  @Test
+  void standbyInAnotherRegion() throws IOException {
+    Page page = Page.read("docs/operate/standby-region.md");
+    Terminal region = site.machine("10.0.0.4");
+    TestProcess main = terminal.start("keelson server" + FLAGS_OF_M1);
+    terminal.awaitServing(main, "keelson put --endpoints=10.0.0.1:2379 before 1");
+    terminal.eventually(page.take("keelson member add"));
+    List<Command> server = page.take("keelson server");
+    TestProcess standby = region.start(server);
+    terminal.run("keelson put --endpoints=10.0.0.1:2379 later 2");
+    region.awaitServing(
+        standby, "keelson get --endpoints=10.0.0.4:2379 --consistency=s later | grep 2");
+    region.run(
+        "curl -fsS http://10.0.0.4:2379/metrics | grep '^etcd_debugging_mvcc_current_revision 3'");
+
+    main.close();
+    standby.stop();
+    region.run(page.take("keelson recover"));
+
+    region.awaitServing(region.start(server), "keelson put --endpoints=10.0.0.4:2379 after 3");
+    region.run("keelson get --endpoints=10.0.0.4:2379 later", "later", "2");
+    region.run(
+        "keelson get --endpoints=10.0.0.4:2379 after -w json", "...\"revision\":100000000...");
     page.assertCovered();
   }
 
@@ -145,14 +178,7 @@ class StartPagesTest {
   }
 
   private TestProcess startEtcd() {
-    TestProcess etcd =
-        terminal.start(
-            External.ETCD
-                + " --name=m1 --data-dir=/var/lib/etcd --initial-cluster=m1=http://10.0.0.1:2380"
-                + " --listen-client-urls=http://10.0.0.1:2379"
-                + " --advertise-client-urls=http://10.0.0.1:2379"
-                + " --listen-peer-urls=http://10.0.0.1:2380"
-                + " --initial-advertise-peer-urls=http://10.0.0.1:2380");
+    TestProcess etcd = terminal.start(External.ETCD + FLAGS_OF_M1);
     terminal.awaitServing(etcd, "curl -fsS http://10.0.0.1:2379/health");
     return etcd;
   }

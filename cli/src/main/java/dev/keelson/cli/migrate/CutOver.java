@@ -1,0 +1,286 @@
+package dev.keelson.cli.migrate;
+
+import dev.keelson.api.etcdserverpb.AlarmMember;
+import dev.keelson.cli.migrate.CutOverRecord.Stage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Moves the ownership of the data. It blocks writes to the old cluster, copies the rest, waits
+ * until the old cluster has stopped, and only then lets clients use the new one. Used by one
+ * thread.
+ */
+final class CutOver {
+  /** The cut-over begins within this many revisions: the rest takes a fraction of a second. */
+  private static final long NEAR = 200;
+
+  /** A member of either cluster may fail while writes are blocked. */
+  private static final Duration COPY_TIMEOUT = Duration.ofSeconds(15);
+
+  private static final Duration WAIT_FOR_CHANGES = Duration.ofMillis(200);
+
+  /** Starts the operator's command, and returns its exit code. */
+  @FunctionalInterface
+  interface Command {
+    CompletableFuture<Integer> start() throws MigrationException;
+  }
+
+  /**
+   * How to cut over.
+   *
+   * @param halts whether to block writes to the source; otherwise the operator has stopped all
+   *     writers
+   * @param file for the {@link CutOverRecord}
+   */
+  record Options(boolean halts, Optional<Command> stopCommand, Duration stopTimeout, Path file) {
+    /** Without writers, nobody holds a lock that a running old cluster could renew. */
+    boolean awaitsStop() {
+      return halts || stopCommand.isPresent();
+    }
+  }
+
+  private final Cluster source;
+  private final Addresses addresses;
+  private final Options options;
+  private final Consumer<News> report;
+  private final Timing timing;
+
+  /** Whether the operator may have begun to stop the old cluster and to start using the new one. */
+  private boolean mustNotPause;
+
+  CutOver(
+      Cluster source, Addresses addresses, Options options, Consumer<News> report, Timing timing) {
+    this.source = source;
+    this.addresses = addresses;
+    this.options = options;
+    this.report = report;
+    this.timing = timing;
+  }
+
+  /** Returns false if this thread was interrupted in time: the migration can then be resumed. */
+  boolean run(Migration migration) throws InterruptedException, MigrationException {
+    try {
+      Access access = prepare(migration);
+      var target = migration.target();
+      var members =
+          options.awaitsStop()
+              ? OldMembers.find(source, addresses, target.writes())
+              : new OldMembers(Calls.await(Calls.header(source)).getClusterId(), 0, List.of());
+      catchUp(migration);
+      long targetId = Calls.await(Calls.header(target.writes())).getClusterId();
+      var record = save(new CutOverRecord(Stage.BEGUN, targetId, 0, members));
+      long start = timing.nanos();
+      finish(target, copyRest(migration, access, record), start);
+      return true;
+    } catch (InterruptedException e) {
+      if (mustNotPause) {
+        throw e;
+      }
+      migration.pause();
+      return false;
+    } catch (MigrationException | CallFailedException e) {
+      if (!mustNotPause) {
+        migration.pauseAfter(e);
+      }
+      throw e;
+    }
+  }
+
+  /** Returns the users and roles of the target. */
+  private Access prepare(Migration migration) throws InterruptedException, MigrationException {
+    var target = migration.target();
+    Access access = Access.of(target.writes());
+    requireAtSource(access);
+    migration.compareAll();
+    for (AlarmMember alarm : Halt.alarms(source)) {
+      if (!alarm.equals(Halt.ALARM)) {
+        report.accept(
+            News.warning(
+                "the old cluster has the alarm %s of member %x, which is not copied"
+                    .formatted(alarm.getAlarm(), alarm.getMemberID())));
+      }
+    }
+    migration.copyAndSettle(Duration.ZERO);
+    target.leases().reconcile();
+    target.leases().findAllRegranted(); // one call for each lease, so before the writes stop
+    return access;
+  }
+
+  private void catchUp(Migration migration) throws InterruptedException, MigrationException {
+    while (migration.retries().get(() -> Calls.revision(source)) - migration.reached() > NEAR) {
+      migration.step();
+    }
+  }
+
+  private void requireAtSource(Access access) throws InterruptedException, MigrationException {
+    String difference = Access.of(source).difference(access);
+    if (!difference.isEmpty()) {
+      throw new MigrationException(Access.advice(difference));
+    }
+  }
+
+  private CutOverRecord copyRest(Migration migration, Access access, CutOverRecord begun)
+      throws InterruptedException, MigrationException {
+    var retries = migration.retries();
+    retries.limitTo(COPY_TIMEOUT);
+    try {
+      long last = retries.get(this::lastRevision);
+      while (migration.reached() < last) {
+        if (retries.isOver()) {
+          throw new MigrationException("timed out copying the last changes; run the command again");
+        }
+        var _ = retries.get(() -> copy(migration, WAIT_FOR_CHANGES));
+      }
+      var _ = retries.get(() -> copyStateAndCheck(migration, access));
+      return save(begun.at(Stage.COPIED, migration.reached()));
+    } catch (InterruptedException | MigrationException | CallFailedException e) {
+      resumeWrites();
+      throw e;
+    } finally {
+      retries.removeLimit();
+    }
+  }
+
+  private long lastRevision() throws InterruptedException {
+    if (options.halts()) {
+      Halt.begin(source);
+    }
+    return Calls.revision(source);
+  }
+
+  private static long copy(Migration migration, Duration wait)
+      throws InterruptedException, MigrationException {
+    migration.copyAndSettle(wait);
+    return migration.reached();
+  }
+
+  private long copyStateAndCheck(Migration migration, Access access)
+      throws InterruptedException, MigrationException {
+    var leases = migration.target().leases();
+    leases.reconcile();
+    leases.regrantRest();
+    migration.copyCompactions();
+    requireAtSource(access); // the alarm does not stop changes of users and roles
+    long last = Calls.revision(source);
+    if (last != migration.reached()) {
+      throw new MigrationException(
+          ("a client is still writing to the old cluster: its revisions %d to %d are not in the"
+                  + " new cluster")
+              .formatted(migration.reached() + 1, last));
+    }
+    return last;
+  }
+
+  /**
+   * Completes a cut-over whose changes are all copied.
+   *
+   * @param start when writes were blocked, or when this run began
+   */
+  void finish(Target target, CutOverRecord record, long start)
+      throws InterruptedException, MigrationException {
+    long last = record.revision();
+    if (options.awaitsStop()) {
+      awaitStop(target, record);
+    }
+    mustNotPause = true;
+    target.promote(last, false);
+    long millis = TimeUnit.NANOSECONDS.toMillis(timing.nanos() - start);
+    var _ = save(record.at(Stage.DONE, last));
+    report.accept(
+        new News(
+            News.Event.CUT_OVER,
+            ("switch clients to the new cluster: the old cluster's last revision is %d, %d ms"
+                    + " without writes")
+                .formatted(last, millis),
+            Map.of("revision", last, "milliseconds", millis)));
+    reportKeys(target, last);
+  }
+
+  private void awaitStop(Target target, CutOverRecord record)
+      throws InterruptedException, MigrationException {
+    report.accept(
+        new News(
+            News.Event.BLOCKED,
+            "copied the last revision, %d; waiting until the old cluster is stopped: %s"
+                .formatted(record.revision(), record.members().clientUrls()),
+            Map.of("revision", record.revision())));
+    var wait = new StopWait(source, addresses, options, timing, record);
+    try {
+      wait.await();
+    } catch (InterruptedException | MigrationException e) {
+      if (wait.hasResumed()) {
+        CutOverRecord.delete(options.file());
+      } else if (isServing(record)) {
+        resumeWrites();
+      } else {
+        mustNotPause =
+            !target.isStandby(); // the operator's command may have started it for clients
+        report.accept(
+            News.warning(
+                "the old cluster is partly stopped, and no cluster accepts writes: stop its other"
+                    + " members, and run the same command to finish the cut-over"));
+      }
+      throw e;
+    }
+  }
+
+  private boolean isServing(CutOverRecord record) throws InterruptedException {
+    try {
+      return Calls.await(Calls.header(source)).getClusterId() == record.members().clusterId();
+    } catch (CallFailedException e) {
+      return false;
+    }
+  }
+
+  private void resumeWrites() throws InterruptedException, MigrationException {
+    CutOverRecord.delete(options.file());
+    if (!options.halts()) {
+      return;
+    }
+    try {
+      Halt.end(source);
+      report.accept(
+          News.warning("the cut-over is cancelled, and the old cluster accepts writes again"));
+    } catch (CallFailedException e) {
+      report.accept(
+          News.warning(
+              ("failed to allow writes to the old cluster again (%s): run `alarm disarm` there, or"
+                      + " run the same command")
+                  .formatted(e.reason())));
+    }
+  }
+
+  /** All keys were compared before, and each later change has its original revision. */
+  private void reportKeys(Target target, long last) throws InterruptedException {
+    try {
+      long keys = Calls.count(target.writes(), last);
+      report.accept(
+          new News(
+              News.Event.DONE,
+              "both clusters have the same %d keys at revision %d".formatted(keys, last),
+              Map.of("revision", last, "keys", keys)));
+    } catch (CallFailedException e) {
+      report.accept(News.warning("failed to count the keys of the new cluster: " + e.reason()));
+    }
+  }
+
+  private CutOverRecord save(CutOverRecord record) {
+    try {
+      record.write(options.file());
+    } catch (IOException e) {
+      report.accept(
+          News.warning(
+              ("failed to write %s (%s): if this command is killed, finish the cut-over with"
+                      + " --old-cluster-stopped")
+                  .formatted(options.file(), e)));
+    }
+    return record;
+  }
+}
