@@ -104,7 +104,11 @@ has_created() { (($(wc -l <"$state/created") >= $1)); }
 await_creates() { within 120 has_created $(($(wc -l <"$state/created") + 20)); }
 
 # contains_all FILE: whether it names every object in the file "acknowledged".
-contains_all() { ! grep -o '"name":"map-[0-9]*"' "$1" | cut -d'"' -f4 | sort | comm -13 - "$state/acknowledged" | grep .; }
+contains_all() {
+  local missing
+  missing=$({ grep -o '"name":"map-[0-9]*"' "$1" || true; } | cut -d'"' -f4 | sort | comm -13 - "$state/acknowledged")
+  [ -z "$missing" ] || { echo "missing: $missing" | head -n 5 && return 1; }
+}
 
 # verify TITLE FIRST_LINE
 verify() {
@@ -114,7 +118,8 @@ verify() {
   # From the store itself, because the API server lists from its cache.
   client keelson get /registry/configmaps/default/ --prefix --keys-only | sed 's|.*/\(.*\)|"name":"\1"|' >"$state/stored"
   contains_all "$state/stored" || fail "$1: acknowledged objects are missing in the store"
-  kill -0 "${processes[0]}" "${processes[watch]}" || fail "$1: the API server or its watch has ended"
+  kill -0 "${processes[0]}" || fail "$1: the API server has exited"
+  kill -0 "${processes[watch]}" || fail "$1: the watch has ended"
   ! grep -o '"name":"map-[0-9]*"' "$state/watched" | sort | uniq -d | grep . || fail "$1: the watch repeated events"
   say "$1: $(tail -n "+$2" "$state/created" | awk '
     NR > 1 && $1 - last > longest { longest = $1 - last } { last = $1 }

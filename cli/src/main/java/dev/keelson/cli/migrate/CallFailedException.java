@@ -1,6 +1,7 @@
 package dev.keelson.cli.migrate;
 
 import dev.keelson.api.status.EtcdError;
+import java.util.stream.Stream;
 
 /** A call to a cluster failed. */
 public final class CallFailedException extends RuntimeException {
@@ -26,6 +27,15 @@ public final class CallFailedException extends RuntimeException {
   /** Whether the server lacks the method. */
   boolean isUnsupported() {
     return unsupported;
+  }
+
+  /** Waiting does not help against wrong credentials. */
+  CallFailedException orThrowIfDenied() {
+    if (Stream.of(EtcdError.AUTH_FAILED, EtcdError.PERMISSION_DENIED, EtcdError.USER_EMPTY)
+        .anyMatch(error -> reason().contains(error.message()))) {
+      throw this;
+    }
+    return this;
   }
 
   boolean isCompacted() {

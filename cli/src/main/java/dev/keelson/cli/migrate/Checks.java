@@ -53,7 +53,7 @@ public final class Checks {
         checks.ofTarget(target);
       }
     } catch (CallFailedException e) {
-      boolean anonymous = e.reason().equals(EtcdError.USER_EMPTY.message());
+      boolean anonymous = e.reason().startsWith(EtcdError.USER_EMPTY.message());
       checks.bad(anonymous ? "authentication is enabled: pass --user=root" : e.reason());
     }
     return List.copyOf(checks.findings);

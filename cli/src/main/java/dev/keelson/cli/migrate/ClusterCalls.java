@@ -13,6 +13,7 @@ import dev.keelson.cli.ctl.Failures;
 import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Stream;
+import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.IndefiniteException;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.OverloadedException;
@@ -35,8 +36,13 @@ final class ClusterCalls implements Cluster, Addresses {
 
   private final Session session;
   private final RawCalls calls;
+  private final String name;
 
-  ClusterCalls(Session session) throws CtlException {
+  /**
+   * @param name "old" or "new", for messages
+   */
+  ClusterCalls(Session session, String name) throws CtlException {
+    this.name = name;
     this.session = session;
     this.calls = session.client().raw();
   }
@@ -75,8 +81,13 @@ final class ClusterCalls implements Cluster, Addresses {
           case IndefiniteException _, UnavailableException _, OverloadedException _ -> true;
           default -> false;
         };
+    String line = known instanceof IndefiniteException ? known.getMessage() : session.line(known);
+    String advice =
+        known instanceof AccessDeniedException ? "; migrate needs a user with the role root" : "";
     return new CallFailedException(
-        passing, known instanceof UnsupportedException, session.line(known));
+        passing,
+        known instanceof UnsupportedException,
+        "%s (%s cluster)%s".formatted(line, name, advice));
   }
 
   /** Opens a stream, for which there may be no token. */

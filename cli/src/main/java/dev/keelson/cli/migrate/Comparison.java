@@ -55,6 +55,12 @@ final class Comparison {
 
   private void requireEqual(RangeResponse expected, RangeResponse found) throws MigrationException {
     if (expected.getKvsList().equals(found.getKvsList())) {
+      if (expected.getMore() != found.getMore()) {
+        throw new MigrationException(
+            ("the new cluster is not a copy of the old cluster: at revision %d they have different"
+                    + " numbers of keys. Restore its members from a new snapshot")
+                .formatted(revision));
+      }
       return;
     }
     int same = 0;

@@ -5,9 +5,11 @@ import dev.keelson.cli.migrate.CutOverRecord.Stage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -26,7 +28,9 @@ final class CutOver {
 
   private static final Duration WAIT_FOR_CHANGES = Duration.ofMillis(200);
 
-  /** Starts the operator's command, and returns its exit code. */
+  /**
+   * Starts the operator's command, and returns its exit code. Cancelling that kills the command.
+   */
   @FunctionalInterface
   interface Command {
     CompletableFuture<Integer> start() throws MigrationException;
@@ -77,7 +81,7 @@ final class CutOver {
       long targetId = Calls.await(Calls.header(target.writes())).getClusterId();
       var record = save(new CutOverRecord(Stage.BEGUN, targetId, 0, members));
       long start = timing.nanos();
-      finish(target, copyRest(migration, access, record), start);
+      finish(target, copyRest(migration, access, record), OptionalLong.of(start));
       return true;
     } catch (InterruptedException e) {
       if (mustNotPause) {
@@ -178,32 +182,48 @@ final class CutOver {
     return last;
   }
 
-  /**
-   * Completes a cut-over whose changes are all copied.
-   *
-   * @param start when writes were blocked, or when this run began
-   */
-  void finish(Target target, CutOverRecord record, long start)
-      throws InterruptedException, MigrationException {
-    long last = record.revision();
-    if (options.awaitsStop()) {
-      awaitStop(target, record);
+  /** Completes the cut-over of an earlier run, whose changes are all copied. */
+  void resume(Target target, CutOverRecord record) throws InterruptedException, MigrationException {
+    try {
+      finish(target, record, OptionalLong.empty());
+    } catch (InterruptedException | MigrationException e) {
+      if (!mustNotPause) {
+        target.pause();
+      }
+      throw e;
     }
-    mustNotPause = true;
-    target.promote(last, false);
-    long millis = TimeUnit.NANOSECONDS.toMillis(timing.nanos() - start);
-    var _ = save(record.at(Stage.DONE, last));
-    report.accept(
-        new News(
-            News.Event.CUT_OVER,
-            ("switch clients to the new cluster: the old cluster's last revision is %d, %d ms"
-                    + " without writes")
-                .formatted(last, millis),
-            Map.of("revision", last, "milliseconds", millis)));
-    reportKeys(target, last);
   }
 
-  private void awaitStop(Target target, CutOverRecord record)
+  private void finish(Target target, CutOverRecord record, OptionalLong blockedAt)
+      throws InterruptedException, MigrationException {
+    long last = record.revision();
+    var wait = new StopWait(source, addresses, options, timing, record);
+    if (options.awaitsStop()) {
+      awaitStop(wait, target, record);
+    }
+    mustNotPause = true;
+    var _ = save(record.at(Stage.STOPPING, last));
+    target.promote(last, false);
+    var figures = new HashMap<>(Map.of("revision", last));
+    String text = "switch clients to the new cluster: the old cluster's last revision is " + last;
+    if (blockedAt.isPresent()) {
+      long millis = TimeUnit.NANOSECONDS.toMillis(timing.nanos() - blockedAt.getAsLong());
+      figures.put("milliseconds", millis);
+      text += ", " + millis + " ms without writes";
+    }
+    var _ = save(record.at(Stage.DONE, last));
+    report.accept(new News(News.Event.CUT_OVER, text, figures));
+    reportKeys(target, last);
+    int exitCode = wait.awaitCommand();
+    if (exitCode != 0) {
+      throw new MigrationException(
+          ("the cut-over is complete, but --stop-command %s: make sure that the old cluster does"
+                  + " not start again")
+              .formatted(exitCode < 0 ? "is still running" : "failed with exit code " + exitCode));
+    }
+  }
+
+  private void awaitStop(StopWait wait, Target target, CutOverRecord record)
       throws InterruptedException, MigrationException {
     report.accept(
         new News(
@@ -211,23 +231,42 @@ final class CutOver {
             "copied the last revision, %d; waiting until the old cluster is stopped: %s"
                 .formatted(record.revision(), record.members().clientUrls()),
             Map.of("revision", record.revision())));
-    var wait = new StopWait(source, addresses, options, timing, record);
     try {
+      if (options.stopCommand().isPresent()) {
+        var _ = save(record.at(Stage.STOPPING, record.revision()));
+        wait.startCommand(options.stopCommand().get());
+      }
       wait.await();
     } catch (InterruptedException | MigrationException e) {
+      wait.killCommand();
       if (wait.hasResumed()) {
         CutOverRecord.delete(options.file());
-      } else if (isServing(record)) {
-        resumeWrites();
       } else {
-        mustNotPause =
-            !target.isStandby(); // the operator's command may have started it for clients
-        report.accept(
-            News.warning(
-                "the old cluster is partly stopped, and no cluster accepts writes: stop its other"
-                    + " members, and run the same command to finish the cut-over"));
+        cancel(target, record);
       }
       throw e;
+    }
+  }
+
+  private void cancel(Target target, CutOverRecord record)
+      throws InterruptedException, MigrationException {
+    boolean isServing = false;
+    try {
+      isServing = isServing(record);
+    } finally {
+      if (!isServing) {
+        mustNotPause = !target.isStandby(); // the operator may have started it for clients
+        report.accept(
+            News.warning(
+                "no cluster accepts writes, and the old one does not respond at --endpoints. Stop"
+                    + " its other members, and run the same command. To abandon the cut-over,"
+                    + " delete "
+                    + options.file()
+                    + ", start its members and run `alarm disarm` there"));
+      }
+    }
+    if (isServing) {
+      resumeWrites();
     }
   }
 
@@ -240,20 +279,24 @@ final class CutOver {
   }
 
   private void resumeWrites() throws InterruptedException, MigrationException {
-    CutOverRecord.delete(options.file());
-    if (!options.halts()) {
+    resumeWrites(source, options.file(), options.halts(), report);
+  }
+
+  /** Cancels a cut-over. */
+  static void resumeWrites(Cluster source, Path file, boolean isHalted, Consumer<News> report)
+      throws InterruptedException, MigrationException {
+    CutOverRecord.delete(file);
+    if (!isHalted) {
       return;
     }
+    String outcome = "failed to allow writes to the old cluster again: run `alarm disarm` there";
     try {
       Halt.end(source);
-      report.accept(
-          News.warning("the cut-over is cancelled, and the old cluster accepts writes again"));
+      outcome = "the cut-over is cancelled, and the old cluster accepts writes again";
     } catch (CallFailedException e) {
-      report.accept(
-          News.warning(
-              ("failed to allow writes to the old cluster again (%s): run `alarm disarm` there, or"
-                      + " run the same command")
-                  .formatted(e.reason())));
+      outcome += " (" + e.reason() + ")";
+    } finally {
+      report.accept(News.warning(outcome)); // also after an interrupt
     }
   }
 

@@ -29,7 +29,13 @@ record CutOverRecord(Stage stage, long targetId, long revision, OldMembers membe
     BEGUN,
     /** The new cluster has everything, and the old cluster can be stopped. */
     COPIED,
+    /** This command has run the stop command, or has seen the old cluster stopped. */
+    STOPPING,
     DONE
+  }
+
+  boolean awaitsPromotion() {
+    return stage == Stage.COPIED || stage == Stage.STOPPING;
   }
 
   static Path fileOf(Path snapshot) {

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 final class LastRevisions {
   /** How the operator continues; a revision cannot be undone. */
   static final String REMEDY =
-      "Leases expire in the new cluster while migrate is not running. Unless clients"
+      "Leases expire in the new cluster while migrate is not running, and clients can write"
+          + " there, unless it is a standby. Unless clients"
           + " already use the new cluster, delete its data and the snapshot file, and run"
           + " the command again";
 

@@ -40,6 +40,7 @@ public final class Migration implements AutoCloseable {
   private final long sourceId;
   private long lookedNanos;
   private int looks;
+  private boolean isSourceHalted;
 
   private Migration(
       Cluster source,
@@ -78,7 +79,7 @@ public final class Migration implements AutoCloseable {
     try {
       var migration = new Migration(source, target, report, timing, retries, compareInterval);
       migration.compareFirst();
-      migration.warn();
+      migration.warnOfChangedUsers();
       return migration;
     } catch (InterruptedException | MigrationException | RuntimeException e) {
       try (target) {
@@ -101,7 +102,7 @@ public final class Migration implements AutoCloseable {
           ? Optional.of("it is empty")
           : Optional.empty();
     } catch (CallFailedException e) {
-      return Optional.of(e.reason());
+      return Optional.of(e.orThrowIfDenied().reason());
     }
   }
 
@@ -125,7 +126,7 @@ public final class Migration implements AutoCloseable {
     if (!Calls.hasRevision(source, reached)) {
       throw new MigrationException(
           ("the old cluster has compacted its changes since revision %d. Restore the new members"
-                  + " from a new snapshot")
+                  + " from a new snapshot, after you have deleted the old file")
               .formatted(reached));
     }
   }
@@ -135,7 +136,8 @@ public final class Migration implements AutoCloseable {
     if (Standby.hasRole(source, Role.STANDBY)) {
       throw new MigrationException(
           "--endpoints names the standby of a migration: pass the old cluster in --endpoints, and"
-              + " the new one as the argument");
+              + " the new one as the argument. If it became a standby by mistake, run"
+              + " `keelson migrate --release` with its endpoints as the argument");
     }
     var state = Standby.stateOf(target).orElse(MigrationState.getDefaultInstance());
     if (state.getRole() == Role.PROMOTED) {
@@ -160,10 +162,7 @@ public final class Migration implements AutoCloseable {
     while (all.isEmpty() && timing.nanos() - start < FIRST_COMPARISON_NANOS) {
       all = comparison.advance(revision);
     }
-    target.protect(source, report);
-    if (Calls.revision(target.writes()) != revision) {
-      throw Replay.foreign(revision + 1);
-    }
+    target.protect(source, revision, report);
     long keys = all.orElse(comparison.keys());
     report.accept(
         new News(
@@ -172,17 +171,8 @@ public final class Migration implements AutoCloseable {
             Map.of("revision", revision, "keys", keys)));
   }
 
-  private void warn() throws InterruptedException {
-    if (Halt.isOn(source)) {
-      report.accept(
-          News.warning(
-              "an earlier cut-over has blocked writes to the old cluster: --cut-over finishes it,"
-                  + " and `alarm disarm` allows them again"));
-    }
-    warnOfChangedUsers();
-  }
-
   private void warnOfChangedUsers() throws InterruptedException {
+
     String difference = Access.of(source).difference(Access.of(target.writes()));
     if (!difference.isEmpty()) {
       report.accept(News.warning(Access.advice(difference)));
@@ -207,12 +197,22 @@ public final class Migration implements AutoCloseable {
     try {
       while (true) {
         step();
+        requireNoOtherCutOver();
       }
     } catch (InterruptedException e) {
       pause();
     } catch (MigrationException | CallFailedException e) {
       pauseAfter(e);
       throw e;
+    }
+  }
+
+  /** A follower must not renew the leases of, or halt, a cluster that clients use. */
+  private void requireNoOtherCutOver() throws MigrationException {
+    if (isSourceHalted && lag.revisions(replay.reached()) == 0) {
+      throw new MigrationException(
+          "a cut-over has blocked writes to the old cluster: finish it with --cut-over, or abandon"
+              + " it with `alarm disarm` there");
     }
   }
 
@@ -241,7 +241,15 @@ public final class Migration implements AutoCloseable {
       return new EarlierCutOver(source, target.writes()).isComplete(OptionalLong.empty())
           || Calls.revision(target.writes()) > Calls.revision(source);
     } catch (CallFailedException e) {
-      return false; // the source is down, and the target's leases must outlast that
+      return isSourceHalted || hasOwnRevisions(); // otherwise its leases must outlast the outage
+    }
+  }
+
+  private boolean hasOwnRevisions() throws InterruptedException {
+    try {
+      return Calls.revision(target.writes()) > replay.sent();
+    } catch (CallFailedException e) {
+      return false;
     }
   }
 
@@ -264,6 +272,9 @@ public final class Migration implements AutoCloseable {
       copy(wait);
       look();
     } catch (CallFailedException e) {
+      if (!target.isStandby() && hasOwnRevisions()) {
+        throw Replay.foreign(replay.sent() + 1);
+      }
       retries.after(e);
     }
   }
@@ -323,6 +334,7 @@ public final class Migration implements AutoCloseable {
     }
     lookedNanos = now;
     long reached = replay.reached();
+    isSourceHalted = Halt.isOn(source); // first, so that the revision is final
     lag.sample(requireSameSource(reached).getRevision(), now);
     compactions.copy(reached);
     if (looks++ % LOOKS_PER_RECONCILIATION == 0) {

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 final class Pages {
   private static final int FIRST = 4;
   private static final int MOST_GROWTH = 4;
-  private static final int MOST_KEYS = 10_000;
+  private static final int MOST_KEYS = 2_000;
   private static final long BYTES = 2 << 20;
 
   private ByteString from = Calls.ZERO;
@@ -33,6 +33,11 @@ final class Pages {
             .setLimit(limit)
             .build();
     return cluster.read(KVGrpc.getRangeMethod(), request);
+  }
+
+  /** After a failure, which a page of large values may have caused. */
+  void shrink() {
+    limit = Math.max(1, limit / MOST_GROWTH);
   }
 
   /** Goes on to the page after this one, whose keys it returns. */

@@ -37,6 +37,7 @@ final class Replay {
   private List<Compare> marks = List.of();
 
   private long latest;
+  private long adding;
   private int window = MOST_UNDERWAY;
   private long bytes;
   private long reached;
@@ -60,6 +61,11 @@ final class Replay {
     return reached;
   }
 
+  /** The last revision that the target may have. */
+  long sent() {
+    return Math.max(latest, adding);
+  }
+
   /** Repeats the next revision, perhaps without waiting for its answer. */
   void add(Revision revision) throws InterruptedException, MigrationException {
     if (revision.number() != latest + 1) {
@@ -67,6 +73,7 @@ final class Replay {
           "revision gap: the old cluster sent revision %d after %d"
               .formatted(revision.number(), latest));
     }
+    adding = revision.number();
     if (leases.usesRegranted(revision)) {
       settle();
       leases.regrant(revision);

@@ -1,17 +1,45 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.migration.MigrationState;
 import dev.keelson.api.migration.MigrationState.Role;
 import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.migrate.CutOverRecord.Stage;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Handles a migration whose cut-over has begun or is complete. The old cluster may be gone. */
 record Resumption(
     Cluster source, Addresses addresses, Cluster target, Consumer<News> report, Timing timing) {
+  /** No cluster may be serving, so an election must not make the command fail. */
+  private static final Duration RETRY_TIME = Duration.ofSeconds(30);
+
+  private Retries retries() {
+    var retries = new Retries(report, timing);
+    retries.limitTo(RETRY_TIME);
+    return retries;
+  }
+
+  /** Why the new cluster does not respond, as before it is restored; empty if it does. */
+  Optional<String> unreachable(Path file) throws InterruptedException, MigrationException {
+    boolean isPending = CutOverRecord.read(file).filter(CutOverRecord::awaitsPromotion).isPresent();
+    try {
+      long _ = isPending ? retries().get(() -> Calls.revision(target)) : Calls.revision(target);
+      return Optional.empty();
+    } catch (CallFailedException e) {
+      if (isPending) {
+        throw new MigrationException(
+            "a cut-over is in progress (see %s), but the new cluster does not respond: %s"
+                .formatted(file, e.reason()));
+      }
+      return Optional.of(e.orThrowIfDenied().reason());
+    }
+  }
+
   /**
    * Returns false if the migration must follow the old cluster first.
    *
@@ -19,21 +47,23 @@ record Resumption(
    */
   boolean completes(Path file, Optional<CutOver.Options> cutOver)
       throws InterruptedException, MigrationException {
-    long targetId = Calls.await(Calls.header(target)).getClusterId();
-    var state = Standby.stateOf(target);
-    if (state.isPresent() && state.get().getRole() == Role.PROMOTED) {
+    long targetId = retries().get(() -> Calls.await(Calls.header(target)).getClusterId());
+    var state = retries().get(() -> Standby.stateOf(target));
+    var role = state.map(MigrationState::getRole);
+    if (role.equals(Optional.of(Role.PROMOTED))) {
       reportComplete(state.get().getSourceClusterId(), state.get().getLastRevision(), targetId);
       return true;
     }
-    // Members that were restored again can have the ID of the cluster in the record.
-    boolean isRestoredAgain = state.isPresent() && state.get().getRole() == Role.NONE;
-    var found = CutOverRecord.read(file, targetId).filter(_ -> !isRestoredAgain);
-    if (found.isEmpty() || found.get().stage() == Stage.BEGUN) {
+    var found = CutOverRecord.read(file, targetId);
+    if (found.isEmpty()) {
       return false;
     }
     var record = found.get();
-    long revision = Calls.revision(target);
-    if (revision < record.revision() || hasResumed(record)) {
+    long revision = retries().get(() -> Calls.revision(target));
+    // Members that were restored again can have the ID of the cluster in the record.
+    if (role.equals(Optional.of(Role.NONE))
+        || revision < record.revision()
+        || (role.isPresent() && record.stage() == Stage.DONE)) {
       CutOverRecord.delete(file);
       return false;
     }
@@ -41,47 +71,56 @@ record Resumption(
       reportComplete(record.members().clusterId(), record.revision(), targetId);
       return true;
     }
+    if (!canFinish(record, file, revision)) {
+      return false;
+    }
     if (cutOver.isEmpty()) {
       throw new MigrationException(
-          "a cut-over is in progress: add --cut-over to finish it. To abandon it, start the old"
-              + " cluster if it is stopped, and run `alarm disarm` there");
+          "a cut-over is in progress: add --cut-over to finish it. To abandon it, delete "
+              + file
+              + ", start the old cluster if it is stopped, and run `alarm disarm` there");
     }
-    try (var kept = new Target(source, target, timing, new Retries(report, timing))) {
-      var _ = kept.keepLeases();
-      new CutOver(source, addresses, cutOver.get(), report, timing)
-          .finish(kept, record, timing.nanos());
+    try (var kept =
+        retries().get(() -> new Target(source, target, timing, new Retries(report, timing)))) {
+      var _ = retries().get(kept::keepLeases);
+      new CutOver(source, addresses, cutOver.get(), report, timing).resume(kept, record);
     }
     return true;
   }
 
-  /** Why the new cluster does not respond, as before it is restored; empty if it does. */
-  Optional<String> unreachable(Path file) throws InterruptedException, MigrationException {
-    try {
-      long _ = Calls.revision(target);
-      return Optional.empty();
-    } catch (CallFailedException e) {
-      if (CutOverRecord.read(file).filter(record -> record.stage() == Stage.COPIED).isPresent()) {
-        throw new MigrationException(
-            "a cut-over is in progress (see %s), but the new cluster does not respond: %s"
-                .formatted(file, e.reason()));
-      }
-      return Optional.of(e.reason());
-    }
-  }
-
-  /** Whether the old cluster runs, and may have more than the recorded revision. */
-  private boolean hasResumed(CutOverRecord record) throws InterruptedException {
+  /** Cancels the recorded cut-over if it cannot be finished, and fails if that is unknown. */
+  private boolean canFinish(CutOverRecord record, Path file, long targetRevision)
+      throws InterruptedException, MigrationException {
     var members = record.members();
-    if (members.found().isEmpty() || members.state(addresses) != OldMembers.State.RUNNING) {
-      return record.stage() != Stage.DONE && members.found().isEmpty();
+    boolean mayRun =
+        members.found().isEmpty() || members.state(addresses) == OldMembers.State.RUNNING;
+    if (record.stage() == Stage.STOPPING && !mayRun) {
+      return true;
+    }
+    if (record.stage() == Stage.COPIED && !mayRun) {
+      throw new MigrationException(
+          ("the old cluster was stopped while migrate was not running, so migrate cannot check that"
+                  + " it accepted no write after revision %d. If nobody has disarmed its alarm, add"
+                  + " --old-cluster-stopped. Otherwise, start it again and run the same command")
+              .formatted(record.revision()));
     }
     try {
-      var header = Calls.await(Calls.header(source));
-      return header.getClusterId() == members.clusterId()
-          && record.stage() != Stage.DONE
-          && (header.getRevision() != record.revision() || !Halt.isOn(source));
+      var header = retries().get(() -> Calls.await(Calls.header(source)));
+      requireSource(members.clusterId(), header.getClusterId());
+      boolean isHalted = retries().get(() -> Halt.isOn(source));
+      if (record.awaitsPromotion()
+          && isHalted
+          && header.getRevision() == record.revision()
+          && targetRevision == record.revision()) {
+        return true;
+      }
+      CutOver.resumeWrites(source, file, isHalted, report);
+      return false;
     } catch (CallFailedException e) {
-      return false; // it has no quorum
+      throw new MigrationException(
+          ("a cut-over is in progress, but the old cluster does not respond: %s. Start its members"
+                  + " again, or stop all of them, and run the same command")
+              .formatted(e.reason()));
     }
   }
 
@@ -119,47 +158,67 @@ record Resumption(
   private static void requireSource(long recorded, long found) throws MigrationException {
     if (recorded != found) {
       throw new MigrationException(
-          ("the new cluster has already replaced cluster %x, but --endpoints names cluster %x."
-                  + " Restore the new members from a new snapshot")
+          ("the cut-over was from cluster %x, but --endpoints names cluster %x. Correct it, or"
+                  + " restore the new members from a new snapshot")
               .formatted(recorded, found));
     }
   }
 
   /** Promotes the target on the operator's word that the old cluster is stopped. */
   void force(Path file) throws InterruptedException, MigrationException {
-    long targetId = Calls.await(Calls.header(target)).getClusterId();
-    var state = Standby.stateOf(target);
+    long targetId = retries().get(() -> Calls.await(Calls.header(target)).getClusterId());
+    var state = retries().get(() -> Standby.stateOf(target));
     if (state.isPresent() && state.get().getRole() == Role.PROMOTED) {
       reportComplete(state.get().getSourceClusterId(), state.get().getLastRevision(), targetId);
       return;
     }
-    for (String url : addresses.endpoints()) {
-      boolean isOpen = addresses.probe(url) == PortProbe.OPEN;
-      if (isOpen && addresses.isOtherCluster(url, targetId)) {
+    if (state.isPresent() && state.get().getRole() == Role.NONE) {
+      throw new MigrationException(
+          "the new cluster is not the standby of a migration, so it cannot be promoted");
+    }
+    var record = CutOverRecord.read(file, targetId);
+    var recorded =
+        record.stream()
+            .flatMap(one -> one.members().found().stream())
+            .map(OldMembers.Found::clientUrl);
+    for (String url : Stream.concat(addresses.endpoints().stream(), recorded).toList()) {
+      if (addresses.probe(url) == PortProbe.OPEN && addresses.memberAt(url, targetId).isEmpty()) {
         throw new MigrationException(
-            "--old-cluster-stopped is set, but the old cluster responds at " + url);
+            "--old-cluster-stopped is set, but a process still listens at " + url);
       }
     }
-    long last = Calls.revision(target);
-    boolean isComplete =
-        CutOverRecord.read(file, targetId)
-            .filter(record -> record.stage() != Stage.BEGUN && record.revision() == last)
-            .isPresent();
-    try (var kept = new Target(source, target, timing, new Retries(report, timing))) {
-      var _ = kept.keepLeases();
-      kept.promote(last, !isComplete);
+    long last = retries().get(() -> Calls.revision(target));
+    try (var kept =
+        retries().get(() -> new Target(source, target, timing, new Retries(report, timing)))) {
+      var _ = retries().get(kept::keepLeases);
+      kept.promote(last, true);
     }
-    if (!isComplete) {
-      report.accept(
-          News.warning(
-              ("any writes of the old cluster after revision %d are lost, and their revisions will"
-                      + " be used again: restart the clients, so that they drop their caches")
-                  .formatted(last)));
-    }
+    CutOverRecord.delete(file);
+    report.accept(
+        News.warning(
+            ("any writes of the old cluster after revision %d are lost. If it had any, restart the"
+                    + " clients, because their revisions will be used again")
+                .formatted(last)));
     report.accept(
         new News(
             News.Event.CUT_OVER,
             "switch clients to the new cluster: it accepts writes after revision " + last,
+            Map.of("revision", last)));
+  }
+
+  /** Makes a standby an ordinary cluster, which takes over no address. */
+  void release() throws InterruptedException, MigrationException {
+    var state =
+        Standby.stateOf(target)
+            .filter(one -> one.getRole() == Role.STANDBY)
+            .orElseThrow(
+                () -> new MigrationException("the cluster in the argument is not a standby"));
+    long last = Calls.revision(target);
+    Standby.setState(target, state.toBuilder().setRole(Role.NONE).setLastRevision(last).build());
+    report.accept(
+        new News(
+            News.Event.DONE,
+            "the cluster is no longer a standby, and accepts writes after revision " + last,
             Map.of("revision", last)));
   }
 }

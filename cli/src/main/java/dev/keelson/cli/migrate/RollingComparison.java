@@ -52,6 +52,7 @@ final class RollingComparison {
       keys += new Comparison(source, target, revision).compare(pages);
     } catch (CallFailedException e) {
       if (!e.isCompacted()) { // otherwise the target lags behind a compaction
+        pages.shrink();
         throw e;
       }
     } finally {

@@ -1,5 +1,6 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DeleteRangeRequest;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
@@ -79,6 +80,8 @@ record Standby(Cluster cluster) implements Cluster {
               send(write.setLeaseGrant(grant), WriteResponse::getLeaseGrant);
           case LeaseRevokeRequest revoke ->
               send(write.setLeaseRevoke(revoke), WriteResponse::getLeaseRevoke);
+          case CompactionRequest compaction ->
+              send(write.setCompaction(compaction), WriteResponse::getCompaction);
           default -> cluster.change(method, request);
         };
   }

@@ -24,6 +24,8 @@ final class StopWait {
   private final Timing timing;
   private final CutOverRecord record;
 
+  private CompletableFuture<Integer> command = CompletableFuture.completedFuture(0);
+
   /** Not awaited, because a call to a stopped cluster takes its whole timeout. */
   private CompletableFuture<Boolean> resumed = CompletableFuture.completedFuture(false);
 
@@ -45,14 +47,31 @@ final class StopWait {
     return resumed.getNow(false);
   }
 
+  /** Starts the operator's command, unless the old cluster is stopped already. */
+  void startCommand(CutOver.Command stop) throws MigrationException {
+    if (record.members().state(addresses) == OldMembers.State.RUNNING) {
+      command = stop.start();
+    }
+  }
+
+  /** The command must not stop an old cluster that accepts writes again. */
+  void killCommand() {
+    command.cancel(true);
+  }
+
+  /**
+   * The exit code of a command that still ran when the old cluster had stopped; -1 on a timeout.
+   */
+  int awaitCommand() throws InterruptedException {
+    return Calls.await(
+        command
+            .copy()
+            .completeOnTimeout(-1, options.stopTimeout().toMillis(), TimeUnit.MILLISECONDS));
+  }
+
   void await() throws InterruptedException, MigrationException {
     long start = timing.nanos();
     long closingSince = start;
-    var command = CompletableFuture.completedFuture(0);
-    if (options.stopCommand().isPresent()
-        && record.members().state(addresses) == OldMembers.State.RUNNING) {
-      command = options.stopCommand().get().start();
-    }
     while (true) {
       int exitCode = command.getNow(0); // first, so that the state shows the command's effect
       var state = record.members().state(addresses);
@@ -68,14 +87,14 @@ final class StopWait {
       }
       if (state != OldMembers.State.CLOSING) {
         closingSince = now;
-        requireHope(exitCode, now - start);
-        checkSource();
+        requireStopIsPossible(exitCode, now - start);
       }
+      checkSource();
       timing.pause(now - start < EAGER_NANOS ? FIRST_PAUSE : LATER_PAUSE);
     }
   }
 
-  private void requireHope(int exitCode, long waitedNanos) throws MigrationException {
+  private void requireStopIsPossible(int exitCode, long waitedNanos) throws MigrationException {
     if (exitCode != 0) {
       throw new MigrationException("--stop-command failed with exit code " + exitCode);
     }

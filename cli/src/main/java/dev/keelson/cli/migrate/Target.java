@@ -67,16 +67,20 @@ final class Target implements AutoCloseable {
   }
 
   /** Makes the cluster a standby if it can be one. It must be known to be a copy of the source. */
-  void protect(Cluster source, Consumer<News> report) throws InterruptedException {
+  void protect(Cluster source, long revision, Consumer<News> report)
+      throws InterruptedException, MigrationException {
     if (!canBeStandby) {
       return;
     }
-    var state = Standby.following(source);
+    var state = Standby.following(source).toBuilder().setLastRevision(revision).build();
     for (String reported = ""; !isStandby; ) {
       try {
         Standby.setState(cluster, state);
         isStandby = true;
       } catch (CallFailedException e) {
+        if (e.reason().contains("this cluster is at revision")) {
+          throw Replay.foreign(revision + 1);
+        }
         if (!e.isPassing() && !e.reason().contains("needs feature level")) {
           throw e;
         }

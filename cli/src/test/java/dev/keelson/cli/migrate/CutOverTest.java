@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.cli.ctl.PortProbe;
+import dev.keelson.cli.migrate.CutOverRecord.Stage;
 import dev.keelson.cli.migrate.News.Event;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,6 +161,70 @@ class CutOverTest {
 
     assertThat(resume()).isFalse();
     assertThat(folder.resolve("record")).doesNotExist();
+  }
+
+  private void record(Stage stage) throws Exception {
+    var members = OldMembers.find(source, addresses, target);
+    source.alarms.add(Halt.ALARM);
+    new CutOverRecord(stage, target.id, stage == Stage.BEGUN ? 0 : 3, members)
+        .write(folder.resolve("record"));
+  }
+
+  @Test
+  void oldClusterThatStoppedUnobservedMayHaveAcceptedWrites() throws Exception {
+    target = source.restored();
+    record(Stage.COPIED);
+    source.isDown = true;
+
+    assertThatThrownBy(this::resume).hasMessageContaining("the old cluster does not respond");
+    assertThat(addresses.probe("client1")).as("the stop command has not run").isEqualTo(OPEN);
+
+    var _ = addresses.stopAll();
+    assertThatThrownBy(this::resume).hasMessageContaining("cannot check that it accepted no write");
+    assertThat(news).doesNotContain(Event.CUT_OVER);
+  }
+
+  @Test
+  void cutOverThatWasKilledBeforeTheLastCopyIsCancelled() throws Exception {
+    record(Stage.BEGUN);
+
+    assertThat(resume()).isFalse();
+    assertThat(source.alarms).isEmpty();
+  }
+
+  @Test
+  void leaseThatExpiredInTheNewClusterCancelsTheCutOver() throws Exception {
+    target = source.restored();
+    record(Stage.COPIED);
+    target.store.end(7);
+
+    assertThat(resume()).isFalse();
+    assertThat(source.alarms).isEmpty();
+    assertThat(addresses.probe("client1")).isEqualTo(OPEN);
+  }
+
+  @Test
+  void cancelledCutOverKillsTheStopCommandBeforeWritesResume() {
+    var hanging = new CompletableFuture<Integer>();
+    var wasHalted = hanging.handle((_, _) -> source.alarms.contains(Halt.ALARM));
+
+    assertThatThrownBy(() -> cutOver(() -> hanging)).hasMessageContaining("did not stop within");
+
+    assertThat(wasHalted).isCompletedWithValue(true);
+    assertThat(source.alarms).isEmpty();
+  }
+
+  @Test
+  void followerDoesNotHaltAClusterThatClientsUse() throws Exception {
+    try (var migration = Migration.begin(source, target, _ -> {}, timing, Duration.ZERO)) {
+      migration.copyAndSettle(Duration.ZERO);
+      source.isDown = true;
+      long _ = target.put("production", "1", 0);
+      timing.pause(Duration.ofSeconds(2));
+
+      assertThatThrownBy(migration::follow).hasMessageContaining("a client wrote to it");
+    }
+    assertThat(target.alarms).isEmpty();
   }
 
   @Test

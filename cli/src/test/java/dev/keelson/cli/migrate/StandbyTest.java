@@ -14,6 +14,7 @@ import dev.keelson.machine.net.ReservedPort;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -83,7 +84,8 @@ class StandbyTest {
   }
 
   private void assertRejectsWrites() {
-    for (String write : List.of("put k stray", "del k", "lease grant 5", "lease revoke 1")) {
+    for (String write :
+        List.of("put k stray", "del k", "lease grant 5", "lease revoke 1", "compaction 2")) {
       assertThat(Run.of(write, environment(fresh)).said())
           .contains("is the standby of a migration");
     }
@@ -174,7 +176,11 @@ class StandbyTest {
     fresh.stop();
     startFresh();
     assertThat(run(old, "get k")).contains("new");
-    assertThat(migrate().awaitEnd().said()).contains("the cut-over is complete");
+    assertThat(migrate().awaitEnd().said())
+        .contains("the cut-over is complete")
+        .doesNotContain("can be stopped");
+    fresh.stop();
+    assertThat(migrate().awaitEnd().said()).contains("belongs to a completed migration");
   }
 
   @Test
@@ -188,10 +194,41 @@ class StandbyTest {
   }
 
   @Test
+  void stopCommandEndsWithTheCutOver() throws Exception {
+    Path pid = folder.resolve("pid");
+    var cutOver =
+        migrate(
+            "--cut-over",
+            "--stop-command=sleep 600 & echo $! >%1$s.new; mv %1$s.new %1$s; wait".formatted(pid));
+    await().atMost(LONG).until(() -> Files.exists(pid));
+    var child = ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+    assertThat(migrate().awaitEnd().said()).contains("another migrate is running");
+
+    assertThat(cutOver.stop().said()).contains("accepts writes again");
+
+    // Without an init process, a killed child remains as a zombie, which has no command.
+    await().atMost(LONG).until(() -> child.info().command().isEmpty());
+    run(old, "put k after");
+  }
+
+  @Test
+  void releasedStandbyAcceptsWritesButTakesNoAddress() throws Exception {
+    followUntil("k");
+    old.stop();
+
+    assertThat(migrate("--release").awaitEnd().said()).contains("no longer a standby");
+
+    run(fresh, "put k own");
+    assertThat(migrate("--cut-over", "--old-cluster-stopped").awaitEnd().said())
+        .contains("cannot be promoted");
+    assertThat(PortProbe.of(old.endpoint())).isEqualTo(PortProbe.REFUSED);
+  }
+
+  @Test
   void lostOldClusterNeedsTheOperatorsWord() throws Exception {
     followUntil("k");
     assertThat(migrate("--cut-over", "--old-cluster-stopped").awaitEnd().said())
-        .contains("the old cluster responds at");
+        .contains("a process still listens at");
     assertThat(Run.of("migrate " + old.endpoint(), environment(fresh)).said())
         .contains("--endpoints names the standby");
     old.stop();

@@ -55,6 +55,9 @@ final class MigrationService {
       case LEASE_REVOKE ->
           standbyLeases.revoke(
               request.getLeaseRevoke(), call, wrapping(answer, response::setLeaseRevoke));
+      case COMPACTION ->
+          standbyKv.compact(
+              request.getCompaction(), call, wrapping(answer, response::setCompaction));
       case REQUEST_NOT_SET ->
           answer.fail(StatusCode.INVALID_ARGUMENT, "the migration request has no write");
     }

@@ -60,26 +60,38 @@ public final class StandbyRegister {
     if (command.getOnStandby()) {
       return isStandby() ? Optional.empty() : Optional.of(EtcdError.NOT_STANDBY);
     }
-    return isStandby() && (CommandWriter.canWrite(command) || command.hasLeaseGrant())
+    return isStandby() && changesKeysOrLeases(command)
         ? Optional.of(EtcdError.STANDBY)
         : Optional.empty();
   }
 
-  ApplyResult apply(MvccStore store, MigrationState next, long revision) {
+  /** Automatic compaction continues, because the operator has asked for it. */
+  private static boolean changesKeysOrLeases(Command command) {
+    return CommandWriter.canWrite(command)
+        || command.hasLeaseGrant()
+        || (command.hasCompaction() && !command.getCaller().getMember());
+  }
+
+  ApplyResult apply(MvccStore store, MigrationState request, long revision) {
+    var next =
+        switch (request.getRole()) {
+          case NONE -> MigrationState.getDefaultInstance();
+          case STANDBY -> request.toBuilder().clearLastRevision().build();
+          case PROMOTED, UNRECOGNIZED -> request;
+        };
     if (next.equals(state)) {
       return new ApplyResult.MigrationDone(revision, state);
     }
-    var obstacle = obstacle(next, revision);
+    var obstacle = obstacle(request, revision);
     if (obstacle.isPresent()) {
       return new ApplyResult.Rejected(StatusCode.FAILED_PRECONDITION, "keelson: " + obstacle.get());
     }
     state = next;
     store.putMeta(KEY, Bytes.wrap(next.toByteArray()));
     log.info(
-        isStandby()
-            ? "this cluster is now the standby of a migration source={} revision={}"
-            : "the migration is complete: accepting writes source={} revision={}",
-        Long.toHexString(next.getSourceClusterId()),
+        "the cluster's role in a migration has changed role={} source={} revision={}",
+        next.getRole(),
+        Long.toHexString(request.getSourceClusterId()),
         revision);
     return new ApplyResult.MigrationDone(revision, state);
   }
@@ -91,11 +103,11 @@ public final class StandbyRegister {
     if (isStandby() && next.getSourceClusterId() != state.getSourceClusterId()) {
       return Optional.of("this cluster follows cluster %x".formatted(state.getSourceClusterId()));
     }
-    if (next.getRole() != (isStandby() ? Role.PROMOTED : Role.STANDBY)) {
+    if (next.getRole() == Role.UNRECOGNIZED || isStandby() == (next.getRole() == Role.STANDBY)) {
       return Optional.of(
           "cannot change the role from " + state.getRole() + " to " + next.getRole());
     }
-    return isStandby() && next.getLastRevision() != revision
+    return next.getLastRevision() != revision
         ? Optional.of(
             "this cluster is at revision %d, not at %d".formatted(revision, next.getLastRevision()))
         : Optional.empty();

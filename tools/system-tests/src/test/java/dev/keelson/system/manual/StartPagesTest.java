@@ -111,6 +111,7 @@ class StartPagesTest {
 
     // The same etcd member is then migrated in place.
     TestProcess keelson = terminal.start(page.take("systemctl stop etcd"));
+    terminal.awaitServing(keelson, "keelson alarm disarm --endpoints=10.0.0.1:2379");
     terminal.awaitServing(keelson, "curl -fsS http://10.0.0.1:2379/readyz");
     terminal.run("keelson get --endpoints=10.0.0.1:2379 before", "before", "1");
     assertThat(terminal.file("/var/lib/etcd/member.etcd")).isDirectory();

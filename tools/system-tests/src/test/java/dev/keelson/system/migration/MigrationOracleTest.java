@@ -147,7 +147,10 @@ class MigrationOracleTest {
       clients.noteRestart();
     }
     if (killedAt < 3) {
-      migrate = migrate(etcd, keelson, "--cut-over");
+      var refused = migrate(etcd, keelson, "--cut-over");
+      assertThat(refused.awaitExit()).as(refused.logTail()).isOne();
+      assertThat(refused.logText()).contains("add --old-cluster-stopped");
+      migrate = migrate(etcd, keelson, "--cut-over", "--old-cluster-stopped");
     }
     assertThat(migrate.awaitExit()).as(migrate.logTail()).isZero();
     keelson.startAll();

@@ -1,0 +1,253 @@
+package dev.keelson.cli.migrate;
+
+import dev.keelson.cli.ctl.Arguments;
+import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.PortProbe;
+import dev.keelson.cli.ctl.Session;
+import dev.keelson.cli.ctl.SnapshotSaveCommand;
+import dev.keelson.cli.migrate.CutOverRecord.Stage;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One run of {@code migrate}: finds out how far the migration is, and continues it. */
+final class MigrationRun {
+  private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
+
+  private final Arguments arguments;
+  private final Session session;
+  private final Session destination;
+  private final ClusterCalls source;
+  private final ClusterCalls target;
+  private final MigrationReport report;
+  private final Resumption resumption;
+  private final Path snapshot;
+  private final Path record;
+  private final Optional<CutOver.Options> cutOver;
+
+  MigrationRun(Arguments arguments, Session session, Session destination) throws CtlException {
+    this.arguments = arguments;
+    this.session = session;
+    this.destination = destination;
+    this.source = new ClusterCalls(session, "old");
+    this.target = new ClusterCalls(destination, "new");
+    this.report = new MigrationReport(session);
+    this.resumption = new Resumption(source, source, target, report, Timing.REAL);
+    this.snapshot = Path.of(arguments.text("snapshot"));
+    this.record = CutOverRecord.fileOf(snapshot);
+    var options =
+        new CutOver.Options(
+            !arguments.isOn("writers-stopped"),
+            Optional.<CutOver.Command>of(this::startStopCommand)
+                .filter(_ -> arguments.isGiven("stop-command")),
+            arguments.duration("stop-timeout"),
+            record);
+    this.cutOver = Optional.of(options).filter(_ -> arguments.isOn("cut-over"));
+  }
+
+  /** Returns the exit code. */
+  int run() throws CtlException, MigrationException, InterruptedException {
+    if (arguments.isOn("dry-run")) {
+      return check();
+    }
+    try (var _ = lock();
+        var metrics = metrics(arguments.text("listen-metrics"))) {
+      if (arguments.isOn("release")) {
+        resumption.release();
+      } else if (arguments.isOn("old-cluster-stopped")) {
+        resumption.force(record);
+      } else if (awaitRestored() && !completes()) {
+        migrate(metrics == null ? report : report.andThen(metrics));
+      }
+      return 0;
+    } catch (IOException e) {
+      throw new MigrationException("failed to unlock " + snapshot + ".lock: " + e);
+    }
+  }
+
+  /** Two runs would write the same revisions, and one could cancel the other's cut-over. */
+  private @Nullable FileChannel lock() throws IOException, MigrationException {
+    Path file = Path.of(snapshot + ".lock");
+    FileChannel channel;
+    try {
+      channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      return null; // a run that saves no snapshot works in a read-only directory
+    }
+    try {
+      if (channel.tryLock() != null) {
+        return channel;
+      }
+    } catch (OverlappingFileLockException e) {
+      // Another thread of this process has the lock.
+    } catch (IOException e) {
+      return channel; // the file system has no locks
+    }
+    channel.close();
+    throw new MigrationException("another migrate is running with " + snapshot + ": stop it first");
+  }
+
+  private static @Nullable MigrationMetrics metrics(String address) throws CtlException {
+    try {
+      return address.isEmpty() ? null : new MigrationMetrics(address, Timing.REAL);
+    } catch (IOException e) {
+      throw CtlException.failed("--listen-metrics=" + address + ": " + e.getMessage());
+    }
+  }
+
+  private int check() throws InterruptedException {
+    boolean fits = true;
+    for (Checks.Finding finding : Checks.run(source, target)) {
+      String level = finding.level().name().toLowerCase(Locale.ROOT);
+      report.print(level, level + ": " + finding.text());
+      fits &= finding.level() != Checks.Level.PROBLEM;
+    }
+    return fits ? 0 : CtlException.FAILED;
+  }
+
+  /** Saves the snapshot if the new members need it. Returns false after an interrupt. */
+  private boolean awaitRestored() throws CtlException, MigrationException {
+    try {
+      Optional<String> missing = resumption.unreachable(record);
+      if (missing.isEmpty() && isEmpty()) {
+        missing = Migration.missing(source, target);
+      }
+      if (missing.isEmpty()) {
+        return true;
+      }
+      saveSnapshot(missing.get());
+      var reported = new HashSet<String>(); // members are asked in turn
+      while (missing.isPresent()) {
+        if (reported.add(missing.get())) {
+          report.print("waiting", "waiting for the new cluster: " + missing.get());
+        }
+        Timing.REAL.pause(BETWEEN_ATTEMPTS);
+        missing = new Retries(report, Timing.REAL).get(() -> Migration.missing(source, target));
+      }
+      return true;
+    } catch (InterruptedException e) {
+      report.print("paused", "stopped before the new members were restored");
+      return false;
+    }
+  }
+
+  /** An empty store can also be migrated, and its old cluster may be stopped by now. */
+  private boolean isEmpty() throws InterruptedException, MigrationException {
+    return CutOverRecord.read(record, DistinctClusters.idOf(target)).isEmpty()
+        && Calls.revision(target) == 1;
+  }
+
+  private void saveSnapshot(String missing)
+      throws CtlException, MigrationException, InterruptedException {
+    if (CutOverRecord.read(record).filter(one -> one.stage() == Stage.DONE).isPresent()) {
+      if (Files.exists(snapshot)) {
+        throw new MigrationException(
+            ("the new cluster is not ready (%s), and %s belongs to a completed migration. To start"
+                    + " another migration, delete that file or pass another --snapshot")
+                .formatted(missing, snapshot));
+      }
+      CutOverRecord.delete(record);
+    }
+    long _ = Calls.revision(source); // fails early if the old cluster is unreachable too
+    if (!Files.exists(snapshot)) {
+      String member = source.endpoints().getFirst();
+      try (var one = session.at(List.of(member))) {
+        String _ = SnapshotSaveCommand.save(snapshot, SnapshotSaveCommand.NO_LIMIT, one);
+      }
+      report.print("saved", "saved " + snapshot + " from " + member);
+    }
+    report.print(
+        "restore",
+        "restore the new members from " + snapshot + " (`snapshot restore`) and start them");
+  }
+
+  /** Finishes or confirms an earlier cut-over, if there was one. */
+  private boolean completes() throws MigrationException, InterruptedException {
+    if (!resumption.completes(record, cutOver) && !isCompleteByAlarm()) {
+      return false;
+    }
+    long targetId = DistinctClusters.idOf(target);
+    // A paused migration of an earlier release looks complete if the clusters are swapped.
+    report.print(
+        "clusters",
+        "old cluster: %s; new cluster: %s"
+            .formatted(String.join(",", source.endpoints()), String.join(",", target.endpoints())));
+    reportEnd(
+        source.endpoints().stream()
+            .anyMatch(
+                url ->
+                    source.probe(url) == PortProbe.OPEN && source.isOtherCluster(url, targetId)));
+    return true;
+  }
+
+  /** Recognizes and confirms a cut-over by an earlier release, which left no record. */
+  private boolean isCompleteByAlarm() throws InterruptedException, MigrationException {
+    DistinctClusters.require(source, target);
+    boolean halts = cutOver.filter(CutOver.Options::halts).isPresent();
+    var earlier = new EarlierCutOver(source, target);
+    if (!earlier.isComplete(halts ? OptionalLong.empty() : new CutOverNote(snapshot).revision())) {
+      return false;
+    }
+    earlier.confirm(report, Timing.REAL);
+    return true;
+  }
+
+  private void migrate(Consumer<News> news)
+      throws CtlException, MigrationException, InterruptedException {
+    // A migration runs for long, and its endpoints may be pointed elsewhere in that time.
+    session.requireCluster(DistinctClusters.idOf(source));
+    destination.requireCluster(DistinctClusters.idOf(target));
+    var interval = arguments.duration("compare-interval");
+    try (var migration = Migration.begin(source, target, news, Timing.REAL, interval)) {
+      if (cutOver.isEmpty()) {
+        migration.follow();
+      } else if (new CutOver(source, source, cutOver.get(), news, Timing.REAL).run(migration)) {
+        reportEnd(!cutOver.get().awaitsStop());
+      }
+    }
+  }
+
+  private void reportEnd(boolean oldClusterRuns) {
+    report.print(
+        "end",
+        oldClusterRuns
+            ? "the old cluster can be stopped"
+            : "make sure that the old cluster does not start again");
+  }
+
+  private CompletableFuture<Integer> startStopCommand() throws MigrationException {
+    try {
+      Process shell = session.startShell(arguments.text("stop-command"));
+      var exitCode = shell.onExit().thenApply(Process::exitValue);
+      var _ =
+          exitCode.whenComplete(
+              (_, cancelled) -> {
+                if (cancelled != null) {
+                  kill(shell);
+                }
+              });
+      return exitCode;
+    } catch (CtlException e) {
+      throw new MigrationException("failed to run --stop-command: " + e.line());
+    }
+  }
+
+  /** The shell comes first, so that it does not continue with its next command. */
+  private static void kill(Process shell) {
+    var children = shell.descendants().toList();
+    shell.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
+  }
+}
