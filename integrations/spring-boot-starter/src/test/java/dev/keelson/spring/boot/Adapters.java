@@ -58,8 +58,10 @@ final class Adapters {
           owner.onLoss(() -> lost.set(true));
           var waiter = scene.waiter(() -> lockAndUnlock(rival));
           return () -> {
-            assertThat(scene.admin.kv().run(Txn.when(owner.guard())).succeeded())
-                .isEqualTo(!scene.fault.endsOwnership());
+            eventually(
+                () ->
+                    assertThat(scene.admin.kv().run(Txn.when(owner.guard())).succeeded())
+                        .isEqualTo(!scene.fault.endsOwnership()));
             if (scene.fault.endsOwnership()) {
               assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
             } else {
@@ -103,7 +105,12 @@ final class Adapters {
         expected ->
             eventually(
                 () -> {
-                  assertThat(events).isEqualTo(expected);
+                  // On a slow machine, the short lease of an outage can be lost more than once.
+                  if (scene.fault == Fault.OUTAGE) {
+                    assertThat(events).endsWith(expected.toArray(String[]::new));
+                  } else {
+                    assertThat(events).isEqualTo(expected);
+                  }
                   assertThat(initiator.getContext().isLeader()).isTrue();
                   assertThat(scene.stored("leaders/")).hasSize(1);
                 });

@@ -16,6 +16,7 @@ import dev.keelson.spring.integration.KeelsonLockRegistry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.ConcurrentModificationException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -81,7 +82,16 @@ final class LockOracle {
           return entered;
         };
     var owner = registry.ownership(name);
-    return Optional.of(new Hold(name, owner.token(), owner.guard(), reenter, lock::unlock));
+    Runnable unlock =
+        () -> {
+          boolean isStored = client.kv().run(Txn.when(owner.guard())).succeeded();
+          try {
+            lock.unlock();
+          } catch (ConcurrentModificationException e) { // only once the client has noticed the loss
+            assertThat(isStored).as("reported as lost, but stored").isFalse();
+          }
+        };
+    return Optional.of(new Hold(name, owner.token(), owner.guard(), reenter, unlock));
   }
 
   private static Hold job(String name, AtomicReference<SimpleLock> lock) {
