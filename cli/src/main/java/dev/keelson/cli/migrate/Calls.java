@@ -21,6 +21,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Requests that several parts of a migration make. */
 final class Calls {
@@ -97,19 +98,32 @@ final class Calls {
   /** The times of leases, in their order; the TTL is not positive for one that has ended. */
   static List<LeaseTimeToLiveResponse> times(Cluster cluster, Collection<Long> leases)
       throws InterruptedException {
-    var answers = new ArrayList<CompletableFuture<LeaseTimeToLiveResponse>>();
-    var times = new ArrayList<LeaseTimeToLiveResponse>();
-    for (long lease : leases) {
-      if (answers.size() - times.size() >= UNDERWAY) {
-        times.add(await(answers.get(times.size())));
+    return times(cluster, leases, false);
+  }
+
+  static List<LeaseTimeToLiveResponse> times(
+      Cluster cluster, Collection<Long> leases, boolean withKeys) throws InterruptedException {
+    var request = LeaseTimeToLiveRequest.newBuilder().setKeys(withKeys);
+    return all(
+        leases,
+        id -> cluster.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request.setID(id).build()));
+  }
+
+  /** Makes a call for each item, many at a time, and returns the responses in the same order. */
+  static <T, R> List<R> all(Collection<T> items, Function<T, CompletableFuture<R>> call)
+      throws InterruptedException {
+    var calls = new ArrayList<CompletableFuture<R>>();
+    var responses = new ArrayList<R>();
+    for (T item : items) {
+      if (calls.size() - responses.size() >= UNDERWAY) {
+        responses.add(await(calls.get(responses.size())));
       }
-      var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
-      answers.add(cluster.read(LeaseGrpc.getLeaseTimeToLiveMethod(), request));
+      calls.add(call.apply(item));
     }
-    while (times.size() < answers.size()) {
-      times.add(await(answers.get(times.size())));
+    while (responses.size() < calls.size()) {
+      responses.add(await(calls.get(responses.size())));
     }
-    return times;
+    return responses;
   }
 
   /** The keys of a lease. */

@@ -3,6 +3,7 @@ package dev.keelson.cli.migrate;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
+import dev.keelson.api.etcdserverpb.LeaseRevokeResponse;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import java.util.ArrayList;
@@ -12,8 +13,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -152,12 +155,41 @@ final class LeaseCare {
     regrant(List.copyOf(regranted.keySet()));
   }
 
-  /** Grants the leases that a revision uses. */
-  void provide(Revision revision) throws InterruptedException {
-    var wanted = leasesOf(revision).distinct().filter(id -> !known.containsKey(id)).toList();
-    if (!wanted.isEmpty()) {
-      for (LeaseTimeToLiveResponse lease : Calls.times(source, wanted)) {
-        grant(lease.getID(), lease.getTTL() > 0 ? lease.getGrantedTTL() : TTL_OF_ENDED);
+  /** Grants the leases that these revisions use. */
+  void provide(Collection<Revision> revisions) throws InterruptedException {
+    var wanted =
+        revisions.stream()
+            .flatMap(LeaseCare::leasesOf)
+            .distinct()
+            .filter(id -> !known.containsKey(id));
+    grantAll(Calls.times(source, wanted.toList()));
+  }
+
+  /** Grants leases of the source, many at a time. */
+  private void grantAll(List<LeaseTimeToLiveResponse> leases) throws InterruptedException {
+    long now = timing.nanos();
+    var requests =
+        leases.stream()
+            .map(
+                lease ->
+                    LeaseGrantRequest.newBuilder()
+                        .setID(lease.getID())
+                        .setTTL(lease.getTTL() > 0 ? lease.getGrantedTTL() : TTL_OF_ENDED)
+                        .build())
+            .toList();
+    var ttls =
+        Calls.all(
+            requests,
+            request ->
+                target
+                    .change(LeaseGrpc.getLeaseGrantMethod(), request)
+                    .handle((granted, failure) -> failure == null ? granted.getTTL() : 0L));
+    for (int i = 0; i < requests.size(); i++) {
+      long ttl = ttls.get(i);
+      if (ttl > 0) {
+        known.put(requests.get(i).getID(), Time.from(now, ttl, ttl));
+      } else {
+        grant(requests.get(i).getID(), requests.get(i).getTTL());
       }
     }
   }
@@ -184,10 +216,14 @@ final class LeaseCare {
 
   /** Ends a lease at the target, with its keys. */
   ResponseHeader revoke(long id) throws InterruptedException {
+    return Calls.await(startRevoke(id)).getHeader();
+  }
+
+  private CompletableFuture<LeaseRevokeResponse> startRevoke(long id) {
     var _ = known.remove(id);
     var _ = regranted.remove(id);
-    var request = LeaseRevokeRequest.newBuilder().setID(id).build();
-    return Calls.await(target.change(LeaseGrpc.getLeaseRevokeMethod(), request)).getHeader();
+    return target.change(
+        LeaseGrpc.getLeaseRevokeMethod(), LeaseRevokeRequest.newBuilder().setID(id).build());
   }
 
   /** Gives the target the leases that no key uses yet. Returns all leases of the source. */
@@ -195,11 +231,7 @@ final class LeaseCare {
     var there = new HashSet<>(Calls.leases(source));
     var missing = new ArrayList<>(there);
     missing.removeAll(known.keySet());
-    for (LeaseTimeToLiveResponse lease : Calls.times(source, missing)) {
-      if (lease.getTTL() > 0) {
-        grant(lease.getID(), lease.getGrantedTTL());
-      }
-    }
+    grantAll(Calls.times(source, missing).stream().filter(lease -> lease.getTTL() > 0).toList());
     return there;
   }
 
@@ -211,11 +243,14 @@ final class LeaseCare {
     var there = grantMissing();
     Collection<Long> ended = new ArrayList<>(known.keySet());
     ended.removeAll(there);
-    for (LeaseTimeToLiveResponse lease : Calls.times(source, ended)) {
-      // Another member of the source may not have known it yet. With keys, their end is to come.
-      if (lease.getTTL() <= 0 && Calls.keys(target, lease.getID()).isEmpty()) {
-        var _ = revoke(lease.getID());
-      }
-    }
+    // Another member of the source may not have known it yet. With keys, their end is to come.
+    var gone = ids(Calls.times(source, ended), lease -> lease.getTTL() <= 0);
+    var unused = ids(Calls.times(target, gone, true), lease -> lease.getKeysCount() == 0);
+    var _ = Calls.all(unused, this::startRevoke);
+  }
+
+  private static List<Long> ids(
+      List<LeaseTimeToLiveResponse> leases, Predicate<LeaseTimeToLiveResponse> wanted) {
+    return leases.stream().filter(wanted).map(LeaseTimeToLiveResponse::getID).toList();
   }
 }

@@ -289,6 +289,7 @@ public final class Migration implements AutoCloseable {
       pending.addAll(changes.next(wait));
     }
     target.leases().findRegranted(pending);
+    target.leases().provide(pending);
     while (!pending.isEmpty()) {
       replay.add(pending.getFirst());
       pending.removeFirst();

@@ -78,7 +78,7 @@ final class Replay {
       settle();
       leases.regrant(revision);
     }
-    leases.provide(revision);
+    leases.provide(List.of(revision));
     if (revision.bytes() > LARGE_BYTES || !Repetition.isFlat(revision)) {
       settle();
       alone(revision);
