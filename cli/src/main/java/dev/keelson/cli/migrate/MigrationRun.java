@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class MigrationRun {
   private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(200);
 
+  private static final Duration STARTUP_RETRY_TIME = Duration.ofMinutes(1);
+
   private final Arguments arguments;
   private final Session session;
   private final Session destination;
@@ -121,7 +123,7 @@ final class MigrationRun {
   private boolean awaitRestored() throws CtlException, MigrationException {
     try {
       Optional<String> missing = resumption.unreachable(record);
-      if (missing.isEmpty() && isEmpty()) {
+      if (missing.isEmpty() && startupRetries().get(this::isEmpty)) {
         missing = Migration.missing(source, target);
       }
       if (missing.isEmpty()) {
@@ -175,8 +177,11 @@ final class MigrationRun {
 
   /** Finishes or confirms an earlier cut-over, if there was one. */
   private boolean completes() throws MigrationException, InterruptedException {
-    if (!resumption.completes(record, cutOver) && !isCompleteByAlarm()) {
-      return false;
+    if (!resumption.completes(record, cutOver)) {
+      long _ = Calls.revision(source); // a wrong endpoint fails at once
+      if (!startupRetries().get(this::isCompleteByAlarm)) {
+        return false;
+      }
     }
     long targetId = DistinctClusters.idOf(target);
     // A paused migration of an earlier release looks complete if the clusters are swapped.
@@ -207,16 +212,25 @@ final class MigrationRun {
   private void migrate(Consumer<News> news)
       throws CtlException, MigrationException, InterruptedException {
     // A migration runs for long, and its endpoints may be pointed elsewhere in that time.
-    session.requireCluster(DistinctClusters.idOf(source));
-    destination.requireCluster(DistinctClusters.idOf(target));
+    var retries = startupRetries();
+    session.requireCluster(retries.get(() -> DistinctClusters.idOf(source)));
+    destination.requireCluster(retries.get(() -> DistinctClusters.idOf(target)));
     var interval = arguments.duration("compare-interval");
-    try (var migration = Migration.begin(source, target, news, Timing.REAL, interval)) {
+    try (var migration =
+        retries.get(() -> Migration.begin(source, target, news, Timing.REAL, interval))) {
       if (cutOver.isEmpty()) {
         migration.follow();
       } else if (new CutOver(source, source, cutOver.get(), news, Timing.REAL).run(migration)) {
         reportEnd(!cutOver.get().awaitsStop());
       }
     }
+  }
+
+  /** Members that have just started may be slow, or elect a leader. */
+  private Retries startupRetries() {
+    var retries = new Retries(report, Timing.REAL);
+    retries.limitTo(STARTUP_RETRY_TIME);
+    return retries;
   }
 
   private void reportEnd(boolean oldClusterRuns) {

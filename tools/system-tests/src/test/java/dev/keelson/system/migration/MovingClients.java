@@ -99,8 +99,11 @@ final class MovingClients implements AutoCloseable {
         () -> {
           try (var session = new Session(recorder, cluster, number, seed + number)) {
             while (!stopped && isOn.getAsBoolean()) {
+              long start = time.nanos();
               workload.step(session);
-              time.rest(Duration.ofMillis(100));
+              // On a busy machine, the clients leave time for the migration to catch up.
+              time.rest(
+                  Duration.ofNanos(Math.clamp(time.nanos() - start, 100_000_000, 2_000_000_000)));
             }
           } catch (RuntimeException e) {
             failures.add(e);
