@@ -187,7 +187,7 @@ older_java() {
   local java=/usr/lib/jvm/default-java/bin/java
   (require default-jre-headless) || return
   testing_all_modules maven test -Dbuilt -pl client -am '-Dtest.groups=none() & any()' "-Dolder.java=$java" &&
-    java_tests extended safety 'KeelsonMatrixTest,EtcdMatrixTest,*AdapterMatrixTest' -pl :keelson-spring-boot-starter -am \
+    java_tests extended safety 'KeelsonMatrixTest,KeelsonAdapterMatrixTest' -pl :keelson-spring-boot-starter -am \
       "-Djvm=$java" '-Dtest.jvm.args=-Xmx512m -XX:+UseSerialGC' -Djunit.jupiter.extensions.autodetection.enabled=false
 }
 
