@@ -34,16 +34,18 @@ final class Batches {
     this.takesMany = takesMany;
   }
 
-  static Batches to(Cluster target) throws InterruptedException {
+  static Batches to(Cluster target, Retries retries) throws InterruptedException {
     var nothing = RepeatRequest.getDefaultInstance();
-    try {
-      var _ = Calls.await(target.change(MigrationGrpc.getRepeatMethod(), nothing));
-      return new Batches(target, true);
-    } catch (CallFailedException e) {
-      if (e.isPassing()) {
-        throw e;
+    while (true) {
+      try {
+        var _ = Calls.await(target.change(MigrationGrpc.getRepeatMethod(), nothing));
+        return new Batches(target, true);
+      } catch (CallFailedException e) {
+        if (!e.isPassing()) {
+          return new Batches(target, false);
+        }
+        retries.after(e);
       }
-      return new Batches(target, false);
     }
   }
 

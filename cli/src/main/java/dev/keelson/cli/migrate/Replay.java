@@ -49,7 +49,7 @@ final class Replay {
   Replay(Cluster target, LeaseCare leases, Retries retries, long reached)
       throws InterruptedException {
     this.target = target;
-    this.batches = Batches.to(target);
+    this.batches = Batches.to(target, retries);
     this.leases = leases;
     this.retries = retries;
     this.reached = reached;
