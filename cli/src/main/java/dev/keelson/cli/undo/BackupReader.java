@@ -147,7 +147,7 @@ final class BackupReader implements AutoCloseable {
 
   /** The one place where a location is opened. */
   private BackupPlace openPlace() throws IOException, CtlException {
-    List<MemberState> members = askCluster();
+    List<MemberState> members = askUntilWriterIsKnown(this::askCluster, options.catchUp());
     memberDisks = members.stream().map(MemberState::getDataDirectoryId).collect(Collectors.toSet());
     streams =
         members.stream()
@@ -186,6 +186,30 @@ final class BackupReader implements AutoCloseable {
             : ("its backup directory %s has no backups on this machine. Run undo on a member's"
                     + " machine, or add --backups=LOCATION")
                 .formatted(Escaped.line(locations.getFirst())));
+  }
+
+  /** Asks for the members' states once. */
+  @FunctionalInterface
+  interface Survey {
+    List<MemberState> ask() throws CtlException;
+  }
+
+  /** Only the member that writes backups knows their stream, and a busy one may miss a survey. */
+  static List<MemberState> askUntilWriterIsKnown(Survey survey, Duration limit)
+      throws CtlException {
+    var retries = new Retries(limit);
+    List<MemberState> members;
+    do {
+      members = survey.ask();
+    } while (mayLackWriter(members) && retries.pause());
+    return members;
+  }
+
+  private static boolean mayLackWriter(List<MemberState> members) {
+    return members.stream().allMatch(member -> member.getBackups().getStream().isEmpty())
+        && members.stream().anyMatch(MemberState::hasBackups)
+        && members.stream()
+            .anyMatch(member -> member.getContact() == MemberState.Contact.NO_RESPONSE);
   }
 
   /** Empty if the user is not root, or the member is older than this call. */
