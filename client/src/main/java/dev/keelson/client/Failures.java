@@ -148,7 +148,10 @@ final class Failures {
    * with code UNKNOWN.
    */
   static boolean isOverload(Status status) {
-    return is(status, EtcdError.REQUEST_TOO_MANY_REQUESTS) || is(status, EtcdError.BUSY);
+    // The rate quota of a client adds its rule to the text.
+    return text(status).startsWith(EtcdError.REQUEST_TOO_MANY_REQUESTS.message() + ": the quota")
+        || is(status, EtcdError.REQUEST_TOO_MANY_REQUESTS)
+        || is(status, EtcdError.BUSY);
   }
 
   /** Whether a new token may help: the present one is invalid, or there was none. */

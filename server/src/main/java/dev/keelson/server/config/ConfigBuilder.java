@@ -180,7 +180,8 @@ final class ConfigBuilder {
         (int)
             Math.min(typed.number(Flag.MAX_CONCURRENT_STREAMS, 1, 0xFFFF_FFFFL), Integer.MAX_VALUE),
         typed.bytes(Flag.SNAPSHOT_SAVE_RATE_BYTES, 0, Long.MAX_VALUE),
-        typed.list(Flag.UI_MASK));
+        typed.list(Flag.UI_MASK),
+        settings.text(Flag.CLUSTER_NAME).strip());
   }
 
   private ServerConfig.Connections connections() throws ConfigException {

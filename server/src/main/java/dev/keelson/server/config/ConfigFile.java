@@ -130,9 +130,7 @@ final class ConfigFile {
     }
     if (etcds.isEmpty() && !inSection) {
       String nearest =
-          FlagSuggestion.nearest(FormerName.today(path).orElse(path), Flag.visibleNames())
-              .map(known -> "; did you mean '" + known + "'?")
-              .orElse("");
+          FlagSuggestion.advice(FormerName.today(path).orElse(path), Flag.visibleNames());
       throw refuse("unknown key '" + key + "'" + nearest);
     }
     String text = scalar(key, value);

@@ -40,9 +40,11 @@ final class FeatureGates {
         continue;
       }
       if (!NAMES.contains(name)) {
-        String nearest = FlagSuggestion.nearest(name, NAMES).orElseThrow();
         return Optional.of(
-            "contains the unknown feature gate '%s'; did you mean '%s'?".formatted(name, nearest));
+            "contains the unknown feature gate '"
+                + name
+                + "'"
+                + FlagSuggestion.advice(name, NAMES));
       }
       var isOn = Switch.parse(part.substring(equals + 1));
       if (equals < 0 || isOn.isEmpty()) {

@@ -52,6 +52,11 @@ public enum Flag {
       "false",
       "accepted for etcd compatibility; listeners always set SO_REUSEADDR"),
 
+  CLUSTER_NAME(
+      Section.CLUSTER,
+      "cluster-name",
+      "",
+      "name of the cluster in the console and in confirmations, such as prod-eu"),
   ADVERTISE_CLIENT_URLS(
       Section.CLUSTER,
       "advertise-client-urls",
@@ -520,30 +525,6 @@ public enum Flag {
   HELP(Section.COMMAND, "help", "false", "print this help and exit"),
   /** For the supervisor: its members must end with it, even when it is killed. */
   STOP_WITH_STDIN(Section.HIDDEN, "stop-with-stdin", "false", "stop when standard input is closed");
-
-  /** The headings of the help. */
-  public enum Section {
-    MEMBER("Member"),
-    CLUSTER("Cluster"),
-    LIMITS("Limits"),
-    TLS("TLS"),
-    AUTH("Authentication"),
-    RESOURCES("Resources"),
-    BACKUP("Backups"),
-    LOG("Logging, metrics and tracing"),
-    COMMAND("Command"),
-    HIDDEN("");
-
-    private final String title;
-
-    Section(String title) {
-      this.title = title;
-    }
-
-    public String title() {
-      return title;
-    }
-  }
 
   private final Section section;
   private final String flagName;

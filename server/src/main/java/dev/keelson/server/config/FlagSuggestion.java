@@ -6,14 +6,26 @@ import java.util.Optional;
 
 /** Finds the known word nearest to an unknown one. */
 public final class FlagSuggestion {
+  private static final int SHORTEST_WORD = 3;
+  private static final int LETTERS_PER_EDIT = 4;
+
   private FlagSuggestion() {}
 
-  /** The nearest of {@code known}; empty only if there are none. */
+  /** The nearest of {@code known}; empty if none is close enough to be a typing error. */
   public static Optional<String> nearest(String unknown, Collection<String> known) {
+    // One edit turns most words of two letters into another command.
+    int allowed =
+        unknown.length() < SHORTEST_WORD ? 0 : Math.max(1, unknown.length() / LETTERS_PER_EDIT);
     return known.stream()
+        .filter(word -> distance(unknown, word) <= allowed)
         .min(
             Comparator.<String>comparingInt(word -> distance(unknown, word))
                 .thenComparing(Comparator.naturalOrder()));
+  }
+
+  /** The end of an error message about an unknown word, such as {@code ; did you mean 'name'?}. */
+  static String advice(String unknown, Collection<String> known) {
+    return nearest(unknown, known).map(word -> "; did you mean '" + word + "'?").orElse("");
   }
 
   /**

@@ -111,8 +111,8 @@ final class Flags {
           "Other etcd flags are accepted and ignored. A flag is rejected if ignoring it would");
       lines.add("change the cluster membership.");
     }
-    for (Flag.Section section : Flag.Section.values()) {
-      if (section == Flag.Section.HIDDEN) {
+    for (Section section : Section.values()) {
+      if (section == Section.HIDDEN) {
         continue;
       }
       lines.add("");

@@ -94,8 +94,8 @@ record LogBuilder(TypedSettings typed) {
     }
     for (String key : json.keySet()) {
       if (!ROTATION_KEYS.contains(key)) {
-        String nearest = FlagSuggestion.nearest(key, ROTATION_KEYS).orElseThrow();
-        throw refuse("contains the unknown key '%s'; did you mean '%s'?".formatted(key, nearest));
+        throw refuse(
+            "contains the unknown key '" + key + "'" + FlagSuggestion.advice(key, ROTATION_KEYS));
       }
     }
     int mebibytes = number(json, "maxsize");

@@ -167,6 +167,7 @@ public record ServerConfig(
    * @param maxConcurrentStreams HTTP/2 streams of one client connection
    * @param snapshotSaveBytesPerSecond read for all snapshots that clients save; 0 for no bound
    * @param maskedPrefixes of the keys whose values the Inspect service returns only on request
+   * @param clusterName for people to read; may be empty
    */
   public record Limits(
       long quotaBackendBytes,
@@ -174,7 +175,8 @@ public record ServerConfig(
       int maxTxnOps,
       int maxConcurrentStreams,
       long snapshotSaveBytesPerSecond,
-      List<String> maskedPrefixes) {}
+      List<String> maskedPrefixes,
+      String clusterName) {}
 
   /**
    * Listeners and connections.

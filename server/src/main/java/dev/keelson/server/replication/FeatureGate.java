@@ -54,7 +54,9 @@ public final class FeatureGate implements Replica {
   @Override
   public void propose(Command command, Completion<ApplyResult> completion) {
     int bytes = CommandWriter.sizeWithout(command);
-    if (command.hasQuota()) {
+    if (command.getQuota().getSet().hasClient() || command.getQuota().hasDeleteClient()) {
+      proposeAt(FeatureLevel.CLIENT_QUOTAS, "quotas of clients need", command, completion);
+    } else if (command.hasQuota()) {
       proposeAt(FeatureLevel.QUOTAS, "quotas need", command, completion);
     } else if (command.hasMigration()) {
       proposeAt(FeatureLevel.STANDBY, "a standby needs", command, completion);

@@ -6,6 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FlagSuggestionTest {
   @ParameterizedTest(name = "from {0} to {1}: {2}")
@@ -28,6 +29,13 @@ class FlagSuggestionTest {
   void equalDistancesAreDecidedByTheAlphabet() {
     assertThat(FlagSuggestion.nearest("bat", List.of("hat", "cat"))).contains("cat");
     assertThat(FlagSuggestion.nearest("bat", List.of("cat", "hat"))).contains("cat");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"edit", "ls", "rm", "export", "banana"})
+  void distantWordIsNotSuggested(String typed) {
+    assertThat(FlagSuggestion.nearest(typed, List.of("del", "du", "elect", "ui", "alarm")))
+        .isEmpty();
   }
 
   @Test

@@ -31,7 +31,7 @@ class FlagsPageTest {
 
   private static String table() {
     return Arrays.stream(Flag.values())
-        .filter(flag -> flag.section() != Flag.Section.HIDDEN)
+        .filter(flag -> flag.section() != Section.HIDDEN)
         .map(FlagsPageTest::row)
         .collect(Collectors.joining("\n", "| flag | default | meaning |\n|---|---|---|\n", "\n"));
   }

@@ -5,6 +5,7 @@ import dev.keelson.api.authpb.Permission;
 import dev.keelson.api.authpb.Role;
 import dev.keelson.api.authpb.User;
 import dev.keelson.api.etcdserverpb.AlarmMember;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.etcd.bolt.BucketContent;
 import dev.keelson.etcd.bolt.ItemConsumer;
 import java.io.IOException;
@@ -78,7 +79,12 @@ public final class EtcdBuckets {
 
   private static BucketContent quotas(StoreState state) {
     var bucket = new SmallBucket(QUOTAS);
-    state.quotas().forEach(rule -> bucket.put(rule.getPattern(), rule.toByteArray()));
+    for (var rule : state.quotas()) {
+      // No pattern has a control character.
+      String name =
+          rule.hasClient() ? "\t" + ClientSelectors.text(rule.getClient()) : rule.getPattern();
+      bucket.put(name, rule.toByteArray());
+    }
     return bucket;
   }
 

@@ -62,7 +62,12 @@ final class AuditLine {
           "max_keys",
           "writes_per_second",
           "read_bytes_per_second",
-          "warn_only");
+          "warn_only",
+          "client",
+          "address",
+          "blocked",
+          "ttl_seconds",
+          "expires_millis");
   private static final Set<String> RESPONSE_FIELDS = Set.of("succeeded", "deleted", "ID", "member");
 
   /** Shown in hexadecimal, as by the commands. Many JSON readers would round them as numbers. */

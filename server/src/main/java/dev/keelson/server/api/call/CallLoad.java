@@ -25,6 +25,7 @@ public final class CallLoad {
 
   private static final long HEAVY_RANGE_NANOS = 10_000_000;
 
+  private static final int LISTED_OPERATIONS = 8;
   private static final Target NO_KEY = new Target(Kind.OTHER, ByteString.EMPTY, false);
   private static final Target PUSH = new Target(Kind.PUSH, ByteString.EMPTY, false);
 
@@ -78,9 +79,33 @@ public final class CallLoad {
             nanos);
     if (times > 0) {
       tables.record(now, ended, times);
+      if (request instanceof TxnRequest txn) {
+        recordFurtherKeys(txn, ended, now, times);
+      }
     }
     if (slow) {
       tables.recordSlow(now, ended, method, code.name());
+    }
+  }
+
+  /** A key that every transaction rewrites, such as a counter, is rarely its first write. */
+  private void recordFurtherKeys(TxnRequest txn, Call first, long now, int times) {
+    for (int i = 0; i < Math.min(txn.getSuccessCount(), LISTED_OPERATIONS); i++) {
+      var target = targetOf(txn.getSuccess(i));
+      if (target.kind == Kind.WRITE && !target.range && !target.key.equals(first.key())) {
+        tables.recordKey(
+            now,
+            new Call(
+                first.client(),
+                Kind.WRITE,
+                target.key,
+                false,
+                first.refused(),
+                0,
+                0,
+                first.nanos()),
+            times);
+      }
     }
   }
 

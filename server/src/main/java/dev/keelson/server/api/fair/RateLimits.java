@@ -1,6 +1,7 @@
 package dev.keelson.server.api.fair;
 
 import dev.keelson.api.keys.KeyText;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.raft.Bytes;
@@ -16,14 +17,17 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The token buckets of the rate quotas on one member, one for each prefix and rate. Thread-safe.
+ * The token buckets of the rate quotas on one member, one for each rate of a prefix or of a
+ * client's rule. Thread-safe.
  */
 public final class RateLimits {
   /** A call that would have to wait longer is rejected. */
@@ -36,6 +40,7 @@ public final class RateLimits {
 
   private final Supplier<QuotaRules> rules;
   private final Clock clock;
+  private final LongSupplier epochMillis;
   private final RateMeasures measures;
   private final LogLimiter limiter;
   private volatile Known known = new Known(QuotaRules.NONE, false, false);
@@ -50,15 +55,34 @@ public final class RateLimits {
    * One rate of one prefix. A changed rule makes a different limit, which starts with a full
    * bucket.
    *
-   * @param prefix empty for the bucket that further prefixes share
+   * @param perSecond 0 for a block
+   * @param prefix empty for a client's rule, and for the bucket that further prefixes share
+   * @param ofClient the rule, if it is that of a client
    */
-  public record Limit(Rate rate, long perSecond, boolean warnOnly, String pattern, Bytes prefix) {
+  public record Limit(
+      Rate rate,
+      long perSecond,
+      boolean warnOnly,
+      String pattern,
+      Bytes prefix,
+      @Nullable QuotaRule ofClient) {
     private Limit withPrefix(Bytes other) {
-      return new Limit(rate, perSecond, warnOnly, pattern, other);
+      return new Limit(rate, perSecond, warnOnly, pattern, other, ofClient);
     }
   }
 
-  public RateLimits(Supplier<QuotaRules> rules, Clock clock, RateMeasures measures) {
+  /**
+   * What happens to a call.
+   *
+   * @param waitNanos how long it must wait; empty if it is rejected
+   * @param clientRule the rule of a client, if such a rule has rejected it
+   */
+  public record Decision(OptionalLong waitNanos, Optional<QuotaRule> clientRule) {}
+
+  /** The wall clock only ends the rules of clients, whose expiry is a time of day. */
+  public RateLimits(
+      Supplier<QuotaRules> rules, Clock clock, LongSupplier epochMillis, RateMeasures measures) {
+    this.epochMillis = epochMillis;
     this.rules = rules;
     this.clock = clock;
     this.measures = measures;
@@ -66,7 +90,7 @@ public final class RateLimits {
     this.nextSweepNanos = clock.nanoTime();
   }
 
-  /** Whether any quota has this rate. Takes no lock. */
+  /** Whether any quota may have this rate. Takes no lock. */
   public boolean hasAny(Rate rate) {
     var current = rules.get();
     var seen = known;
@@ -78,7 +102,8 @@ public final class RateLimits {
   }
 
   private static boolean hasAny(QuotaRules rules, Rate rate) {
-    return rules.all().stream().anyMatch(rule -> perSecond(rule, rate) > 0);
+    return !rules.clients().isEmpty()
+        || rules.all().stream().anyMatch(rule -> perSecond(rule, rate) > 0);
   }
 
   private static long perSecond(QuotaRule rule, Rate rate) {
@@ -102,6 +127,27 @@ public final class RateLimits {
     return List.copyOf(limits);
   }
 
+  /** The limits of the unexpired rules that select a client by its user or its certificate. */
+  public List<Limit> limitsOf(Rate rate, Client client, Optional<String> certificateName) {
+    var limits = new ArrayList<Limit>(0);
+    for (var rule : rules.get().clients()) {
+      long perSecond = perSecond(rule, rate);
+      if ((rule.getBlocked() || perSecond > 0)
+          && (ClientSelectors.matches(rule.getClient(), client.name(), client.address())
+              || ClientSelectors.matches(
+                  rule.getClient(), certificateName.orElse(""), client.address()))
+          && !QuotaRules.isExpired(rule, epochMillis.getAsLong())) {
+        limits.add(new Limit(rate, perSecond, rule.getWarnOnly(), "", Bytes.EMPTY, rule));
+      }
+    }
+    return limits;
+  }
+
+  /** Whether any rule is that of a client. Takes no lock. */
+  public boolean limitsClients() {
+    return !rules.get().clients().isEmpty();
+  }
+
   private static @Nullable Limit limitOf(QuotaRules rules, Rate rate, Bytes key) {
     var match = rules.find(key).orElse(null);
     if (match == null || perSecond(match.rule(), rate) == 0) {
@@ -109,7 +155,7 @@ public final class RateLimits {
     }
     var rule = match.rule();
     return new Limit(
-        rate, perSecond(rule, rate), rule.getWarnOnly(), rule.getPattern(), match.prefix());
+        rate, perSecond(rule, rate), rule.getWarnOnly(), rule.getPattern(), match.prefix(), null);
   }
 
   /**
@@ -117,9 +163,8 @@ public final class RateLimits {
    * only waits until earlier reads are paid for.
    *
    * @param maxWaitNanos at most {@link #MAX_WAIT_NANOS}
-   * @return how long the call must wait; empty if it is rejected
    */
-  public OptionalLong admit(List<Limit> limits, long maxWaitNanos, Client client) {
+  public Decision admit(List<Limit> limits, long maxWaitNanos, Client client) {
     var exceeded = new ArrayList<Limit>(0);
     long wait = reserve(limits, maxWaitNanos, exceeded);
     boolean rejected = wait > maxWaitNanos;
@@ -128,7 +173,9 @@ public final class RateLimits {
       var enforced = rejected ? Action.REJECTED : Action.DELAYED;
       report(first, first.warnOnly ? Action.WARNED : enforced, client);
     }
-    return rejected ? OptionalLong.empty() : OptionalLong.of(wait);
+    return rejected
+        ? new Decision(OptionalLong.empty(), Optional.ofNullable(exceeded.getFirst().ofClient))
+        : new Decision(OptionalLong.of(wait), Optional.empty());
   }
 
   /** Returns the longest enforced wait, and puts its limit first in {@code exceeded}. */
@@ -138,8 +185,11 @@ public final class RateLimits {
     var found = new TokenBucket[limits.size()];
     for (int i = 0; i < found.length; i++) {
       var limit = limits.get(i);
-      found[i] = bucket(limit, now);
-      long wait = found[i].nanosUntil(limit.rate == Rate.WRITE ? 1 : 0, now);
+      long wait = Long.MAX_VALUE;
+      if (limit.perSecond > 0) {
+        found[i] = bucket(limit, now);
+        wait = found[i].nanosUntil(limit.rate == Rate.WRITE ? 1 : 0, now);
+      }
       if (wait > longest && !limit.warnOnly) {
         longest = wait;
         exceeded.addFirst(limit);
@@ -148,18 +198,22 @@ public final class RateLimits {
       }
     }
     for (int i = 0; i < found.length && longest <= maxWaitNanos; i++) {
-      if (limits.get(i).rate == Rate.WRITE) {
+      if (limits.get(i).rate == Rate.WRITE && limits.get(i).perSecond > 0) {
         take(limits.get(i), found[i], 1, now);
       }
     }
     return longest;
   }
 
-  /** Charges what a read has cost, in equal parts to its limits. */
+  /** Charges what a read has cost: all of it to its client, and equal parts to its prefixes. */
   public synchronized void chargeRead(List<Limit> limits, long bytes) {
     long now = clock.nanoTime();
+    long prefixes = limits.stream().filter(limit -> limit.ofClient == null).count();
     for (var limit : limits) {
-      take(limit, bucket(limit, now), Math.ceilDiv(bytes, limits.size()), now);
+      if (limit.perSecond > 0) {
+        long share = limit.ofClient == null ? Math.ceilDiv(bytes, prefixes) : bytes;
+        take(limit, bucket(limit, now), share, now);
+      }
     }
   }
 
@@ -189,10 +243,26 @@ public final class RateLimits {
     return buckets.size();
   }
 
-  /** The client's error must be etcd's exact string, so the log has the details. */
+  /** The error for a prefix must be etcd's exact string, so the log has the details. */
   private void report(Limit limit, Action action, Client client) {
     measures.count(limit.rate, action);
     var rate = limit.rate == Rate.WRITE ? "write" : "read";
+    var rule = limit.ofClient;
+    if (rule != null) {
+      limiter
+          .admit("client" + rate + action)
+          .ifPresent(
+              suppressed ->
+                  log.warn(
+                      "client quota exceeded rule=\"{}\" request={} action={} client=\"{}\""
+                          + " suppressed={}",
+                      text(ClientSelectors.text(rule.getClient())),
+                      rate,
+                      action.name().toLowerCase(Locale.ROOT),
+                      text(client.toString()),
+                      suppressed));
+      return;
+    }
     limiter
         .admit(rate + action)
         .ifPresent(

@@ -25,6 +25,8 @@ final class ChangeList {
   private final ChangesRequest request;
   private final Inspection on;
   private final ReadableKeys readable;
+  private final Origins origins;
+  private final ChangeFilter filter;
   private final int limit;
   private final int keysPerRevision;
   private final List<RevisionChanges.Builder> rows = new ArrayList<>();
@@ -34,6 +36,8 @@ final class ChangeList {
     this.request = request;
     this.on = on;
     this.readable = on.readable();
+    this.origins = new Origins(on);
+    this.filter = new ChangeFilter(request, origins);
     this.limit = Requests.limit("limit", request.getLimit(), DEFAULT_REVISIONS, MAX_REVISIONS);
     this.keysPerRevision =
         Requests.limit(
@@ -55,8 +59,8 @@ final class ChangeList {
         ChangesResponse.newBuilder()
             .setHeader(on.header())
             .setCompactRevision(on.compactRevision())
+            .setFiltered(filter.isActive())
             .setCompacted(next.isEmpty() && wanted < oldest && wanted <= first.main());
-    var origins = new Origins(on);
     for (var row : rows) {
       origins.of(row.getRevision()).ifPresent(row::setOrigin);
       response.addRevisions(row);
@@ -99,7 +103,7 @@ final class ChangeList {
       return true; // counts only as time: otherwise the cursor would disclose its size
     }
     on.budget().spend(key.size() + listed.getValueBytes());
-    if (key.startsWith(request.getPrefix())) {
+    if (filter.accepts(revision, key, listed)) {
       if (isNewRow) {
         rows.add(RevisionChanges.newBuilder().setRevision(revision));
       }

@@ -205,6 +205,14 @@ final class LeasePage {
             .setKey(key)
             .setLease(place.lease())
             .setCreateRevision(place.createRevision());
+    new Origins(inspection)
+        .of(place.createRevision())
+        .ifPresent(
+            origin ->
+                entry
+                    .setSinceMillis(origin.getTimeMillis())
+                    .setUser(origin.getUser())
+                    .setAddress(origin.getAddress()));
     if (!value.isEmpty()) {
       queue.setElection(true);
       if (!values.isMasked(key, value)) {

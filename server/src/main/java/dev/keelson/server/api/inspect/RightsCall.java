@@ -32,7 +32,8 @@ public record RightsCall(
     Access access,
     Supplier<MemberTable> members,
     BooleanSupplier hasLeader,
-    Supplier<ResponseHeader> headers) {
+    Supplier<ResponseHeader> headers,
+    String clusterName) {
 
   public List<ApiMethod<?, ?>> methods() {
     return List.of(
@@ -98,7 +99,7 @@ public record RightsCall(
     if (user != null) {
       user.roles().forEach(role -> response.addOwnRoles(stateOf(roleOf(role, state))));
     }
-    return response.setHeader(header);
+    return response.setClusterName(clusterName).setHeader(header);
   }
 
   private static void list(AuthState state, RightsResponse.Builder response) {

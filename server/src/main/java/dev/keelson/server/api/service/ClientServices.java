@@ -23,8 +23,10 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -76,7 +78,9 @@ public final class ClientServices implements AutoCloseable {
         new InspectService(inspect, limits.maskedPrefixes()).methods(),
         new LeasesCall(inspect, member.leases().leases(), hasLeader, limits.maskedPrefixes())
             .methods(),
-        new RightsCall(member.access(), member.members(), hasLeader, headers::now).methods(),
+        new RightsCall(
+                member.access(), member.members(), hasLeader, headers::now, limits.clusterName())
+            .methods(),
         member
             .monitoring()
             .cluster()
@@ -97,9 +101,12 @@ public final class ClientServices implements AutoCloseable {
     var limit = new RequestLimit(limits.maxRequestBytes());
     var writes = new WriteQueue(replica, member.clock());
     admission.writesWaitIn(writes);
+    var epochSeconds = member.reconfiguration().epochSeconds();
+    LongSupplier epochMillis = () -> TimeUnit.SECONDS.toMillis(epochSeconds.getAsLong());
     var rates =
         new RateGate(
-            new RateLimits(member.quotas(), member.clock(), member.monitoring().calls().rates()),
+            new RateLimits(
+                member.quotas(), member.clock(), epochMillis, member.monitoring().calls().rates()),
             admission);
     var proposals =
         new Proposals(replica, writes, rates, access, limit, member.alarms(), space, false);
@@ -127,7 +134,7 @@ public final class ClientServices implements AutoCloseable {
         leases.methods(),
         new MigrationService(kv, kvWith.apply(standby), standbyLeases).methods(),
         new StandbyService(proposals, reads, headers).methods(),
-        new QuotaService(proposals, reads, member.quotas(), headers).methods(),
+        new QuotaService(proposals, reads, member.quotas(), epochMillis, headers).methods(),
         new TimelineService(reads, headers).methods(),
         new LockService(kv, sessions, queues).methods(),
         new ElectionService(kv, sessions, queues, reads, headers, access).methods(),
@@ -135,7 +142,8 @@ public final class ClientServices implements AutoCloseable {
             .methods(),
         maintenance(member, limits, proposals, headers).methods(),
         new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
-        new WatchService(member.watch(), headers, fragmentBytes, access, admission.streaming())
+        new WatchService(
+                member.watch(), headers, fragmentBytes, access, admission.streaming(), rates)
             .methods(),
         new HealthService(() -> member.monitoring().standstill().get().isEmpty()).methods());
   }

@@ -6,12 +6,14 @@ import static dev.keelson.server.api.call.Right.ADMIN;
 import com.google.protobuf.UnknownFieldSet;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.keys.QuotaPatterns;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.QuotaCommand;
 import dev.keelson.api.quota.QuotaDeleteRequest;
 import dev.keelson.api.quota.QuotaDeleteResponse;
 import dev.keelson.api.quota.QuotaGrpc;
 import dev.keelson.api.quota.QuotaListRequest;
 import dev.keelson.api.quota.QuotaListResponse;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.api.quota.QuotaSetResponse;
 import dev.keelson.api.status.StatusCode;
@@ -24,17 +26,22 @@ import dev.keelson.server.state.apply.QuotaCommands;
 import dev.keelson.server.state.quota.QuotaReport;
 import dev.keelson.server.state.quota.QuotaRules;
 import dev.keelson.storage.mvcc.ReadView;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** keelson.quota.Quota: sets, lists and deletes quotas by prefix. */
+/** keelson.quota.Quota: sets, lists and deletes quotas by prefix and by client. */
 record QuotaService(
     Proposals proposals,
     LinearizableReads reads,
     Supplier<QuotaRules> rules,
+    LongSupplier epochMillis,
     ResponseHeaders headers) {
+  private static final long MAX_TTL_SECONDS = Duration.ofDays(3_650).toSeconds();
+
   List<ApiMethod<?, ?>> methods() {
     return List.of(
         unary(QuotaGrpc.getSetMethod(), this::set).path("keelson/quota/set").needs(ADMIN),
@@ -43,14 +50,9 @@ record QuotaService(
   }
 
   private void set(QuotaSetRequest request, CallContext call, Answer<QuotaSetResponse> answer) {
-    // Unknown fields would be stored, and a later release could read them as limits.
-    var rule =
-        request.getRule().toBuilder()
-            .setUnknownFields(UnknownFieldSet.getDefaultInstance())
-            .build();
-    if (isValid(() -> QuotaRules.validate(rule), answer)) {
+    if (isValid(() -> QuotaRules.validate(ruleOf(request)), answer)) {
       propose(
-          QuotaCommand.newBuilder().setSet(rule),
+          QuotaCommand.newBuilder().setSet(ruleOf(request)),
           call,
           answer,
           done ->
@@ -61,25 +63,59 @@ record QuotaService(
     }
   }
 
+  /** The rule as it is stored. */
+  private QuotaRule ruleOf(QuotaSetRequest request) {
+    long ttl = request.getTtlSeconds();
+    if (ttl < 0 || ttl > MAX_TTL_SECONDS) {
+      throw new IllegalArgumentException("invalid quota: it must expire within 10 years, or never");
+    }
+    long now = epochMillis.getAsLong();
+    // Unknown fields would be stored, and a later release could read them as limits.
+    var rule =
+        request.getRule().toBuilder()
+            .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+            .clearSetMillis()
+            .setExpiresMillis(
+                ttl == 0
+                    ? request.getRule().getExpiresMillis()
+                    : now + Duration.ofSeconds(ttl).toMillis());
+    if (rule.hasClient()) {
+      rule.setClient(ClientSelectors.canonical(rule.getClient())).setSetMillis(now);
+    }
+    return rule.build();
+  }
+
   /** Checks first that the rule exists, so that a mistyped delete does not use feature level 2. */
   private void delete(
       QuotaDeleteRequest request, CallContext call, Answer<QuotaDeleteResponse> answer) {
-    String pattern = request.getPattern();
-    if (isValid(() -> QuotaPatterns.parse(pattern), answer)) {
-      proposals
-          .replica()
-          .awaitReadIndex(call.then(answer, unused -> delete(pattern, call, answer)));
+    var change = QuotaCommand.newBuilder();
+    Runnable parse =
+        request.hasClient()
+            ? () -> change.setDeleteClient(ClientSelectors.canonical(request.getClient()))
+            : () -> change.setDelete(QuotaPatterns.parse(request.getPattern()).toString());
+    if (isValid(parse, answer)) {
+      proposals.replica().awaitReadIndex(call.then(answer, unused -> delete(change, call, answer)));
     }
   }
 
-  private void delete(String pattern, CallContext call, Answer<QuotaDeleteResponse> answer) {
-    if (rules.get().all().stream().noneMatch(rule -> rule.getPattern().equals(pattern))) {
-      var missing = QuotaCommands.notFound(pattern);
+  private void delete(
+      QuotaCommand.Builder change, CallContext call, Answer<QuotaDeleteResponse> answer) {
+    boolean ofClient = change.hasDeleteClient();
+    if ((ofClient ? rules.get().clients() : rules.get().all())
+        .stream()
+            .noneMatch(
+                rule ->
+                    rule.getPattern().equals(change.getDelete())
+                        && rule.getClient().equals(change.getDeleteClient()))) {
+      var missing =
+          ofClient
+              ? QuotaCommands.notFound(change.getDeleteClient())
+              : QuotaCommands.notFound(change.getDelete());
       answer.fail(missing.code(), missing.message());
       return;
     }
     propose(
-        QuotaCommand.newBuilder().setDelete(pattern),
+        change,
         call,
         answer,
         done ->
@@ -101,6 +137,8 @@ record QuotaService(
                 QuotaListResponse.newBuilder()
                     .setHeader(headers.at(view.revision()))
                     .addAllQuotas(QuotaReport.of(view.content(), maxPrefixes))
+                    .addAllClientQuotas(
+                        QuotaReport.ofClients(view.content(), epochMillis.getAsLong()))
                     .build());
     reads.begin(call, answer, () -> call.read(CallContext.Extent.RANGE, read));
   }

@@ -1,16 +1,23 @@
 package dev.keelson.server.api.service;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.keys.KeyText;
+import dev.keelson.api.net.ClientSelectors;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.Access;
 import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.Credentials;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.fair.RateLimits;
 import dev.keelson.server.api.fair.RateLimits.Limit;
@@ -18,16 +25,25 @@ import dev.keelson.server.api.fair.RateMeasures.Rate;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Client;
+import dev.keelson.server.state.journal.CommandWriter;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
-/** Delays or rejects the KV requests that exceed a rate quota. Nothing else is limited. */
+/**
+ * Delays or rejects the requests that exceed a rate quota or come from a blocked client. Lease
+ * renewals, logins and administration never pass through here, so no rule can prevent its removal.
+ */
 record RateGate(RateLimits rates, Admission admission) {
-  /** Continues with a command, perhaps later. Only puts count, so that deletes always pass. */
+  /** Continues with a command, perhaps later. For a prefix only puts count, so deletes pass. */
   void write(
       Command command, AuthSession session, CallContext call, Answer<?> answer, Runnable then) {
-    if (!rates.hasAny(Rate.WRITE)) {
+    if (!rates.hasAny(Rate.WRITE) || !isOfApplication(command)) {
       then.run();
       return;
     }
@@ -43,7 +59,41 @@ record RateGate(RateLimits rates, Admission admission) {
             }
           });
     }
-    pass(rates.limitsOf(Rate.WRITE, keys), call.client(), call::delay, answer::fail, then);
+    var limits = limitsOf(Rate.WRITE, keys, call.client(), call.credentials());
+    pass(limits, call.client(), call::delay, answer::fail, then);
+  }
+
+  /** The member's own commands take back the writes of a call that has failed. */
+  private static boolean isOfApplication(Command command) {
+    return (CommandWriter.canWrite(command) || command.hasLeaseGrant() || command.hasCompaction())
+        && !command.getCaller().getMember();
+  }
+
+  private List<Limit> limitsOf(
+      Rate rate, List<Bytes> keys, Client client, Credentials credentials) {
+    var ofPrefixes = rates.limitsOf(rate, keys);
+    if (!rates.limitsClients()) {
+      return ofPrefixes;
+    }
+    var limits = new ArrayList<>(rates.limitsOf(rate, client, credentials.certificateUser()));
+    limits.addAll(ofPrefixes);
+    return limits;
+  }
+
+  /** Sends a response of a watch stream, or closes the stream if its client is blocked. */
+  void watch(StreamSink<?> sink, Runnable send) {
+    if (rates.limitsClients()) {
+      var blocks =
+          rates.limitsOf(Rate.READ, sink.client(), sink.credentials().certificateUser()).stream()
+              .filter(limit -> limit.perSecond() == 0)
+              .toList();
+      var rule = rates.admit(blocks, 0, sink.client()).clientRule();
+      if (rule.isPresent()) {
+        reject(rule, sink::fail);
+        return;
+      }
+    }
+    send.run();
   }
 
   /** Permissions are checked in apply. A caller without them must not use up a prefix's rate. */
@@ -56,7 +106,7 @@ record RateGate(RateLimits rates, Admission admission) {
 
   /** Continues with a range or a read-only transaction that its caller may read. */
   void read(Object request, CallContext call, Answer<?> answer, Runnable then) {
-    var limits = readLimits(request);
+    var limits = readLimits(request, call::client, call::credentials);
     if (limits.isEmpty()) {
       then.run();
     } else {
@@ -67,14 +117,15 @@ record RateGate(RateLimits rates, Admission admission) {
 
   /** The same for the start of a RangeStream. */
   void read(RangeRequest request, StreamSink<?> sink, Runnable then) {
-    var limits = readLimits(request);
+    var limits = readLimits(request, sink::client, sink::credentials);
     if (!limits.isEmpty()) {
       sink.chargeReadsTo(bytes -> rates.chargeRead(limits, bytes));
     }
     pass(limits, sink.client(), sink::executeAfter, sink::fail, then);
   }
 
-  private List<Limit> readLimits(Object request) {
+  private List<Limit> readLimits(
+      Object request, Supplier<Client> client, Supplier<Credentials> credentials) {
     if (!rates.hasAny(Rate.READ)) {
       return List.of();
     }
@@ -84,7 +135,7 @@ record RateGate(RateLimits rates, Admission admission) {
     } else {
       keys.add(WireBytes.of(((RangeRequest) request).getKey()));
     }
-    return rates.limitsOf(Rate.READ, keys);
+    return limitsOf(Rate.READ, keys, client.get(), credentials.get());
   }
 
   /**
@@ -95,22 +146,50 @@ record RateGate(RateLimits rates, Admission admission) {
       List<Limit> limits,
       Client client,
       Access.Waiting waiting,
-      Consumer<EtcdError> rejected,
+      BiConsumer<StatusCode, String> rejected,
       Runnable then) {
     if (limits.isEmpty()) {
       then.run();
       return;
     }
     long maxWait = admission.isHalfFull() ? 0 : RateLimits.MAX_WAIT_NANOS;
-    var wait = rates.admit(limits, maxWait, client);
-    Runnable next =
-        wait.isPresent() ? then : () -> rejected.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+    var decision = rates.admit(limits, maxWait, client);
+    var wait = decision.waitNanos();
+    Runnable next = wait.isPresent() ? then : () -> reject(decision.clientRule(), rejected);
     long millis = Math.ceilDiv(wait.orElse(maxWait), 1_000_000);
     if (millis == 0) {
       next.run();
     } else {
       waiting.resumeAfter(millis, next);
     }
+  }
+
+  private static void reject(Optional<QuotaRule> clientRule, BiConsumer<StatusCode, String> fail) {
+    var overload = EtcdError.REQUEST_TOO_MANY_REQUESTS;
+    if (clientRule.isEmpty()) {
+      fail.accept(overload.code(), overload.message());
+      return;
+    }
+    var rule = clientRule.get();
+    String name =
+        "the quota of client \"%s\""
+            .formatted(KeyText.of(ClientSelectors.text(rule.getClient()).getBytes(UTF_8)));
+    String until =
+        rule.getExpiresMillis() == 0
+            ? ""
+            : " until " + Instant.ofEpochMilli(rule.getExpiresMillis());
+    if (rule.getBlocked()) {
+      fail.accept(StatusCode.PERMISSION_DENIED, "etcdserver: blocked by " + name + until);
+      return;
+    }
+    var allowed = new StringJoiner(" and ");
+    if (rule.getWritesPerSecond() > 0) {
+      allowed.add(rule.getWritesPerSecond() + " writes/s");
+    }
+    if (rule.getReadBytesPerSecond() > 0) {
+      allowed.add(rule.getReadBytesPerSecond() + " B/s of reads");
+    }
+    fail.accept(overload.code(), overload.message() + ": " + name + " allows " + allowed + until);
   }
 
   /** Visits the operations of both branches, including nested ones. */

@@ -27,6 +27,7 @@ final class WatchService {
   private final int fragmentBytes;
   private final Access access;
   private final StreamingLimits streaming;
+  private final RateGate rates;
 
   /**
    * @param fragmentBytes W15: from this size on answers may be sent in parts
@@ -36,7 +37,9 @@ final class WatchService {
       ResponseHeaders headers,
       int fragmentBytes,
       Access access,
-      StreamingLimits streaming) {
+      StreamingLimits streaming,
+      RateGate rates) {
+    this.rates = rates;
     this.hub = hub;
     this.headers = headers;
     this.fragmentBytes = fragmentBytes;
@@ -57,7 +60,11 @@ final class WatchService {
 
   private StreamReceiver<WatchRequest> open(StreamSink<?> sink, Consumer<EncodedAnswer> out) {
     return new WatchCall(
-        hub, new WatchAnswers(headers, fragmentBytes, streaming), access, sink, out);
+        hub,
+        new WatchAnswers(headers, fragmentBytes, streaming),
+        access,
+        sink,
+        answer -> rates.watch(sink, () -> out.accept(answer)));
   }
 
   /** Joins and parses the encoded responses, for callers without a connection. */

@@ -17,7 +17,9 @@ public enum FeatureLevel {
   QUOTAS(2),
 
   /** Commands that make a cluster the standby of a migration, write to it and promote it. */
-  STANDBY(3);
+  STANDBY(3),
+  /** Commands that change the quota of a client. */
+  CLIENT_QUOTAS(3);
 
   /** The highest level that this build supports. */
   public static final FeatureLevel NEWEST = STANDBY;

@@ -15,8 +15,8 @@ public final class Growth {
   private static final long DAY = Duration.ofDays(1).toSeconds();
   private static final long WEEK = Duration.ofDays(7).toSeconds();
   private static final double MOSTLY = 0.5;
-  private static final int STEP = 1_000;
-  private static final List<String> UNITS = List.of("B", "kB", "MB", "GB", "TB");
+  private static final int STEP = 1_024;
+  private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
 
   private Growth() {}
 

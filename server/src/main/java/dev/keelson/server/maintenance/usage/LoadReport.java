@@ -20,18 +20,25 @@ public final class LoadReport {
   public static final int MAX_ROWS = 200;
   static final int MAX_SLOW_CALLS = 50;
   private static final int DEFAULT_ROWS = 20;
+  private static final int PREFIXES_OF_CLIENT = 10;
 
   private final Map<Client, Load> clients = new HashMap<>();
   private final Map<ByteString, Load> prefixes = new HashMap<>();
   private final Map<ByteString, Load> keys = new HashMap<>();
+  private final Map<Client, Map<ByteString, Load>> uses = new HashMap<>();
   private final List<SlowCall> slowCalls = new ArrayList<>();
   private Load total = Load.getDefaultInstance();
+
+  /** A client and a prefix that it reads or writes. */
+  record Use(Client client, ByteString prefix) {}
 
   /** Adds the response of a member. */
   public void add(String member, ClientsResponse part) {
     addTotal(part.getTotal());
     for (var row : part.getClientsList()) {
-      addClient(new Client(row.getName(), row.getAddress()), row.getLoad());
+      var client = new Client(row.getName(), row.getAddress());
+      addClient(client, row.getLoad());
+      row.getPrefixesList().forEach(used -> addUse(new Use(client, used.getKey()), used.getLoad()));
     }
     part.getPrefixesList().forEach(row -> addPrefix(row.getKey(), row.getLoad()));
     part.getKeysList().forEach(row -> addKey(row.getKey(), row.getLoad()));
@@ -48,6 +55,11 @@ public final class LoadReport {
 
   void addPrefix(ByteString prefix, Load load) {
     prefixes.merge(prefix, load, LoadReport::sum);
+  }
+
+  void addUse(Use use, Load load) {
+    uses.computeIfAbsent(use.client, client -> new HashMap<>())
+        .merge(use.prefix, load, LoadReport::sum);
   }
 
   void addKey(ByteString key, Load load) {
@@ -73,6 +85,7 @@ public final class LoadReport {
   /** The busiest rows, in the order and the number that the request asks for. */
   public ClientsResponse.Builder response(ClientsRequest request) {
     var response = ClientsResponse.newBuilder().setTotal(total);
+    var ofClient = request.toBuilder().setLimit(PREFIXES_OF_CLIENT).build();
     busiest(clients, Comparator.comparing(Client::toString), request)
         .forEach(
             row ->
@@ -80,7 +93,9 @@ public final class LoadReport {
                     ClientLoad.newBuilder()
                         .setName(row.getKey().name())
                         .setAddress(row.getKey().address())
-                        .setLoad(row.getValue())));
+                        .setLoad(row.getValue())
+                        .addAllPrefixes(
+                            keyRows(uses.getOrDefault(row.getKey(), Map.of()), ofClient))));
     slowCalls.stream()
         .sorted(Comparator.comparingLong(SlowCall::getAgeMillis))
         .limit(MAX_SLOW_CALLS)

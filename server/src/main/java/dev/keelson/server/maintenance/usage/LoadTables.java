@@ -79,11 +79,13 @@ public final class LoadTables {
       Counters total,
       HeavyHitters<Client> clients,
       HeavyHitters<ByteString> prefixes,
-      HeavyHitters<ByteString> keys) {
+      HeavyHitters<ByteString> keys,
+      HeavyHitters<LoadReport.Use> uses) {
     Period(long number) {
       this(
           number,
           new Counters(0),
+          new HeavyHitters<>(),
           new HeavyHitters<>(),
           new HeavyHitters<>(),
           new HeavyHitters<>());
@@ -123,10 +125,19 @@ public final class LoadTables {
       period.clients.row(client).count(call, times);
       if (!key.isEmpty()) {
         period.prefixes.row(prefix).count(call, times);
+        period.uses.row(new LoadReport.Use(client, prefix)).count(call, times);
         if (!call.range) {
           period.keys.row(key).count(call, times);
         }
       }
+    }
+  }
+
+  /** Records a further key that a transaction writes. The call itself is recorded separately. */
+  public void recordKey(long nowNanos, Call call, int times) {
+    var key = shortened(call.key);
+    synchronized (this) {
+      periodAt(nowNanos).keys.row(key).count(call, times);
     }
   }
 
@@ -213,6 +224,7 @@ public final class LoadTables {
         report.addTotal(period.total.per(seconds));
         period.clients.forEach((client, sums) -> report.addClient(client, sums.per(seconds)));
         period.prefixes.forEach((prefix, sums) -> report.addPrefix(prefix, sums.per(seconds)));
+        period.uses.forEach((use, sums) -> report.addUse(use, sums.per(seconds)));
         period.keys.forEach((key, sums) -> report.addKey(key, sums.per(seconds)));
       }
     }

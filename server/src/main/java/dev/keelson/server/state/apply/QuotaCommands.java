@@ -1,14 +1,19 @@
 package dev.keelson.server.state.apply;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.keelson.api.command.Command;
 import dev.keelson.api.command.VersionChange;
 import dev.keelson.api.keys.KeyText;
+import dev.keelson.api.net.ClientSelectors;
+import dev.keelson.api.quota.ClientSelector;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.LogPosition;
 import dev.keelson.server.cluster.version.FeatureLevel;
 import dev.keelson.server.state.quota.QuotaRegister;
 import dev.keelson.storage.mvcc.MvccStore;
+import java.util.Comparator;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,10 +44,15 @@ public final class QuotaCommands {
     if (rules.isEmpty()) {
       return;
     }
-    VersionRegister.load(store)
-        .recordUse(store, FeatureLevel.QUOTAS.mark(Command.getDefaultInstance()));
+    var level =
+        rules.stream().anyMatch(QuotaRule::hasClient)
+            ? FeatureLevel.CLIENT_QUOTAS
+            : FeatureLevel.QUOTAS;
+    VersionRegister.load(store).recordUse(store, level.mark(Command.getDefaultInstance()));
     var quotas = QuotaRegister.load(store);
-    for (var rule : rules) {
+    // Newest first, so that no rule drops another one as expired.
+    var newestFirst = Comparator.comparingLong(QuotaRule::getSetMillis).reversed();
+    for (var rule : rules.stream().sorted(newestFirst).toList()) {
       var unused = quotas.set(store, rule);
     }
     while (quotas.isCounting()) {
@@ -61,16 +71,34 @@ public final class QuotaCommands {
         StatusCode.NOT_FOUND, "etcdserver: no quota has the pattern \"" + pattern + "\"");
   }
 
+  /** The result of deleting the rule of a client that has none. */
+  public static ApplyResult.Rejected notFound(ClientSelector client) {
+    return new ApplyResult.Rejected(
+        StatusCode.NOT_FOUND,
+        "etcdserver: no quota has the client \"" + text(client) + "\"; run `keelson quota list`");
+  }
+
+  private static String text(ClientSelector client) {
+    return KeyText.of(ClientSelectors.text(client).getBytes(UTF_8));
+  }
+
+  private static ApplyResult tooMany(QuotaRule rule) {
+    return new ApplyResult.Rejected(
+        StatusCode.FAILED_PRECONDITION,
+        rule.hasClient()
+            ? "etcdserver: too many quotas of clients, the limit is "
+                + QuotaRegister.MAX_CLIENT_RULES
+            : "etcdserver: too many quotas, the limit is "
+                + QuotaRegister.MAX_RULES
+                + "; a pattern such as /tenants/*/ covers many prefixes");
+  }
+
   ApplyResult apply(Command command, LogPosition entry) {
     var change = command.getQuota();
     switch (change.getChangeCase()) {
       case SET -> {
         if (!quotas.set(store, change.getSet())) {
-          return new ApplyResult.Rejected(
-              StatusCode.FAILED_PRECONDITION,
-              "etcdserver: too many quotas, the limit is "
-                  + QuotaRegister.MAX_RULES
-                  + "; a pattern such as /tenants/*/ covers many prefixes");
+          return tooMany(change.getSet());
         }
         cancelDowngrade(command, entry);
         logSet(change.getSet());
@@ -81,6 +109,12 @@ public final class QuotaCommands {
         }
         log.info("quota deleted pattern=\"{}\"", KeyText.of(change.getDeleteBytes().toByteArray()));
       }
+      case DELETE_CLIENT -> {
+        if (!quotas.delete(store, change.getDeleteClient())) {
+          return notFound(change.getDeleteClient());
+        }
+        log.info("quota deleted client=\"{}\"", text(change.getDeleteClient()));
+      }
       case COUNT, CHANGE_NOT_SET -> {}
     }
     quotas.countStep(
@@ -89,6 +123,18 @@ public final class QuotaCommands {
   }
 
   private static void logSet(QuotaRule rule) {
+    if (rule.hasClient()) {
+      log.info(
+          "quota set client=\"{}\" blocked={} writeRate={} readRate={} warnOnly={}"
+              + " expiresMillis={}",
+          text(rule.getClient()),
+          rule.getBlocked(),
+          rule.getWritesPerSecond(),
+          rule.getReadBytesPerSecond(),
+          rule.getWarnOnly(),
+          rule.getExpiresMillis());
+      return;
+    }
     log.info(
         "quota set pattern=\"{}\" maxBytes={} maxKeys={} writeRate={} readRate={} warnOnly={}",
         KeyText.of(rule.getPatternBytes().toByteArray()),

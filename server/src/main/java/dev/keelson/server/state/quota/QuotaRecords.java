@@ -34,7 +34,12 @@ public final class QuotaRecords {
 
   private QuotaRecords() {}
 
-  /** The rules of a view, ordered by pattern. */
+  /** The rules of clients in a view, ordered by client. */
+  public static List<QuotaRule> clientRules(StoreContent content) {
+    return rules(content).stream().filter(QuotaRule::hasClient).toList();
+  }
+
+  /** The rules of a view: those of prefixes, then those of clients. */
   public static List<QuotaRule> rules(StoreContent content) {
     return decode(content.meta(RULES)).getRulesList();
   }
@@ -55,7 +60,9 @@ public final class QuotaRecords {
   /** The rules of a view with their usage, by pattern. */
   static SortedMap<String, Ledger> read(StoreContent content) {
     var ledgers = new TreeMap<String, Ledger>();
-    rules(content).forEach(rule -> ledgers.put(rule.getPattern(), new Ledger(rule)));
+    rules(content).stream()
+        .filter(rule -> !rule.hasClient())
+        .forEach(rule -> ledgers.put(rule.getPattern(), new Ledger(rule)));
     if (!ledgers.isEmpty()) {
       content.forEachMeta(utf8(USAGE), USAGE_END, (name, value) -> read(name, value, ledgers));
     }
@@ -82,9 +89,9 @@ public final class QuotaRecords {
     }
   }
 
-  static void writeRules(MvccStore store, List<QuotaRule> rules) {
-    store.putMeta(
-        RULES, Bytes.wrap(QuotaRuleSet.newBuilder().addAllRules(rules).build().toByteArray()));
+  static void writeRules(MvccStore store, QuotaRules rules) {
+    var all = QuotaRuleSet.newBuilder().addAllRules(rules.all()).addAllRules(rules.clients());
+    store.putMeta(RULES, Bytes.wrap(all.build().toByteArray()));
   }
 
   static void writeCursor(MvccStore store, Ledger ledger) {

@@ -2,19 +2,23 @@ package dev.keelson.server.state.quota;
 
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
+import dev.keelson.api.quota.ClientSelector;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.SizeListener;
 import dev.keelson.storage.mvcc.WriteTxn;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +30,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuotaRegister implements SizeListener {
   public static final int MAX_RULES = 1_000;
+
+  /** Each request is compared with all of them. */
+  public static final int MAX_CLIENT_RULES = 100;
 
   /** Further prefixes of a pattern share one counter. */
   public static final int MAX_COUNTERS = 10_000;
@@ -41,6 +48,7 @@ public final class QuotaRegister implements SizeListener {
   private final AtomicLong rejected = new AtomicLong();
   private final AtomicLong warned = new AtomicLong();
   private SortedMap<String, Ledger> ledgers = new TreeMap<>();
+  private final Map<ClientSelector, QuotaRule> clients = new HashMap<>();
   private int counters;
   private volatile QuotaRules rules = QuotaRules.NONE;
   private volatile boolean counting;
@@ -65,6 +73,8 @@ public final class QuotaRegister implements SizeListener {
   public void reload(MvccStore store) {
     try (var view = store.openView()) {
       ledgers = QuotaRecords.read(view.content());
+      clients.clear();
+      QuotaRecords.clientRules(view.content()).forEach(rule -> clients.put(rule.getClient(), rule));
     }
     counters = ledgers.values().stream().mapToInt(ledger -> ledger.counters.size()).sum();
     counting = ledgers.values().stream().anyMatch(Ledger::isCounting);
@@ -93,6 +103,9 @@ public final class QuotaRegister implements SizeListener {
 
   /** Creates or replaces a rule. Returns false if there are too many rules. */
   public boolean set(MvccStore store, QuotaRule rule) {
+    if (rule.hasClient()) {
+      return setClient(store, rule);
+    }
     var ledger = ledgers.get(rule.getPattern());
     if (ledger == null) {
       if (ledgers.size() >= MAX_RULES) {
@@ -109,6 +122,26 @@ public final class QuotaRegister implements SizeListener {
     ledger.counters.values().forEach(counter -> counter.logged = false);
     rulesChanged(store);
     return true;
+  }
+
+  /** Also drops expired rules, by the time in the new rule, which is the same on all members. */
+  private boolean setClient(MvccStore store, QuotaRule rule) {
+    clients.values().removeIf(old -> QuotaRules.isExpired(old, rule.getSetMillis()));
+    if (clients.size() >= MAX_CLIENT_RULES && !clients.containsKey(rule.getClient())) {
+      return false;
+    }
+    clients.put(rule.getClient(), rule);
+    rulesChanged(store);
+    return true;
+  }
+
+  /** Deletes the rule of a client. Returns false if there is none. */
+  public boolean delete(MvccStore store, ClientSelector client) {
+    boolean found = clients.remove(client) != null;
+    if (found) {
+      rulesChanged(store);
+    }
+    return found;
   }
 
   /** Deletes a rule. Returns false if there is none with this pattern. */
@@ -151,12 +184,13 @@ public final class QuotaRegister implements SizeListener {
 
   private void rulesChanged(MvccStore store) {
     publish(store);
-    QuotaRecords.writeRules(store, rules.all());
+    QuotaRecords.writeRules(store, rules);
     counting = ledgers.values().stream().anyMatch(Ledger::isCounting);
   }
 
   private void publish(MvccStore store) {
-    rules = new QuotaRules(ledgers.values().stream().map(ledger -> ledger.rule).toList());
+    var ofPrefixes = ledgers.values().stream().map(ledger -> ledger.rule);
+    rules = new QuotaRules(Stream.concat(ofPrefixes, clients.values().stream()).toList());
     store.trackSizes(ledgers.isEmpty() ? null : this);
   }
 

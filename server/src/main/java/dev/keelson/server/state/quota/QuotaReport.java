@@ -21,6 +21,18 @@ public final class QuotaReport {
         .toList();
   }
 
+  /** The rules of clients as of this time, ordered by client. */
+  public static List<QuotaStatus> ofClients(StoreContent content, long epochMillis) {
+    return QuotaRecords.clientRules(content).stream()
+        .map(
+            rule ->
+                QuotaStatus.newBuilder()
+                    .setRule(rule)
+                    .setExpired(QuotaRules.isExpired(rule, epochMillis))
+                    .build())
+        .toList();
+  }
+
   private static QuotaStatus status(Ledger ledger, int maxPrefixes) {
     var status =
         QuotaStatus.newBuilder()

@@ -3,6 +3,7 @@ package dev.keelson.server.state.quota;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.keelson.api.keys.QuotaPatterns;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.raft.Bytes;
 import java.util.Arrays;
@@ -15,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable set of quota rules. Quotas do not nest: a key belongs only to the most specific rule
- * that matches it. Every change of the rules publishes a new instance.
+ * that matches it. A client is subject to every rule that selects it. Every change of the rules
+ * publishes a new instance.
  */
 public final class QuotaRules {
   public static final QuotaRules NONE = new QuotaRules(List.of());
@@ -24,6 +26,7 @@ public final class QuotaRules {
   public static final int MAX_PREFIX_BYTES = 512;
 
   private final List<QuotaRule> rules;
+  private final List<QuotaRule> clients;
   private final Node root = new Node();
 
   /**
@@ -36,8 +39,17 @@ public final class QuotaRules {
 
   /** Indexes rules whose patterns are valid and distinct. */
   public QuotaRules(Collection<QuotaRule> rules) {
-    this.rules = rules.stream().sorted(Comparator.comparing(QuotaRule::getPattern)).toList();
-    var ranked = rules.stream().map(RulePattern::of).sorted().toList();
+    this.rules =
+        rules.stream()
+            .filter(rule -> !rule.hasClient())
+            .sorted(Comparator.comparing(QuotaRule::getPattern))
+            .toList();
+    this.clients =
+        rules.stream()
+            .filter(QuotaRule::hasClient)
+            .sorted(Comparator.comparing(rule -> ClientSelectors.text(rule.getClient())))
+            .toList();
+    var ranked = this.rules.stream().map(RulePattern::of).sorted().toList();
     for (int rank = 0; rank < ranked.size(); rank++) {
       var rule = ranked.get(rank).rule();
       var node = root;
@@ -55,7 +67,15 @@ public final class QuotaRules {
    * @throws IllegalArgumentException with the reason and an example
    */
   public static void validate(QuotaRule rule) {
+    if (rule.hasClient()) {
+      validateClientRule(rule);
+      return;
+    }
     var unused = QuotaPatterns.parse(rule.getPattern());
+    if (rule.getBlocked() || rule.getExpiresMillis() != 0) {
+      throw new IllegalArgumentException(
+          "invalid quota: only the quota of a client can block or expire");
+    }
     var limits =
         LongStream.of(
                 rule.getMaxBytes(),
@@ -69,13 +89,37 @@ public final class QuotaRules {
     }
   }
 
-  /** The rules, ordered by pattern. */
+  private static void validateClientRule(QuotaRule rule) {
+    var unused = ClientSelectors.canonical(rule.getClient());
+    if (!rule.getPattern().isEmpty() || rule.getMaxBytes() != 0 || rule.getMaxKeys() != 0) {
+      throw new IllegalArgumentException(
+          "invalid quota: the quota of a client has no pattern and no size limit");
+    }
+    long writes = rule.getWritesPerSecond();
+    long reads = rule.getReadBytesPerSecond();
+    if (writes < 0 || reads < 0 || rule.getBlocked() == (writes > 0 || reads > 0)) {
+      throw new IllegalArgumentException(
+          "invalid quota: either block the client, or set a rate such as writes_per_second=5");
+    }
+  }
+
+  /** Whether the rule of a client has ended at this time. */
+  public static boolean isExpired(QuotaRule rule, long epochMillis) {
+    return rule.getExpiresMillis() != 0 && rule.getExpiresMillis() <= epochMillis;
+  }
+
+  /** The rules of clients, including expired ones, ordered by client. */
+  public List<QuotaRule> clients() {
+    return clients;
+  }
+
+  /** The rules of prefixes, ordered by pattern. */
   public List<QuotaRule> all() {
     return rules;
   }
 
   public boolean isEmpty() {
-    return rules.isEmpty();
+    return rules.isEmpty() && clients.isEmpty();
   }
 
   /** The quota of a key. Visits only the patterns that match so far, not every rule. */

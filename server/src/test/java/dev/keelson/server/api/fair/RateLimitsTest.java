@@ -38,7 +38,7 @@ class RateLimitsTest {
   private final ManualClock clock = new ManualClock(Long.MAX_VALUE - 5 * SECOND);
   private final RateMeasures measures = new RateMeasures();
   private QuotaRules rules = QuotaRules.NONE;
-  private final RateLimits rates = new RateLimits(() -> rules, clock, measures);
+  private final RateLimits rates = new RateLimits(() -> rules, clock, () -> 0, measures);
   private final Logger logger = (Logger) LoggerFactory.getLogger(RateLimits.class);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
@@ -74,7 +74,7 @@ class RateLimitsTest {
   }
 
   private OptionalLong admit(Rate rate, String... keys) {
-    return rates.admit(limits(rate, keys), SECOND, new Client("eve\n", "10.0.0.7"));
+    return rates.admit(limits(rate, keys), SECOND, new Client("eve\n", "10.0.0.7")).waitNanos();
   }
 
   /** The model counts thousandths of tokens, and adds them every millisecond. */

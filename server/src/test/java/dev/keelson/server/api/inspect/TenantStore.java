@@ -99,7 +99,7 @@ final class TenantStore implements AutoCloseable {
             monitoring,
             member.leases(),
             TestAccess.dependencies(new PublishedAuthState(auth), new NoTokens()));
-    var limits = new ServerConfig.Limits(1 << 30, 1 << 20, 128, 100, 0, List.of());
+    var limits = new ServerConfig.Limits(1 << 30, 1 << 20, 128, 100, 0, List.of(), "");
     services = new ClientServices(own, limits, new Admission(CallBudget.DEFAULT));
   }
 

@@ -125,7 +125,7 @@ public final class TestPort implements AutoCloseable {
             1,
             2,
             new ServerConfig.Limits(
-                2L << 30, MAX_REQUEST_BYTES, 128, Integer.MAX_VALUE, 0, List.of()),
+                2L << 30, MAX_REQUEST_BYTES, 128, Integer.MAX_VALUE, 0, List.of(), ""),
             connections,
             Long.MAX_VALUE,
             budget,
