@@ -50,6 +50,10 @@
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
     <!-- For members that are told to trace. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>

@@ -7,6 +7,7 @@ declare namespace Api {
   type Message<T> = Partial<T>;
   type Response<T> = Partial<T> & { header: Partial<{ cluster_id: Int64; member_id: Int64; revision: Int64; raft_term: Int64 }> };
 
+  type KeyValue = { key: Base64 } & Message<{ value: Base64; create_revision: Int64; mod_revision: Int64; lease: Int64 }>;
   type Origin = Message<{ time_millis: Int64; user: string; address: string; expired_lease: Int64 }>;
   type Version = { revision: Int64 } & Message<{
     deleted: boolean;
@@ -81,7 +82,7 @@ declare namespace Api {
     sent_bytes: number;
     wait_seconds: number;
   }>;
-  type ClientLoad = Message<{ name: string; address: string; load: Load }>;
+  type ClientLoad = Message<{ name: string; address: string; load: Load; prefixes: KeyLoad[] }>;
   type KeyLoad = Message<{ key: Base64; load: Load }>;
   type SlowCall = Message<{
     age_millis: Int64;
@@ -189,7 +190,15 @@ declare namespace Api {
     key_count: number;
     more_keys: boolean;
   }>;
-  type QueueEntry = Message<{ key: Base64; lease: Int64; create_revision: Int64; value: Base64 }>;
+  type QueueEntry = Message<{
+    key: Base64;
+    lease: Int64;
+    create_revision: Int64;
+    value: Base64;
+    since_millis: Int64;
+    user: string;
+    address: string;
+  }>;
   type Queue = Message<{ name: Base64; election: boolean; entries: QueueEntry[]; length: number }>;
   type Leases = Response<{ leases: Lease[]; queues: Queue[]; next_cursor: Base64; total: Int64; no_leader: boolean }>;
   type Permission = Message<{ permType: 'READ' | 'WRITE' | 'READWRITE'; key: Base64; range_end: Base64 }>;
@@ -211,11 +220,18 @@ declare namespace Api {
     roles: Role[];
     access: KeyAccess;
     member_name: string;
+    cluster_name: string;
+    /** Added by the console, under `keelson ui --read-only`. */
+    read_only: boolean;
     no_leader: boolean;
     members: Message<{ name: string; clientURLs: string[] }>[];
   }>;
 
+  type ClientSelector = Message<{ name: string; address: string }>;
   type QuotaRule = Message<{
+    client: ClientSelector;
+    blocked: boolean;
+    expires_millis: Int64;
     pattern: string;
     max_bytes: Int64;
     max_keys: Int64;
@@ -228,6 +244,7 @@ declare namespace Api {
     counting: boolean;
     prefixes: Message<{ prefix: Base64; keys: Int64; bytes: Int64 }>[];
     prefix_count: number;
+    expired: boolean;
   }>;
-  type Quotas = Response<{ quotas: Quota[] }>;
+  type Quotas = Response<{ quotas: Quota[]; client_quotas: Quota[] }>;
 }

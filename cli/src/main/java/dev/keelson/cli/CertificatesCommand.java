@@ -30,6 +30,9 @@ final class CertificatesCommand {
         root.crt, root.key      a client certificate that authenticates as the user root
 
       All certificates are valid for ten years.
+
+      Example:
+        keelson certificates tls m1=10.0.1.11 m2=10.0.1.12 m3=10.0.1.13
       """;
 
   private static final Pattern MEMBER = Pattern.compile("([\\w.-]+)(?:=([\\w.:,*-]+))?");

@@ -1,6 +1,7 @@
 package dev.keelson.cli;
 
 import dev.keelson.cli.ctl.CtlCommand;
+import dev.keelson.cli.ctl.EditCommand;
 import dev.keelson.cli.ctl.ExtraCommands;
 import dev.keelson.cli.doctor.DoctorCommand;
 import dev.keelson.cli.doctor.StatusCommand;
@@ -11,6 +12,8 @@ import dev.keelson.cli.history.TreeCommand;
 import dev.keelson.cli.migrate.MigrateCommand;
 import dev.keelson.cli.pod.ReconcileCommand;
 import dev.keelson.cli.recover.RecoverCommand;
+import dev.keelson.cli.transfer.ExportCommand;
+import dev.keelson.cli.transfer.ImportCommand;
 import dev.keelson.cli.ui.UiCommand;
 import dev.keelson.cli.undo.UndoCommand;
 import dev.keelson.cli.usage.DuCommand;
@@ -22,6 +25,9 @@ public final class KeelsonCommands implements ExtraCommands {
   @Override
   public List<String> names() {
     return List.of(
+        "edit",
+        "export",
+        "import",
         "tree",
         "log",
         "history",
@@ -40,6 +46,9 @@ public final class KeelsonCommands implements ExtraCommands {
   @Override
   public CtlCommand create(String name) {
     return switch (name) {
+      case "edit" -> new EditCommand();
+      case "export" -> new ExportCommand();
+      case "import" -> new ImportCommand();
       case "tree" -> new TreeCommand();
       case "log" -> new LogCommand();
       case "history" -> new HistoryCommand();

@@ -10,7 +10,6 @@ import dev.keelson.cli.pod.PodCommand;
 import dev.keelson.cli.pod.ReconcileCommand;
 import dev.keelson.cli.up.UpCommand;
 import dev.keelson.conformance.ConformanceCommand;
-import dev.keelson.server.config.FlagSuggestion;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -96,9 +95,9 @@ public final class Main {
 
   private static int unknown(String command) {
     String nearest =
-        FlagSuggestion.nearest(command, Usage.commands())
+        Ctl.suggestion(command, Usage.commands())
             .map(known -> "; did you mean '" + known + "'?")
-            .orElse("");
+            .orElse("; see keelson help");
     System.err.println("keelson: unknown command '" + command + "'" + nearest);
     return ExitCode.USAGE;
   }

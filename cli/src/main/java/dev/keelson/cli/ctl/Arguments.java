@@ -1,5 +1,7 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.api.net.ClientSelectors;
+import dev.keelson.api.quota.ClientSelector;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.server.config.FlagSuggestion;
 import dev.keelson.server.config.GoDuration;
@@ -248,6 +250,20 @@ public final class Arguments {
 
   public long number(String name) {
     return parseNumber(text(name));
+  }
+
+  /** A flag that names a client. */
+  public ClientSelector client(String name) throws CtlException {
+    try {
+      return ClientSelectors.parse(utf8("--" + name, text(name)));
+    } catch (IllegalArgumentException e) {
+      throw CtlException.badArgs(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Replaces the value of a flag. */
+  void replace(String name, String value) {
+    values.put(name, value);
   }
 
   public Duration duration(String name) {

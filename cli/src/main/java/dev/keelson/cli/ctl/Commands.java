@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.Format;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -62,6 +63,13 @@ final class Commands {
       return with(Stream.concat(Stream.of("quota"), extra.names().stream()).toList());
     }
     return program == Program.ETCDCTL ? OF_ETCDCTL : OF_ETCDUTL;
+  }
+
+  /** Whether {@code -w table} prints the command's ordinary text, as in Keelson's own commands. */
+  boolean printsTableAsText(CtlCommand command) {
+    return program == Program.KEELSON
+        && (extra.names().contains(command.name()) || command.name().startsWith("quota "))
+        && !command.formats().contains(Format.TABLE);
   }
 
   List<CtlCommand> all() {

@@ -1,18 +1,40 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.GoText;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.server.backup.Scratch;
+import dev.keelson.server.config.FlagSuggestion;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds and runs a client command, and reports a failure in one line. */
 public final class Ctl {
   private Ctl() {}
+
+  /** The known command that a user may mean: one with the same meaning, or a close spelling. */
+  public static Optional<String> suggestion(String typed, Collection<String> known) {
+    String synonym =
+        switch (typed) {
+          case "ls", "list", "dir" -> "tree";
+          case "rm", "remove", "delete" -> "del";
+          case "set", "write", "create" -> "put";
+          case "cat", "read", "show" -> "get";
+          case "dump" -> "export";
+          case "load" -> "import";
+          case "revert", "rollback" -> "undo";
+          case "backup", "restore" -> "snapshot";
+          case "console" -> "ui";
+          default -> "";
+        };
+    return known.contains(synonym) ? Optional.of(synonym) : FlagSuggestion.nearest(typed, known);
+  }
 
   /** The client commands, and groups of them, that {@code keelson} has. */
   public static List<String> commands(ExtraCommands extra) {
@@ -87,6 +109,10 @@ public final class Ctl {
     if (!command.isLocal()) {
       Variables.fill(arguments, command, call, terminal);
       askForPassword(arguments, call, terminal);
+    }
+    if (arguments.text("write-out").equals(Format.TABLE.text())
+        && call.commands().printsTableAsText(command)) {
+      arguments.replace("write-out", Format.SIMPLE.text());
     }
     var settings = Settings.read(arguments, call.environment());
     if (!command.formats().contains(settings.format())) {

@@ -1,5 +1,6 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.cli.ctl.print.Format;
 import java.util.List;
 
 /** Prints the help of a command, from the definitions that the parser uses. */
@@ -30,11 +31,26 @@ record Help(Program program) {
     text.append(command.synopsis()).append("\n\n");
     command.flags().forEach(flag -> flag(text, flag));
     text.append(command.flags().isEmpty() ? "" : "\n").append("Global options:\n");
-    GlobalFlags.COMMON.forEach(flag -> flag(text, flag));
+    GlobalFlags.COMMON.forEach(flag -> flag(text, withFormats(flag, command)));
+    text.append("\nExample:\n");
+    var examples =
+        command instanceof DirectoryCommand
+            ? List.of(command.name() + " --data-dir=default.etcd")
+            : Examples.of(command.name());
+    examples.forEach(line -> text.append("  " + program.text() + " " + line + "\n"));
     return text.append('\n')
         .append(program.text())
         .append(" options lists all global options.\n")
         .toString();
+  }
+
+  private static Flag withFormats(Flag flag, CtlCommand command) {
+    if (!flag.name().equals("write-out")) {
+      return flag;
+    }
+    String formats = String.join(", ", command.formats().stream().map(Format::text).toList());
+    return new Flag(
+        flag.name(), flag.shorthand(), flag.kind(), flag.initial(), "output format: " + formats);
   }
 
   /** The flags of every command. */

@@ -4,12 +4,14 @@ import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmRequest.AlarmAction;
 import dev.keelson.api.etcdserverpb.AlarmResponse;
+import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.CompactionRequest;
 import dev.keelson.api.etcdserverpb.DefragmentRequest;
 import dev.keelson.api.etcdserverpb.DowngradeRequest;
 import dev.keelson.api.etcdserverpb.DowngradeRequest.DowngradeAction;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
+import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.cli.ctl.print.AlarmAnswer;
@@ -144,8 +146,28 @@ final class MaintenanceCommands {
         MaintenanceCommands::moveLeader);
   }
 
+  /** {@code status} prints names, so {@code keelson} accepts one that exactly one member has. */
+  private static long memberId(String text, Session session) throws CtlException {
+    if (session.call().isEtcds() || text.matches("\\p{XDigit}{12,16}")) {
+      return Ids.member(text);
+    }
+    var members =
+        session
+            .readLocally(ClusterGrpc.getMemberListMethod(), MemberListRequest.getDefaultInstance())
+            .getMembersList();
+    var named =
+        members.stream()
+            .filter(one -> one.getName().equals(text) || Long.toHexString(one.getID()).equals(text))
+            .toList();
+    if (named.size() > 1) {
+      throw CtlException.badArgs(
+          "several members are named '" + text + "'; use an ID from keelson member list");
+    }
+    return named.isEmpty() ? Ids.member(text) : named.getFirst().getID();
+  }
+
   private static int moveLeader(Arguments arguments, Session session) throws CtlException {
-    long target = Ids.member(arguments.onlyWord("move-leader command needs 1 argument"));
+    long target = memberId(arguments.onlyWord("move-leader command needs 1 argument"), session);
     List<String> endpoints = session.settings().endpoints();
     for (String endpoint : endpoints) {
       try (var one = session.at(List.of(endpoint))) {

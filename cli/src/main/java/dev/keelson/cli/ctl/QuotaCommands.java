@@ -1,6 +1,8 @@
 package dev.keelson.cli.ctl;
 
 import dev.keelson.api.keys.QuotaPatterns;
+import dev.keelson.api.net.ClientSelectors;
+import dev.keelson.api.quota.ClientSelector;
 import dev.keelson.api.quota.QuotaDeleteRequest;
 import dev.keelson.api.quota.QuotaDeleteResponse;
 import dev.keelson.api.quota.QuotaGrpc;
@@ -29,6 +31,10 @@ final class QuotaCommands {
   private static final String READ_RATE = "read-rate";
   private static final String WARN_ONLY = "warn-only";
   private static final String LIMIT = "limit";
+  private static final String BLOCK = "block";
+  private static final String FOR = "for";
+  private static final Flag CLIENT =
+      Flag.text("client", "", "instead of a pattern, this client: NAME, ADDRESS or NAME@ADDRESS");
   private static final int SHOWN_PREFIXES = 10;
   private static final int POLL_MILLIS = 200;
   private static final int MAX_POLLS = 300;
@@ -40,9 +46,13 @@ final class QuotaCommands {
     return List.of(
         new Definition(
             "quota set",
-            "PATTERN",
-            "create or replace the quota of a prefix, or of each prefix that matches '/a/*/'",
+            "PATTERN | --client=CLIENT",
+            "create or replace the quota of a prefix, of each prefix that matches '/a/*/', or of a"
+                + " client",
             List.of(
+                CLIENT,
+                Flag.on(BLOCK, "with --client, reject its reads, writes and watches"),
+                Flag.duration(FOR, "", "with --client, end the quota after this time, such as 30m"),
                 Flag.text(BYTES, "", "limit the size of live keys and values, such as 1GiB"),
                 Flag.text(KEYS, "", "limit the number of live keys, such as 500000"),
                 Flag.text(WRITE_RATE, "", "limit the writes per second on each member"),
@@ -59,47 +69,91 @@ final class QuotaCommands {
                 Flag.number(
                     LIMIT,
                     SHOWN_PREFIXES,
-                    "show only this many of each quota's fullest prefixes; 0 for all")),
+                    "show only this many of each quota's fullest prefixes; 0 for all"),
+                RowLimit.ALL),
             formats,
             QuotaCommands::list),
         new Definition(
             "quota delete",
-            "PATTERN",
+            "PATTERN | --client=CLIENT",
             "delete a quota; no key is deleted",
-            List.of(),
+            List.of(CLIENT),
             formats,
             QuotaCommands::delete));
   }
 
   private static int set(Arguments arguments, Session session) throws CtlException {
     var rule = ruleOf(arguments);
-    var before = withPattern(rule.getPattern(), fetch(session, 1));
-    var request = QuotaSetRequest.newBuilder().setRule(rule).build();
+    var request =
+        QuotaSetRequest.newBuilder().setRule(rule).setTtlSeconds(ttlSeconds(arguments)).build();
+    var before = statusOf(rule, fetch(session, 1));
     var _ = await(session, session.client().raw().change(QuotaGrpc.getSetMethod(), request));
-    var counted = awaitCount(session);
-    var own = withPattern(rule.getPattern(), counted);
+    var counted = rule.hasClient() ? fetch(session, 1) : awaitCount(session);
+    var own = statusOf(rule, counted);
     session.printer().answer(new QuotaAnswer(counted.getHeader(), own, "Quota set"));
     session.out().flush();
     Stream.concat(
             before.stream().flatMap(old -> QuotaNotes.removedLimits(old.getRule(), rule).stream()),
-            own.stream().flatMap(status -> QuotaNotes.missingSlashes(status).stream()))
+            rule.hasClient()
+                ? QuotaNotes.unseenClient(rule.getClient(), session).stream()
+                : own.stream().flatMap(status -> QuotaNotes.missingSlashes(status).stream()))
         .forEach(note -> session.terminal().say("Note: " + note));
     return 0;
   }
 
-  private static List<QuotaStatus> withPattern(String pattern, QuotaListResponse quotas) {
-    return quotas.getQuotasList().stream()
-        .filter(status -> status.getRule().getPattern().equals(pattern))
+  private static long ttlSeconds(Arguments arguments) throws CtlException {
+    long seconds = arguments.isGiven(FOR) ? arguments.duration(FOR).toSeconds() : 0;
+    if (arguments.isGiven(FOR) && seconds < 1) {
+      throw CtlException.badArgs(
+          "--for must be at least 1s; omit it for a quota that does not expire");
+    }
+    return seconds;
+  }
+
+  private static List<QuotaStatus> all(QuotaListResponse quotas) {
+    return Stream.concat(quotas.getQuotasList().stream(), quotas.getClientQuotasList().stream())
         .toList();
   }
 
-  private static QuotaRule ruleOf(Arguments arguments) throws CtlException {
+  private static List<QuotaStatus> statusOf(QuotaRule rule, QuotaListResponse quotas) {
+    return all(quotas).stream()
+        .filter(status -> status.getRule().getPattern().equals(rule.getPattern()))
+        .filter(status -> status.getRule().getClient().equals(rule.getClient()))
+        .toList();
+  }
+
+  private static ClientSelector client(Arguments arguments) throws CtlException {
+    arguments.requireNoWords("a quota has either a pattern or --client");
+    return arguments.client(CLIENT.name());
+  }
+
+  private static QuotaRule.Builder clientRule(Arguments arguments) throws CtlException {
+    if (arguments.isGiven(BYTES) || arguments.isGiven(KEYS)) {
+      throw CtlException.badArgs("--bytes and --keys apply only to a prefix");
+    }
+    if (arguments.isOn(BLOCK) == (arguments.isGiven(WRITE_RATE) || arguments.isGiven(READ_RATE))) {
+      throw CtlException.badArgs(
+          "--client requires either --block or a rate, for example:"
+              + " keelson quota set --client=billing --write-rate=5");
+    }
+    return QuotaRule.newBuilder().setClient(client(arguments)).setBlocked(arguments.isOn(BLOCK));
+  }
+
+  private static QuotaRule.Builder prefixRule(Arguments arguments) throws CtlException {
+    if (arguments.isOn(BLOCK) || arguments.isGiven(FOR)) {
+      throw CtlException.badArgs("--block and --for require --client");
+    }
     var rule = QuotaRule.newBuilder().setPattern(pattern("set", arguments));
     if (Stream.of(BYTES, KEYS, WRITE_RATE, READ_RATE).noneMatch(arguments::isGiven)) {
       throw CtlException.badArgs(
           "quota set requires --bytes, --keys, --write-rate or --read-rate, for example:"
               + " keelson quota set /tenant-a/ --bytes=1GiB");
     }
+    return rule;
+  }
+
+  private static QuotaRule ruleOf(Arguments arguments) throws CtlException {
+    var rule = arguments.isGiven(CLIENT.name()) ? clientRule(arguments) : prefixRule(arguments);
     if (arguments.isGiven(BYTES)) {
       rule.setMaxBytes(Quantities.size(BYTES, arguments.text(BYTES)));
     }
@@ -134,16 +188,22 @@ final class QuotaCommands {
 
   private static int list(Arguments arguments, Session session) throws CtlException {
     arguments.requireNoWords("quota list requires no arguments");
-    long limit = arguments.number(LIMIT);
-    if (limit < 0) {
-      throw CtlException.badArgs("--limit must not be negative");
-    }
+    long limit = RowLimit.of(arguments);
     var quotas = fetch(session, (int) Math.min(limit, Integer.MAX_VALUE));
-    session.printer().answer(new QuotaAnswer(quotas.getHeader(), quotas.getQuotasList(), ""));
+    session.printer().answer(new QuotaAnswer(quotas.getHeader(), all(quotas), ""));
     return 0;
   }
 
   private static int delete(Arguments arguments, Session session) throws CtlException {
+    if (arguments.isGiven(CLIENT.name())) {
+      var request = QuotaDeleteRequest.newBuilder().setClient(client(arguments)).build();
+      var response =
+          await(session, session.client().raw().change(QuotaGrpc.getDeleteMethod(), request));
+      String text =
+          "Quota of client " + Escaped.line(ClientSelectors.text(request.getClient())) + " deleted";
+      session.printer().answer(new HeaderAnswer(response, response.getHeader(), text));
+      return 0;
+    }
     String pattern = pattern("delete", arguments);
     var request = QuotaDeleteRequest.newBuilder().setPattern(pattern).build();
     QuotaDeleteResponse response;

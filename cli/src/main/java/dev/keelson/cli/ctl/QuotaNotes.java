@@ -1,8 +1,14 @@
 package dev.keelson.cli.ctl;
 
+import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.net.ClientSelectors;
+import dev.keelson.api.quota.ClientSelector;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaStatus;
+import dev.keelson.api.usage.ClientsRequest;
 import dev.keelson.cli.ctl.print.Escaped;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.server.maintenance.usage.LoadReport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +31,24 @@ final class QuotaNotes {
 
   private static String removed(String flag, long old, long now) {
     return old != 0 && now == 0 ? " --" + flag + "=" + old : "";
+  }
+
+  /** A mistyped name would otherwise limit nobody, unnoticed. */
+  static Optional<String> unseenClient(ClientSelector selector, Session session)
+      throws CtlException {
+    var request =
+        ClientsRequest.newBuilder().setLimit(LoadReport.MAX_ROWS).setWindowSeconds(60).build();
+    try {
+      boolean seen =
+          session.readLocally(InspectGrpc.getClientsMethod(), request).getClientsList().stream()
+              .anyMatch(one -> ClientSelectors.matches(selector, one.getName(), one.getAddress()));
+      return seen
+          ? Optional.empty()
+          : Optional.of(
+              "`keelson top` shows no such client in the last minute. Check the spelling.");
+    } catch (KeelsonException e) {
+      return Optional.empty(); // the quota is set
+    }
   }
 
   static List<String> missingSlashes(QuotaStatus quota) {

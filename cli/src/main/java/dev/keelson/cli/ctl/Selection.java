@@ -114,19 +114,27 @@ record Selection(Optional<CtlCommand> command, List<CtlCommand> group, List<Stri
   private static CtlException unknown(
       String typed, String full, Collection<String> known, Invocation call) {
     String group = full.substring(0, full.length() - typed.length());
-    String nearest =
+    Optional<String> nearest =
         SYNONYMS.stream()
             .filter(verbs -> !group.isEmpty() && verbs.contains(typed))
             .flatMap(List::stream)
             .map(verb -> group + verb)
             .filter(known::contains)
             .findFirst()
-            .or(() -> FlagSuggestion.nearest(full, known))
-            .orElseThrow();
+            .or(
+                () ->
+                    group.isEmpty()
+                        ? Ctl.suggestion(typed, known)
+                        : FlagSuggestion.nearest(
+                                typed,
+                                known.stream().map(name -> name.substring(group.length())).toList())
+                            .map(verb -> group + verb));
     String what =
         call.isEtcds()
             ? "unknown command \"" + typed + "\" for \"" + call.program().text() + "\""
             : "unknown command '" + full + "'";
-    return CtlException.failed(what + "; did you mean '" + nearest + "'?");
+    String help = "; see " + call.program().text() + " " + group + "--help";
+    return CtlException.failed(
+        what + nearest.map(name -> "; did you mean '" + name + "'?").orElse(help));
   }
 }

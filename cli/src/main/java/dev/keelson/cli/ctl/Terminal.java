@@ -104,6 +104,11 @@ public final class Terminal implements AutoCloseable {
                 });
   }
 
+  /** Standard input, for content of any size. */
+  public InputStream stream() {
+    return in;
+  }
+
   /** Reads all of standard input. */
   byte[] input() throws CtlException {
     try {

@@ -13,9 +13,7 @@ import java.util.List;
 
 /** A command that reads through the Inspect service, and prints text or JSON. */
 abstract class BrowseCommand implements CtlCommand {
-  static final Flag CONSISTENCY =
-      Flag.text(
-          "consistency", "l", "l for linearizable, s for serializable (works without a majority)");
+  static final Flag CONSISTENCY = InspectClient.CONSISTENCY;
   static final Flag DECODE = Flag.on("decode", "decode JSON, CBOR and Kubernetes objects");
   static final Flag REVEAL = Flag.on("reveal", "show Secrets and other masked values");
 

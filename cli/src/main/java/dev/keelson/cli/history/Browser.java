@@ -14,7 +14,6 @@ import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.Output;
 import dev.keelson.client.CompactedException;
 import dev.keelson.client.KeelsonException;
-import dev.keelson.client.UnavailableException;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.HashSet;
@@ -37,11 +36,8 @@ final class Browser {
   }
 
   static Browser of(Arguments arguments, Session session) throws CtlException {
-    String consistency = arguments.text(BrowseCommand.CONSISTENCY.name());
-    if (!consistency.equals("l") && !consistency.equals("s")) {
-      throw new CtlException(CtlException.BAD_FEATURE, "--consistency must be l or s");
-    }
-    return new Browser(arguments, new InspectClient(session, consistency.equals("l")));
+    return new Browser(
+        arguments, new InspectClient(session, InspectClient.isLinearizable(arguments)));
   }
 
   static String historyIsCompacted(long compactRevision) {
@@ -166,10 +162,6 @@ final class Browser {
               : "the revision is compacted: the oldest readable revision is %d. %s"
                   .formatted(store.getCompactRevision(), BACKUPS));
     }
-    if (failure instanceof UnavailableException && client.linearizable()) {
-      return CtlException.failed(
-          client.session().line(failure) + ". To read one member's data, use --consistency=s");
-    }
-    throw failure;
+    return client.explain(failure);
   }
 }

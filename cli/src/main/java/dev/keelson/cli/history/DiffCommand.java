@@ -59,6 +59,8 @@ public final class DiffCommand extends BrowseCommand {
             "",
             "revision or time, such as 14:05 or 10m; the default is before the last change"),
         Flag.text("to", "", "revision or time; the default is now"),
+        Flag.text("since", "", "the same as --from"),
+        Flag.text("until", "", "the same as --to"),
         DECODE,
         REVEAL,
         CONSISTENCY);
@@ -67,8 +69,8 @@ public final class DiffCommand extends BrowseCommand {
   @Override
   void run(Arguments arguments, Browser browser) throws CtlException {
     ByteString key = key(arguments);
-    long fromRevision = browser.revision("from");
-    long toRevision = browser.revision("to");
+    long fromRevision = browser.revision(either("from", "since", arguments));
+    long toRevision = browser.revision(either("to", "until", arguments));
     ValueResponse newer = browser.value(key, toRevision, false);
     var to = new Side(toRevision == 0 ? newer.getHeader().getRevision() : toRevision, newer);
     Side from =
@@ -84,6 +86,14 @@ public final class DiffCommand extends BrowseCommand {
     List<String> lines =
         UnifiedDiff.of(text(key, from, decode, browser), text(key, to, decode, browser));
     print(key, from, to, lines, browser);
+  }
+
+  private static String either(String flag, String synonym, Arguments arguments)
+      throws CtlException {
+    if (arguments.isGiven(flag) && arguments.isGiven(synonym)) {
+      throw CtlException.badArgs("--%s and --%s cannot be used together".formatted(flag, synonym));
+    }
+    return arguments.isGiven(flag) ? flag : synonym;
   }
 
   /** Whether the stored bytes can be shown as they are. An absent value is empty text. */

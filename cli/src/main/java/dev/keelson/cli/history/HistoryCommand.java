@@ -9,6 +9,7 @@ import dev.keelson.api.inspect.VersionsResponse;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.RowLimit;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.ctl.print.Sizes;
@@ -38,8 +39,10 @@ public final class HistoryCommand extends BrowseCommand {
   @Override
   public List<Flag> flags() {
     return List.of(
-        Flag.text("until", "", "end at this revision or time, such as 14:05 or 10m"),
+        Flag.text("since", "", "start at this revision or time, such as 14:05 or 10m"),
+        Flag.text("until", "", "end at this revision or time"),
         Flag.number("limit", 100, "maximum number of versions; 0 means no limit"),
+        RowLimit.ALL,
         DECODE,
         REVEAL,
         CONSISTENCY);
@@ -48,7 +51,9 @@ public final class HistoryCommand extends BrowseCommand {
   @Override
   void run(Arguments arguments, Browser browser) throws CtlException {
     ByteString key = key(arguments);
-    long limit = limit(arguments, "limit");
+    long limit = RowLimit.of(arguments);
+    long since =
+        arguments.isGiven("since") ? LogCommand.firstRevision(browser.moment("since"), browser) : 0;
     var request =
         VersionsRequest.newBuilder()
             .setKey(key)
@@ -56,11 +61,13 @@ public final class HistoryCommand extends BrowseCommand {
             .setLinearizable(browser.client().linearizable());
     var found = new ArrayList<Version>();
     VersionsResponse page;
+    boolean reachedSince;
     do {
       page = browser.client().call(InspectGrpc.getVersionsMethod(), request.build());
       found.addAll(page.getVersionsList());
       request.setCursor(page.getCursor());
-    } while (!page.getCursor().isEmpty() && found.size() <= limit);
+      reachedSince = found.removeIf(version -> version.getRevision() < since);
+    } while (!page.getCursor().isEmpty() && found.size() <= limit && !reachedSince);
     long current = page.getHeader().getRevision();
     browser.rejectFuture("until", current, current);
     List<Version> shown = found.stream().limit(limit).toList();
@@ -85,10 +92,15 @@ public final class HistoryCommand extends BrowseCommand {
     if (more) {
       long next = found.get(shown.size()).getRevision();
       browser.say("Older versions follow. Use --until=" + next + ", or --limit=0 to list all.");
+    } else if (reachedSince && found.isEmpty()) {
+      browser.say(Escaped.line(key) + " has not changed in this period.");
     } else if (found.isEmpty()) {
       browser.say("No versions of " + Escaped.line(key) + ". For a prefix, use `keelson log`.");
     }
-    if (!more && compacted > 0 && (found.isEmpty() || found.getLast().getVersion() != 1)) {
+    if (!more
+        && !reachedSince
+        && compacted > since
+        && (found.isEmpty() || found.getLast().getVersion() != 1)) {
       browser.say(Browser.historyIsCompacted(compacted));
     }
   }
@@ -120,7 +132,7 @@ public final class HistoryCommand extends BrowseCommand {
             Times.local(version.getOrigin(), browser.zone()),
             Times.client(version.getOrigin()),
             JsonList.change(deleted, version.getVersion()),
-            deleted ? "-" : Sizes.text(version.getValueBytes()),
+            deleted ? "-" : Sizes.binary(version.getValueBytes()),
             deleted ? "" : preview(browser.valueStart(key, version.getRevision(), false)));
       }
     }

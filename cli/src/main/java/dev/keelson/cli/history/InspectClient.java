@@ -3,8 +3,12 @@ package dev.keelson.cli.history;
 import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.inspect.RevisionRequest;
 import dev.keelson.api.inspect.RevisionResponse;
+import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.Session;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.client.UnavailableException;
 import dev.keelson.client.UnsupportedException;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -19,6 +23,28 @@ import java.time.ZonedDateTime;
 public record InspectClient(Session session, boolean linearizable) {
   /** How far a time may be ahead of this machine's clock, which may be slow. */
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+  public static final Flag CONSISTENCY =
+      Flag.text(
+          "consistency", "l", "l for linearizable, s for serializable (works without a majority)");
+
+  /** Reads {@link #CONSISTENCY}. */
+  public static boolean isLinearizable(Arguments arguments) throws CtlException {
+    String consistency = arguments.text(CONSISTENCY.name());
+    if (!consistency.equals("l") && !consistency.equals("s")) {
+      throw new CtlException(CtlException.BAD_FEATURE, "--consistency must be l or s");
+    }
+    return consistency.equals("l");
+  }
+
+  /** Names the flag for reading without a majority, or throws any other failure. */
+  public CtlException explain(KeelsonException failure) {
+    if (failure instanceof UnavailableException && linearizable) {
+      return CtlException.failed(
+          session.line(failure) + ". To read one member's data, use --consistency=s");
+    }
+    throw failure;
+  }
 
   /** Sends a request. In a cluster with older members, it finds one that has the service. */
   public <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws CtlException {

@@ -33,8 +33,7 @@ final class JsonList {
 
   /** In Base64, as etcdctl prints keys, and also as text if the key is UTF-8. */
   static JsonObject key(JsonObject json, ByteString key) {
-    return json.text("key", base64(key))
-        .text("key_text", key.isValidUtf8() ? key.toStringUtf8() : "");
+    return json.text("key", base64(key)).keyForms("key", key);
   }
 
   static JsonObject origin(JsonObject json, Origin origin, ZoneId zone) {

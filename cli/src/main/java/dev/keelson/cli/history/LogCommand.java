@@ -7,9 +7,11 @@ import dev.keelson.api.inspect.RevisionResponse;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.RowLimit;
 import java.time.DateTimeException;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /** {@code log}: lists changes with their time and client, newest first. */
@@ -37,6 +39,9 @@ public final class LogCommand extends BrowseCommand {
         Flag.text("since", "", "start at this revision or time, such as 14:05 or 10m"),
         Flag.text("until", "", "end at this revision or time"),
         Flag.number("limit", 100, "maximum number of revisions; 0 or --since removes the default"),
+        RowLimit.ALL,
+        Flag.text("client", "", "only the changes of this client: NAME, ADDRESS or NAME@ADDRESS"),
+        Flag.list("change", "", "only changes of these kinds: create, update or delete"),
         Flag.number("keys", 10, "keys to list for each revision; 0 or -w json lists all"),
         CONSISTENCY);
   }
@@ -44,7 +49,7 @@ public final class LogCommand extends BrowseCommand {
   @Override
   void run(Arguments arguments, Browser browser) throws CtlException {
     boolean unlimited = arguments.isGiven("since") && !arguments.isGiven("limit");
-    long limit = unlimited ? Long.MAX_VALUE : limit(arguments, "limit");
+    long limit = unlimited ? Long.MAX_VALUE : RowLimit.of(arguments);
     long keys = browser.printsJson() ? Long.MAX_VALUE : limit(arguments, "keys");
     var request =
         ChangesRequest.newBuilder()
@@ -52,12 +57,17 @@ public final class LogCommand extends BrowseCommand {
             .setLimit(limit < REVISIONS_PER_CALL ? (int) limit + 1 : REVISIONS_PER_CALL)
             .setKeysPerRevision((int) Math.min(keys, Integer.MAX_VALUE))
             .setLinearizable(browser.client().linearizable());
+    setFilters(request, arguments);
     setRange(request, arguments, browser);
     var printer = new ChangePrinter(browser, limit, keys);
     ChangesResponse page;
     try (printer) {
       do {
         page = browser.client().call(InspectGrpc.getChangesMethod(), request.build());
+        if ((request.hasClient() || request.getKindsCount() > 0) && !page.getFiltered()) {
+          throw CtlException.failed(
+              "the member runs an older release, which does not support --client and --change");
+        }
         long current = page.getHeader().getRevision();
         // A script that polls asks for the revision after the last one that it has seen.
         browser.rejectFuture("since", current + 1, current);
@@ -67,6 +77,31 @@ public final class LogCommand extends BrowseCommand {
       } while (!page.getCursor().isEmpty() && !printer.isFull());
     }
     printer.finish(request.getPrefix(), page);
+  }
+
+  private static void setFilters(ChangesRequest.Builder request, Arguments arguments)
+      throws CtlException {
+    if (arguments.isGiven("client")) {
+      request.setClient(arguments.client("client"));
+    }
+    for (String kind : arguments.isGiven("change") ? arguments.list("change") : List.<String>of()) {
+      if (!List.of("create", "update", "delete").contains(kind)) {
+        throw CtlException.badArgs(
+            "--change must be create, update or delete, or several of them with commas");
+      }
+      request.addKinds(ChangesRequest.Kind.valueOf(kind.toUpperCase(Locale.ROOT)));
+    }
+  }
+
+  /** The first revision of a period that starts at this moment. */
+  static long firstRevision(Moment since, Browser browser) throws CtlException {
+    return switch (since) {
+      case Moment.Revision(long number) -> number;
+      case Moment.Time(ZonedDateTime time) -> {
+        browser.say("Since " + Times.withZone(time) + ".");
+        yield lookUp(time.minusNanos(1), browser).getLatestRevision() + 1;
+      }
+    };
   }
 
   private static void setRange(ChangesRequest.Builder request, Arguments arguments, Browser browser)
@@ -86,14 +121,7 @@ public final class LogCommand extends BrowseCommand {
           "--since (%s) is after --until (%s)".formatted(text(since.get()), text(until.get())));
     }
     if (since.isPresent()) {
-      request.setMinRevision(
-          switch (since.get()) {
-            case Moment.Revision(long number) -> number;
-            case Moment.Time(ZonedDateTime time) -> {
-              browser.say("Since " + Times.withZone(time) + ".");
-              yield lookUp(time.minusNanos(1), browser).getLatestRevision() + 1;
-            }
-          });
+      request.setMinRevision(firstRevision(since.get(), browser));
     }
     if (until.isPresent()) {
       request.setMaxRevision(

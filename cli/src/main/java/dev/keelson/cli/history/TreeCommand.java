@@ -8,6 +8,7 @@ import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.RowLimit;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Sizes;
@@ -40,12 +41,13 @@ public final class TreeCommand extends BrowseCommand {
         Flag.text("at", "", "list at this revision or time, such as 14:05 or 10m"),
         Flag.on("deleted", "also list deleted keys that are not compacted yet"),
         Flag.number("limit", 200, "maximum number of entries; 0 means no limit"),
+        RowLimit.ALL,
         CONSISTENCY);
   }
 
   @Override
   void run(Arguments arguments, Browser browser) throws CtlException {
-    long limit = limit(arguments, "limit");
+    long limit = RowLimit.of(arguments);
     var request =
         ChildrenRequest.newBuilder()
             .setPrefix(prefix(arguments))
@@ -59,7 +61,7 @@ public final class TreeCommand extends BrowseCommand {
     var json = new JsonList(browser.out(), "children");
     long found = 0;
     ChildrenResponse page;
-    try (var table = new Table(browser.out(), "KEYS", "SIZE", "REVISION", "NAME")) {
+    try (var table = new Table(browser.out(), "KEYS", "VALUES", "REVISION", "NAME")) {
       do {
         page = browser.client().call(InspectGrpc.getChildrenMethod(), request.build());
         for (Child child : page.getChildrenList()) {
@@ -115,9 +117,9 @@ public final class TreeCommand extends BrowseCommand {
       table.add("-", "deleted", revision, name);
     } else if (child.getIsPrefix()) {
       String keys = String.format(Locale.ROOT, "%,d", child.getKeys());
-      table.add(keys + plus, Sizes.text(child.getValueBytes()) + plus, revision, name);
+      table.add(keys + plus, Sizes.binary(child.getValueBytes()) + plus, revision, name);
     } else {
-      table.add("-", Sizes.text(child.getVersion().getValueBytes()), revision, name);
+      table.add("-", Sizes.binary(child.getVersion().getValueBytes()), revision, name);
     }
   }
 

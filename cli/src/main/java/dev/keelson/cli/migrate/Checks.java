@@ -1,11 +1,15 @@
 package dev.keelson.cli.migrate;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmType;
+import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.RangePages;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -121,13 +125,14 @@ public final class Checks {
 
   /** Reads all of them, for the largest. */
   private void ofKeys() throws InterruptedException {
-    var pages = new Pages();
+    var pages = new RangePages(KeySpan.prefixOrAll(ByteString.EMPTY));
     long count = 0;
     long bytes = 0;
     long large = 0;
     KeyValue largest = KeyValue.getDefaultInstance();
     while (pages.hasNext()) {
-      for (KeyValue kv : pages.take(Calls.await(pages.read(source, 0)))) {
+      for (KeyValue kv :
+          pages.take(Calls.await(source.read(KVGrpc.getRangeMethod(), pages.next(0))))) {
         int size = kv.getSerializedSize();
         count++;
         bytes += size;

@@ -1,9 +1,13 @@
 package dev.keelson.cli.migrate;
 
+import com.google.protobuf.ByteString;
 import dev.keelson.api.etcdserverpb.HashKVRequest;
 import dev.keelson.api.etcdserverpb.HashKVResponse;
+import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.RangePages;
 
 /** Compares what two clusters hold at a revision. */
 final class Comparison {
@@ -22,7 +26,7 @@ final class Comparison {
     if (haveSameHash()) {
       return Calls.count(source, revision);
     }
-    var pages = new Pages();
+    var pages = new RangePages(KeySpan.prefixOrAll(ByteString.EMPTY));
     long count = 0;
     while (pages.hasNext()) {
       count += compare(pages);
@@ -46,9 +50,9 @@ final class Comparison {
   }
 
   /** Compares the next page, and returns the number of its keys. */
-  int compare(Pages pages) throws InterruptedException, MigrationException {
-    var expected = pages.read(source, revision);
-    RangeResponse found = Calls.await(pages.read(target, revision));
+  int compare(RangePages pages) throws InterruptedException, MigrationException {
+    var expected = source.read(KVGrpc.getRangeMethod(), pages.next(revision));
+    RangeResponse found = Calls.await(target.read(KVGrpc.getRangeMethod(), pages.next(revision)));
     requireEqual(Calls.await(expected), found);
     return pages.take(found).size();
   }

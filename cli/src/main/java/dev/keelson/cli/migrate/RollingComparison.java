@@ -1,5 +1,8 @@
 package dev.keelson.cli.migrate;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.RangePages;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -19,7 +22,7 @@ final class RollingComparison {
   private final Timing timing;
   private final Duration interval;
 
-  private Pages pages = new Pages();
+  private RangePages pages = new RangePages(KeySpan.prefixOrAll(ByteString.EMPTY));
   private long keys;
   private long dueNanos;
   private OptionalLong completedNanos = OptionalLong.empty();
@@ -41,7 +44,7 @@ final class RollingComparison {
 
   /** Starts a new pass. */
   void restart() {
-    pages = new Pages();
+    pages = new RangePages(KeySpan.prefixOrAll(ByteString.EMPTY));
     keys = 0;
   }
 

@@ -39,6 +39,10 @@ public final class PodCommand {
 
       Other flags and variables are those of keelson etcd. If ROOT_PASSWORD is set, a new cluster
       starts with the user root and with authentication enabled.
+
+      Example:
+        keelson pod --settings=/etc/keelson/settings --peer-url='http://db-{}.db:2380' \\
+          --name=db-0 --listen-metrics-urls=http://0.0.0.0:2381
       """;
 
   private final PodFlags flags;

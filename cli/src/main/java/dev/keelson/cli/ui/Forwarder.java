@@ -37,12 +37,20 @@ final class Forwarder {
           "Sec-WebSocket-Version");
 
   private static final Pattern READ = Pattern.compile("/v3/(keelson/inspect/\\w+|kv/range)");
+
+  /**
+   * Also in read-only mode. A transaction is not among them, because only its body shows writes.
+   */
+  private static final Pattern HARMLESS =
+      Pattern.compile("/v3/(auth/(authenticate|status)|keelson/quota/list|lease/timetolive|watch)");
+
   private static final Pattern UNAVAILABLE = Pattern.compile("HTTP/1\\.[01] 50[34]");
 
   private final MemberPages members;
   private final List<String> endpoints;
   private final ClusterCheck cluster;
   private final List<String> tlsFlags;
+  private final boolean readOnly;
   private final Consumer<String> log;
   private final AtomicInteger current = new AtomicInteger();
   private final AtomicInteger announced = new AtomicInteger();
@@ -53,12 +61,24 @@ final class Forwarder {
       List<String> endpoints,
       ClusterCheck cluster,
       List<String> tlsFlags,
+      boolean readOnly,
       Consumer<String> log) {
+    this.readOnly = readOnly;
     this.cluster = cluster;
     this.tlsFlags = List.copyOf(tlsFlags);
     this.members = members;
     this.endpoints = List.copyOf(endpoints);
     this.log = log;
+  }
+
+  boolean isReadOnly() {
+    return readOnly;
+  }
+
+  boolean allows(Request request) {
+    return !readOnly
+        || READ.matcher(request.path()).matches()
+        || HARMLESS.matcher(request.path()).matches();
   }
 
   /**
@@ -87,7 +107,10 @@ final class Forwarder {
           sent = true;
           member.getOutputStream().write(head(request, endpoint, body.length));
           member.getOutputStream().write(body);
-          head = Request.head(response) + commandFlags(endpoint);
+          head =
+              Request.head(response)
+                  + commandFlags(endpoint)
+                  + (readOnly ? "\r\nKeelson-Ui-Read-Only: true" : "");
         }
         responded(index, head);
         relayed = true;

@@ -24,6 +24,8 @@ import java.util.List;
 /** {@code ui}: the console for a cluster that a browser cannot use directly. */
 public final class UiCommand implements CtlCommand {
   private static final int LAST_PORT = 65_535;
+  private static final Flag READ_ONLY =
+      Flag.on("read-only", "refuse every change, and hide the controls that make changes");
   private static final Flag PORT =
       Flag.number("port", 0, "the port to listen on at 127.0.0.1; 0 for any free port");
 
@@ -39,7 +41,7 @@ public final class UiCommand implements CtlCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(PORT);
+    return List.of(PORT, READ_ONLY);
   }
 
   @Override
@@ -65,13 +67,14 @@ public final class UiCommand implements CtlCommand {
             endpoints,
             new ClusterCheck(members.getHeader().getClusterId()),
             tlsFlags(arguments),
+            arguments.isOn(READ_ONLY.name()),
             session.terminal()::say);
     try (var server = new UiServer((int) port, forwarder)) {
       session.out().line("Console: " + server.address());
       session
           .terminal()
           .say(
-              "Forwarding to "
+              (forwarder.isReadOnly() ? "Forwarding only reads to " : "Forwarding to ")
                   + String.join(", ", endpoints)
                   + ". Keep the address private: it grants this command's access. Ctrl-C stops.");
       server.serve();

@@ -133,6 +133,13 @@ final class UiServer implements AutoCloseable {
               StatusCode.FAILED_PRECONDITION,
               "the token is missing or outdated; open the address that keelson ui printed"));
     }
+    if (!forwarder.allows(request)) {
+      return Optional.of(
+          error(
+              403,
+              StatusCode.FAILED_PRECONDITION,
+              "keelson ui runs with --read-only, so nothing was changed"));
+    }
     return forwarder
         .forward(request, body(request, in), in, browser)
         .map(failure -> error(502, StatusCode.UNAVAILABLE, failure));

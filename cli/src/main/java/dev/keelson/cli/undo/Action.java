@@ -2,8 +2,10 @@ package dev.keelson.cli.undo;
 
 import java.util.Locale;
 
-/** What an undo does with a key. */
+/** What a plan does with a key. */
 enum Action {
+  /** The key of an imported file does not exist, and is written. */
+  CREATE,
   /** The key was deleted, and is written again. */
   RESTORE,
   /** The key exists with another value or lease, which is replaced. */
@@ -18,11 +20,15 @@ enum Action {
   LEASE_ENDED,
   /** Skipped because it belongs to a live lease, whose owner may rely on it. */
   LIVE_LEASE,
+  /** Skipped because it has a lease, in the imported file or in the cluster. */
+  LEASED,
+  /** Skipped because nobody would release this imported key of a lock or election. */
+  LOCK,
   /** Skipped because the cluster refuses a request of its size. */
   TOO_LARGE;
 
   boolean writes() {
-    return this == RESTORE || this == OVERWRITE || this == DELETE;
+    return this == CREATE || this == RESTORE || this == OVERWRITE || this == DELETE;
   }
 
   boolean skips() {

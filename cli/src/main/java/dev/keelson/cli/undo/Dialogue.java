@@ -7,7 +7,7 @@ import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Terminal;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.JsonObject;
-import dev.keelson.cli.undo.UndoCommand.Mode;
+import dev.keelson.cli.undo.PlanRun.Mode;
 import dev.keelson.client.KeelsonException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -22,7 +22,8 @@ final class Dialogue {
 
   private final Session session;
   private final Terminal terminal;
-  private final Request request;
+  private final PlanRun run;
+  private final FollowUps followUps;
   private final Goal goal;
   private final Plan plan;
   private final Outcome outcome;
@@ -33,15 +34,16 @@ final class Dialogue {
   private final Consumer<String> text;
 
   Dialogue(
-      Session session,
-      Request request,
+      PlanRun run,
+      FollowUps followUps,
       Goal goal,
       Plan plan,
       Outcome outcome,
       QuotaForecast quotas) {
-    this.session = session;
+    this.run = run;
+    this.session = run.session();
     this.terminal = session.terminal();
-    this.request = request;
+    this.followUps = followUps;
     this.goal = goal;
     this.plan = plan;
     this.outcome = outcome;
@@ -51,25 +53,30 @@ final class Dialogue {
   }
 
   /** Returns the exit code. */
-  int run(String title, Mode mode, PlanWriter writer, SortedSpool.Space space) throws CtlException {
+  int run(String title, String cluster, PlanWriter writer) throws CtlException {
+    Mode mode = run.mode();
     boolean brief = mode != Mode.DRY_RUN && Prompt.isPossible(terminal);
-    var report = new TextReport(text, brief ? TextReport.SHORT_LIST : Long.MAX_VALUE);
+    var report =
+        new TextReport(
+            text, goal instanceof Goal.Import, brief ? TextReport.SHORT_LIST : Long.MAX_VALUE);
     if (!json || mode == Mode.ASK) {
-      report.plan(title, plan, request.batchKeys());
+      report.plan(title, plan, run.batchKeys());
     }
     if (plan.writeCount() == 0) {
       return finish("done");
     }
     quotas.unchecked().ifPresent(reason -> terminal.say("Note: " + reason + "."));
     if (quotas.refusal().isPresent()) {
-      say("Nothing was changed. When the plan fits, apply it with: " + request.resume(goal, plan));
+      say(
+          "Nothing was changed. When the plan fits, apply it with: "
+              + followUps.resume(goal, plan));
       return fail(quotas.refusal().get());
     }
     if (mode == Mode.DRY_RUN) {
-      say("Dry run: nothing was changed. To apply this plan: " + request.resume(goal, plan));
+      say("Dry run: nothing was changed. To apply this plan: " + followUps.resume(goal, plan));
       return finish("planned");
     }
-    String cluster = String.join(",", session.settings().endpoints());
+
     if (mode == Mode.ASK && !Prompt.confirms(terminal, "Apply it to " + cluster + "?")) {
       say("Canceled: nothing was changed.");
       printJson("canceled", Optional.empty());
@@ -77,7 +84,7 @@ final class Dialogue {
     }
     var reported = new CountDownLatch(1);
     try (var _ = Interruption.runs("keelson-undo-stop", () -> stop(writer, reported))) {
-      return write(writer, space);
+      return write(writer, run.tuning().space());
     } finally {
       reported.countDown();
     }
@@ -93,8 +100,8 @@ final class Dialogue {
   }
 
   private int write(PlanWriter writer, SortedSpool.Space space) {
-    if (!plan.isAtomic(request.batchKeys())) {
-      terminal.say("If this is interrupted, resume with: " + request.resume(goal, plan));
+    if (!plan.isAtomic(run.batchKeys())) {
+      terminal.say("If this is interrupted, resume with: " + followUps.resume(goal, plan));
     }
     terminal.out().flush();
     Optional<String> failure = Optional.empty();
@@ -109,10 +116,11 @@ final class Dialogue {
     }
     if (!json) {
       // No later command can list the keys that were skipped just now.
-      new TextReport(text, Long.MAX_VALUE).outcome(plan, outcome);
+      new TextReport(text, goal instanceof Goal.Import, Long.MAX_VALUE).outcome(plan, outcome);
     }
     if (!outcome.revisions().isEmpty()) {
-      say("To undo this undo: " + request.revert(plan, outcome.revisions()));
+      String command = goal instanceof Goal.Import ? "import" : "undo";
+      say("To undo this " + command + ": " + followUps.revert(plan, outcome.revisions()));
     }
     if (failure.isEmpty()) {
       return finish("done");
@@ -120,7 +128,7 @@ final class Dialogue {
     if (outcome.isUncertain()) {
       say("The last transaction may have been applied. Resuming is safe in both cases.");
     }
-    say("To resume: " + request.resume(goal, plan));
+    say("To resume: " + followUps.resume(goal, plan));
     return fail(failure.get());
   }
 
@@ -132,9 +140,8 @@ final class Dialogue {
   }
 
   private int finish(String status) {
-    if (plan.keys().count(Action.CONFLICT) > 0 && goal instanceof Goal.Revert) {
-      say("To see a newer change: " + request.history());
-      say("To overwrite it: " + request.overwrite(goal));
+    if (plan.keys().count(Action.CONFLICT) > 0) {
+      followUps.afterConflict(goal).forEach(this::say);
     }
     printJson(status, Optional.empty());
     terminal.out().flush();
@@ -160,7 +167,7 @@ final class Dialogue {
         .text("error", failure.orElse(""))
         .number("to_revision", goal.base())
         .number("plan_revision", plan.revision())
-        .raw("atomic", Boolean.toString(plan.isAtomic(request.batchKeys())))
+        .raw("atomic", Boolean.toString(plan.isAtomic(run.batchKeys())))
         .raw("planned", Long.toString(plan.writeCount()))
         .raw("written", Long.toString(outcome.written()))
         .raw("skipped", Long.toString(TextReport.skipped(plan, outcome)))
@@ -168,7 +175,7 @@ final class Dialogue {
         .text("unchecked", plan.gap().or(outcome::gap).map(History.Gap::text).orElse(""))
         .text("quotas_unchecked", quotas.unchecked().orElse(""))
         .texts("revisions", written.words())
-        .text("undo_command", written.isEmpty() ? "" : request.revert(plan, written))
-        .text("resume_command", finished ? "" : request.resume(goal, plan));
+        .text("undo_command", written.isEmpty() ? "" : followUps.revert(plan, written))
+        .text("resume_command", finished ? "" : followUps.resume(goal, plan));
   }
 }

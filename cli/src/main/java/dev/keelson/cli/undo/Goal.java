@@ -2,8 +2,9 @@ package dev.keelson.cli.undo;
 
 import dev.keelson.api.keys.KeyPattern;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** What the user wants undone. */
+/** What the user wants undone or imported. */
 sealed interface Goal {
   /** The keys that may be affected. */
   Scope scope();
@@ -37,4 +38,18 @@ sealed interface Goal {
       boolean prune,
       boolean includeLeased)
       implements Goal {}
+
+  /**
+   * Gives keys the values of a file.
+   *
+   * @param keys delivers the keys of the file, which have revision 0
+   * @param prune whether other keys of the scope are deleted
+   */
+  record Import(Scope scope, Consumer<Consumer<Version>> keys, boolean prune, boolean includeLeased)
+      implements Goal {
+    @Override
+    public long base() {
+      return 0;
+    }
+  }
 }

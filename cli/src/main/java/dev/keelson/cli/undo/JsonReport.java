@@ -2,7 +2,6 @@ package dev.keelson.cli.undo;
 
 import dev.keelson.cli.ctl.print.JsonObject;
 import dev.keelson.cli.ctl.print.Output;
-import java.util.Base64;
 import java.util.function.Consumer;
 
 /** Prints a plan and its outcome as one JSON object, without values. */
@@ -38,9 +37,8 @@ final class JsonReport {
     json.text("action", step.action().id());
     if (step.key().isValidUtf8()) {
       json.text("key", step.key().toStringUtf8());
-    } else {
-      json.text("key_base64", Base64.getEncoder().encodeToString(step.key().toByteArray()));
     }
+    json.keyForms("key", step.key());
     json.number("changed_at", step.found().revision()).number("lease", step.listedLease());
   }
 }

@@ -1,6 +1,7 @@
 package dev.keelson.cli.undo;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.console.RightsRequest;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseTimeToLiveRequest;
@@ -12,26 +13,34 @@ import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchProgressRequest;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.api.inspect.InspectGrpc;
 import dev.keelson.api.mvccpb.Event;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Failures;
 import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.cli.ctl.RangePages;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.Stream;
+import dev.keelson.client.AccessDeniedException;
+import dev.keelson.client.CompactedException;
+import dev.keelson.client.InvalidRequestException;
 import dev.keelson.client.OverloadedException;
 import dev.keelson.client.RawCalls;
 import dev.keelson.client.UnavailableException;
+import dev.keelson.client.UnsupportedException;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** The calls to the running cluster. Reads continue through a failover. */
-final class LiveStore {
+public final class LiveStore {
+  static final Duration OUTAGE_LIMIT = Duration.ofMinutes(1);
   private static final int MESSAGES_AHEAD = 4;
   private static final int REMEMBERED_LEASES = 100_000;
   private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);
@@ -46,6 +55,8 @@ final class LiveStore {
   private final RawCalls calls;
   private final Duration outageLimit;
   private final Map<Long, Boolean> leases = new HashMap<>();
+  private final String neededPermission;
+  private boolean streamsRanges = true;
 
   /**
    * How far a watch got.
@@ -55,7 +66,13 @@ final class LiveStore {
    */
   record Watched(long complete, long compactRevision) {}
 
-  LiveStore(Session session, Duration outageLimit) throws CtlException {
+  /** The text says which keys the command must read, in case that is denied. */
+  public LiveStore(Session session, String neededPermission) throws CtlException {
+    this(session, OUTAGE_LIMIT, neededPermission);
+  }
+
+  LiveStore(Session session, Duration outageLimit, String neededPermission) throws CtlException {
+    this.neededPermission = neededPermission;
     this.session = session;
     this.calls = session.client().raw();
     this.outageLimit = outageLimit;
@@ -86,7 +103,8 @@ final class LiveStore {
     return revision(scope.watched().getFirst());
   }
 
-  private long revision(KeySpan span) throws CtlException {
+  /** The newest revision. Requires permission to read the first key of the span. */
+  public long revision(KeySpan span) throws CtlException {
     var request = RangeRequest.newBuilder().setKey(span.key()).setCountOnly(true).build();
     var header = read(KVGrpc.getRangeMethod(), request).getHeader();
     // A plan only fits the cluster from which it was read, and may wait long for confirmation.
@@ -99,9 +117,41 @@ final class LiveStore {
    * they have sent its history, so their history would seem empty.
    */
   void requireSupport(Scope scope) throws CtlException {
+    if (!supportsUndo(scope)) {
+      throw CtlException.failed(
+          "undo needs a Keelson cluster: the endpoint does not have RangeStream");
+    }
+  }
+
+  boolean supportsUndo(Scope scope) throws CtlException {
     // The read renews the token, and fails quickly if no member can be reached.
     long revision = revision(scope);
     var _ = range(KeySpan.single(scope.watched().getFirst().key()), revision, _ -> {});
+    return streamsRanges;
+  }
+
+  /** The name that the cluster reports; empty if it has none. */
+  String clusterName() throws CtlException {
+    try {
+      return read(InspectGrpc.getRightsMethod(), RightsRequest.getDefaultInstance())
+          .getClusterName();
+    } catch (UnsupportedException | AccessDeniedException e) {
+      return "";
+    }
+  }
+
+  /** Delivers the keys of a revision once each and in order. Returns false if it is compacted. */
+  public boolean keys(KeySpan span, long revision, Consumer<KeyValue> consumer)
+      throws CtlException {
+    var last = new AtomicReference<>(ByteString.EMPTY);
+    return range(
+        span,
+        revision,
+        version -> {
+          if (!version.key().equals(last.getAndSet(version.key()))) {
+            consumer.accept(version.kv());
+          }
+        });
   }
 
   /** A key at a revision, or now for 0. */
@@ -134,7 +184,7 @@ final class LiveStore {
     var request =
         RangeRequest.newBuilder().setKey(span.key()).setRangeEnd(span.end()).setRevision(revision);
     var retries = retries();
-    while (true) {
+    while (streamsRanges) {
       try (var stream = Stream.ahead(calls, KVGrpc.getRangeStreamMethod(), MESSAGES_AHEAD)) {
         stream.sendLast(request.build());
         while (true) {
@@ -149,13 +199,37 @@ final class LiveStore {
         if (e.status().isOk() || EtcdError.COMPACTED.message().equals(reason(e))) {
           return e.status().isOk();
         }
-        retryAfter(e, retries);
+        streamsRanges = e.status().getCode() != Status.Code.UNIMPLEMENTED;
+        if (streamsRanges) {
+          retryAfter(e, retries);
+        }
       } catch (UnavailableException e) {
         retries.after(session.line(e));
       } catch (InterruptedException e) {
         throw CtlException.interrupted();
       }
     }
+    return pages(span, revision, consumer);
+  }
+
+  /** For etcd before 3.7. */
+  private boolean pages(KeySpan span, long revision, Consumer<Version> consumer)
+      throws CtlException {
+    var pages = new RangePages(span);
+    var retries = retries();
+    while (pages.hasNext()) {
+      try {
+        var page = session.await(calls.read(KVGrpc.getRangeMethod(), pages.next(revision)));
+        pages.take(page).forEach(kv -> consumer.accept(new Version(kv)));
+        retries.reset();
+      } catch (CompactedException e) {
+        return false;
+      } catch (UnavailableException | OverloadedException | InvalidRequestException e) {
+        pages.shrink();
+        retries.after(session.line(e));
+      }
+    }
+    return true;
   }
 
   /** Delivers the changes after one revision and up to another. A failover may repeat some. */
@@ -186,24 +260,35 @@ final class LiveStore {
     return new Watched(watch.complete, watch.compactRevision);
   }
 
-  private static void retryAfter(Stream.Ended end, Retries retries) throws CtlException {
+  private void retryAfter(Stream.Ended end, Retries retries) throws CtlException {
     requirePermission(reason(end));
-    if (end.status().getCode() == Status.Code.UNIMPLEMENTED) {
-      throw CtlException.failed("undo needs a Keelson cluster: " + end.status().getDescription());
+    if (end.status().getCode() == Status.Code.PERMISSION_DENIED
+        || end.status().getCode() == Status.Code.UNIMPLEMENTED) {
+      throw CtlException.failed(reason(end));
     }
     retries.after(reason(end));
   }
 
-  private static void requirePermission(String reason) throws CtlException {
-    if (reason.contains(EtcdError.PERMISSION_DENIED.message())) {
+  private void requirePermission(String reason) throws CtlException {
+    if (isDenial(reason)) {
       throw denied();
     }
   }
 
-  static CtlException denied() {
-    return CtlException.failed(
-        "permission denied: undo must read every key that a pattern can match, up to its first *."
-            + " Undoing a revision reads all keys, unless you add --prefix=PREFIX");
+  /** Whether the user's roles are the cause, and not a blocked client or a failed login. */
+  static boolean isDenial(String reason) {
+    return reason.contains(EtcdError.PERMISSION_DENIED.message());
+  }
+
+  private CtlException denied() {
+    return CtlException.failed("permission denied: " + neededPermission);
+  }
+
+  /** The error of the command for a call that was refused. */
+  public CtlException explain(AccessDeniedException failure) {
+    return isDenial(String.valueOf(failure.getMessage()))
+        ? denied()
+        : CtlException.failed(session.line(failure));
   }
 
   private static String reason(Stream.Ended end) {

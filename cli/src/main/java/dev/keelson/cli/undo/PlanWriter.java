@@ -17,6 +17,7 @@ import dev.keelson.client.UnavailableException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -44,7 +45,12 @@ final class PlanWriter {
   }
 
   PlanWriter(
-      Plan plan, int batchKeys, LiveStore store, History history, Sender sender, Outcome outcome) {
+      Plan plan,
+      int batchKeys,
+      LiveStore store,
+      Optional<History> history,
+      Sender sender,
+      Outcome outcome) {
     this.plan = plan;
     this.store = store;
     this.sender = sender;
@@ -182,7 +188,10 @@ final class PlanWriter {
         throw CtlException.failed(reason + ". Free space and run `keelson alarm disarm` first");
       }
       case AccessDeniedException _ ->
-          throw CtlException.failed(reason + ": undo must write the planned keys");
+          throw CtlException.failed(
+              LiveStore.isDenial(reason)
+                  ? reason + ": you must be allowed to write the planned keys"
+                  : reason);
       case QuotaExceededException _ -> throw failure;
       case IndefiniteException _ -> outcome.setUncertain(true);
       default -> throw CtlException.failed(reason);

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Planner implements AutoCloseable {
   private final Goal goal;
   private final LiveStore store;
-  private final History history;
+  private final Optional<History> history;
   private final SortedSpool.Space space;
   private final SortedSpool<Fact> facts;
   private final List<KeyPattern> unmatched = new ArrayList<>();
@@ -55,7 +55,7 @@ final class Planner implements AutoCloseable {
     }
   }
 
-  Planner(Goal goal, LiveStore store, History history, SortedSpool.Space space) {
+  Planner(Goal goal, LiveStore store, Optional<History> history, SortedSpool.Space space) {
     this.goal = goal;
     this.store = store;
     this.history = history;
@@ -69,7 +69,11 @@ final class Planner implements AutoCloseable {
   /** Empty if a compaction removed the current keys while they were read. */
   Optional<Plan> plan() throws CtlException {
     Scope scope = goal instanceof Goal.Revert revert ? changedBy(revert) : goal.scope();
-    history.state(scope, goal.base(), this::add);
+    if (goal instanceof Goal.Import file) {
+      file.keys().accept(this::add);
+    } else {
+      history.orElseThrow().state(scope, goal.base(), this::add);
+    }
     // Only now, because the backups may have taken minutes.
     long revision = store.revision(scope);
     for (KeySpan span : scope.read()) {
@@ -118,32 +122,36 @@ final class Planner implements AutoCloseable {
     Revisions revisions = revert.revisions();
     Revisions withoutChange = revisions.copy();
     var changed = new ChangedKeys();
-    history.allChanges(
-        revert.scope(),
-        revert.base(),
-        revisions.last(),
-        version -> {
-          if (revisions.contains(version.revision())) {
-            withoutChange.removeRangeOf(version.revision());
-            changed.add(version.key());
-            revertsDeletes |= !version.exists();
-            add(version.withoutValue());
-          }
-        });
+    history
+        .orElseThrow()
+        .allChanges(
+            revert.scope(),
+            revert.base(),
+            revisions.last(),
+            version -> {
+              if (revisions.contains(version.revision())) {
+                withoutChange.removeRangeOf(version.revision());
+                changed.add(version.key());
+                revertsDeletes |= !version.exists();
+                add(version.withoutValue());
+              }
+            });
     if (!withoutChange.isEmpty()) {
       throw CtlException.failed("no matching key changed at " + withoutChange.text());
     }
     Scope scope = changed.scope();
     if (revisions.words().size() > 1) {
-      history.allChanges(
-          scope,
-          revisions.first(),
-          revisions.last(),
-          version -> {
-            if (!revisions.contains(version.revision())) {
-              add(version);
-            }
-          });
+      history
+          .orElseThrow()
+          .allChanges(
+              scope,
+              revisions.first(),
+              revisions.last(),
+              version -> {
+                if (!revisions.contains(version.revision())) {
+                  add(version);
+                }
+              });
     }
     return scope;
   }
@@ -154,16 +162,22 @@ final class Planner implements AutoCloseable {
         switch (goal) {
           case Goal.Revert revert -> revertsDeletes ? revert.revisions().last() : revision;
           case Goal.Rewind rewind -> rewind.keepAfter();
+          case Goal.Import _ -> revision;
         };
-    return history.knownChanges(
-        scope,
-        after,
-        revision,
-        version -> {
-          if (!version.exists()) {
-            add(version);
-          }
-        });
+    if (history.isEmpty()) {
+      return Optional.empty();
+    }
+    return history
+        .get()
+        .knownChanges(
+            scope,
+            after,
+            revision,
+            version -> {
+              if (!version.exists()) {
+                add(version);
+              }
+            });
   }
 
   private void decide(Plan plan) throws CtlException {
@@ -221,7 +235,40 @@ final class Planner implements AutoCloseable {
       }
     }
 
+    /**
+     * A lease ID means nothing in another cluster, so an import leaves each key's lease as it is.
+     */
+    private void decideImport(Goal.Import file, Plan plan) {
+      if (!wanted.exists() && !file.prune()) {
+        return;
+      }
+      long lease = current.kv().getLease();
+      Version written = wanted.exists() ? wanted.withLease(lease) : wanted;
+      if (current.hasContentOf(written)) {
+        plan.addUnchanged();
+        return;
+      }
+      Action action;
+      if (!file.includeLeased() && (lease != 0 || wanted.kv().getLease() != 0)) {
+        action = Action.LEASED;
+      } else if (current.exists()) {
+        action = wanted.exists() ? Action.OVERWRITE : Action.DELETE;
+      } else {
+        action = wanted.isLockKey() ? Action.LOCK : Action.CREATE;
+      }
+      plan.add(
+          new Step(
+              action,
+              written,
+              current.withoutValue(),
+              written.quotaBytes() - current.quotaBytes()));
+    }
+
     void decide(Plan plan) throws CtlException {
+      if (goal instanceof Goal.Import file) {
+        decideImport(file, plan);
+        return;
+      }
       if (goal instanceof Goal.Revert && reverted == null) {
         return;
       }

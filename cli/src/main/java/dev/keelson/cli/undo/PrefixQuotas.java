@@ -100,7 +100,7 @@ final class PrefixQuotas {
     void add(Step step) {
       addedKeys += (step.wanted().exists() ? 1 : 0) - (step.found().exists() ? 1 : 0);
       addedBytes += step.addedBytes();
-      anyAddsKey |= step.action() == Action.RESTORE;
+      anyAddsKey |= !step.found().exists();
       anyAddsBytes |= step.addedBytes() > 0;
     }
 
@@ -122,7 +122,7 @@ final class PrefixQuotas {
 
     private Optional<String> exceeded(long result, long limit, String unit) {
       return Optional.of(
-          "the undo would exceed a quota: prefix \"%s\" would use %d of %d %s (rule \"%s\"). %s"
+          "the plan would exceed a quota: prefix \"%s\" would use %d of %d %s (rule \"%s\"). %s"
               .formatted(
                   Escaped.line(used.getPrefix()),
                   result,

@@ -28,8 +28,7 @@ record QuotaForecast(Optional<String> refusal, Optional<String> unchecked) {
     if (plan.writeCount() == plan.keys().count(Action.DELETE)) {
       return new QuotaForecast(Optional.empty(), Optional.empty()); // deletes always pass
     }
-    var status = store.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
-    Optional<String> full = storageRefusal(plan, batchKeys, status);
+    Optional<String> full = storageRefusal(plan, batchKeys, status(store));
     List<QuotaStatus> quotas;
     try {
       quotas =
@@ -48,11 +47,20 @@ record QuotaForecast(Optional<String> refusal, Optional<String> unchecked) {
         full.or(() -> prefixes.refusal(plan.isAtomic(batchKeys))), prefixes.unchecked());
   }
 
+  /** Some etcd versions report the status only to root. */
+  private static StatusResponse status(LiveStore store) throws CtlException {
+    try {
+      return store.read(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
+    } catch (AccessDeniedException e) {
+      return StatusResponse.getDefaultInstance();
+    }
+  }
+
   /** Every write adds a version. Exceeding this quota would stop the writes of all clients. */
   private static Optional<String> storageRefusal(Plan plan, int batchKeys, StatusResponse status) {
     if (status.getErrorsList().stream().anyMatch(e -> e.endsWith(AlarmType.NOSPACE.name()))) {
       return Optional.of(
-          "the NOSPACE alarm would reject the undo. Free space and run `keelson alarm disarm`"
+          "the NOSPACE alarm would reject the plan. Free space and run `keelson alarm disarm`"
               + " first");
     }
     long quota = status.getDbSizeQuota();
@@ -61,9 +69,9 @@ record QuotaForecast(Optional<String> refusal, Optional<String> unchecked) {
       return Optional.empty();
     }
     return Optional.of(
-        ("the undo would exceed the storage quota: the store uses %d of %d bytes, and the undo"
-                + " needs %d. Raise --quota-backend-bytes, or compact the revisions before the one"
-                + " that you return to")
+        ("the plan would exceed the storage quota: the store uses %d of %d bytes, and the plan"
+                + " needs %d. Raise --quota-backend-bytes, or compact the revisions that you do not"
+                + " need")
             .formatted(status.getDbSizeInUse(), quota, needed));
   }
 

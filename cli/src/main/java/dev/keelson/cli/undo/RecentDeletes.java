@@ -14,7 +14,7 @@ final class RecentDeletes {
   private static final long MAX_BYTES = 64 << 20;
 
   private final LiveStore store;
-  private final History history;
+  private final Optional<History> history;
   private final Scope scope;
   private final Revisions own;
   private final Map<ByteString, Long> deletes = new HashMap<>();
@@ -22,9 +22,10 @@ final class RecentDeletes {
   private long checked;
 
   /**
+   * @param history empty if such a delete is no conflict
    * @param own the revisions that the undo is known to have written
    */
-  RecentDeletes(LiveStore store, History history, Plan plan, Revisions own) {
+  RecentDeletes(LiveStore store, Optional<History> history, Plan plan, Revisions own) {
     this.store = store;
     this.history = history;
     this.scope = plan.scope();
@@ -37,11 +38,14 @@ final class RecentDeletes {
    * left the plan with the only copy of the earlier values.
    */
   Optional<History.Gap> update() throws CtlException {
+    if (history.isEmpty()) {
+      return Optional.empty();
+    }
     long now = store.revision(scope);
     while (own.contains(checked + 1)) {
       checked++;
     }
-    var gap = history.knownChanges(scope, checked, now, this::add);
+    var gap = history.get().knownChanges(scope, checked, now, this::add);
     checked = now;
     if (bytes > MAX_BYTES) {
       throw CtlException.failed("another client is deleting many of these keys: stop it first");

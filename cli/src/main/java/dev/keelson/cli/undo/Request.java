@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The command line of an undo: the goal that it names, and the commands that follow from it. */
-final class Request {
+final class Request implements FollowUps {
   /** The revision of a store before its first change. */
   private static final long EMPTY_REVISION = 1;
 
@@ -45,10 +45,7 @@ final class Request {
       throw CtlException.badArgs(
           "undo needs a revision, or patterns and --to. `keelson log` lists the recent revisions");
     }
-    long batch = arguments.number("batch-size");
-    if (batch < 1 || batch > Batch.MAX_KEYS) {
-      throw CtlException.badArgs("--batch-size must be between 1 and " + Batch.MAX_KEYS);
-    }
+
     this.scope = isRewind() ? Scope.of(patterns()) : revisionScope();
   }
 
@@ -94,10 +91,6 @@ final class Request {
       }
     }
     return Scope.of(KeySpan.prefixOrAll(RawText.bytes(arguments.text("prefix"))));
-  }
-
-  int batchKeys() {
-    return (int) arguments.number("batch-size");
   }
 
   String backups() {
@@ -196,7 +189,8 @@ final class Request {
    * The command that writes what is left of a plan. It names revisions instead of times, and keeps
    * every change that the plan did not show.
    */
-  String resume(Goal goal, Plan plan) {
+  @Override
+  public String resume(Goal goal, Plan plan) {
     var flags = new ArrayList<String>();
     if (goal instanceof Goal.Rewind rewind) {
       flags.add("--to=" + rewind.base());
@@ -212,8 +206,8 @@ final class Request {
         arguments.words(), flags, List.of("prefix", "backups", "identity", "batch-size"));
   }
 
-  /** The command that reverts the revisions that were written for a plan. */
-  String revert(Plan plan, Revisions written) {
+  @Override
+  public String revert(Plan plan, Revisions written) {
     var flags = new ArrayList<String>();
     if (isRewind() && FollowUp.mayBeRestricted(arguments) && !commonPrefix().isEmpty()) {
       flags.add("--prefix=" + commonPrefix());
@@ -224,14 +218,16 @@ final class Request {
     return command(written.words(), flags, List.of("prefix", "backups", "identity"));
   }
 
-  /** The command that lists the versions of a skipped key. */
-  String history() {
-    return FollowUp.command(session, arguments, List.of("history", "KEY"));
-  }
-
-  /** The command that returns a skipped key to the earlier state. */
-  String overwrite(Goal goal) {
-    return command(List.of("KEY"), List.of("--to=" + goal.base()), List.of("backups", "identity"));
+  @Override
+  public List<String> afterConflict(Goal goal) {
+    if (!(goal instanceof Goal.Revert)) {
+      return List.of();
+    }
+    return List.of(
+        "To see a newer change: " + FollowUp.command(session, arguments, List.of("history", "KEY")),
+        "To overwrite it: "
+            + command(
+                List.of("KEY"), List.of("--to=" + goal.base()), List.of("backups", "identity")));
   }
 
   private String commonPrefix() {

@@ -2,6 +2,7 @@ package dev.keelson.cli.undo;
 
 import dev.keelson.cli.ctl.print.Escaped;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -12,12 +13,14 @@ final class TextReport {
   static final long SHORT_LIST = 20;
 
   private final Consumer<String> out;
+  private final boolean importing;
   private final long listed;
 
   /**
    * @param listed how many keys are named for each action
    */
-  TextReport(Consumer<String> out, long listed) {
+  TextReport(Consumer<String> out, boolean importing, long listed) {
+    this.importing = importing;
     this.out = out;
     this.listed = listed;
   }
@@ -27,7 +30,10 @@ final class TextReport {
     list(plan.keys());
     out.accept("");
     if (plan.unchanged() > 0) {
-      out.accept("Already in the earlier state: " + keys(plan.unchanged()) + ".");
+      out.accept(
+          (importing ? "Already equal: " : "Already in the earlier state: ")
+              + keys(plan.unchanged())
+              + ".");
     }
     plan.gap().ifPresent(this::warn);
     if (plan.writeCount() == 0) {
@@ -69,16 +75,22 @@ final class TextReport {
     }
   }
 
-  private static String heading(Action action) {
+  private String heading(Action action) {
     return switch (action) {
+      case CREATE -> "Create %s:";
       case RESTORE -> "Restore %s:";
       case OVERWRITE -> "OVERWRITE the current value of %s:";
-      case DELETE -> "DELETE %s that did not exist before:";
+      case DELETE ->
+          importing
+              ? "DELETE %s that the file does not have:"
+              : "DELETE %s that did not exist before:";
       case KEEP -> "Keep %s that did not exist before (add --prune to delete):";
       case CONFLICT -> "Skip %s with a newer change:";
       case LEASE_ENDED -> "Skip %s whose lease has expired or was revoked:";
       case LIVE_LEASE ->
           "Skip %s of a live lease, such as a lock (add --include-leased to change):";
+      case LEASED -> "Skip %s with a lease (add --include-leased to change):";
+      case LOCK -> "Skip %s of a lock or election, which nobody would release:";
       case TOO_LARGE -> "Skip %s above the members' --max-request-bytes:";
     };
   }
@@ -90,12 +102,13 @@ final class TextReport {
     return step.action().writes() && lease != 0 ? "  (live lease %016x)".formatted(lease) : "";
   }
 
-  private static String detail(Step step) {
+  private String detail(Step step) {
     Version found = step.found();
     if (step.action() == Action.LEASE_ENDED || step.action() == Action.LIVE_LEASE) {
       return "  (lease %016x)".formatted(step.listedLease());
     }
-    if (step.action() == Action.RESTORE || step.action() == Action.TOO_LARGE) {
+    if (EnumSet.of(Action.CREATE, Action.RESTORE, Action.LEASED, Action.LOCK, Action.TOO_LARGE)
+        .contains(step.action())) {
       return "";
     }
     if (!found.exists()) {
@@ -104,7 +117,8 @@ final class TextReport {
           : "  (deleted at revision " + found.revision() + ")";
     }
     long created = found.kv().getCreateRevision();
-    boolean isAnother = step.wanted().exists() && created != step.wanted().kv().getCreateRevision();
+    boolean isAnother =
+        !importing && step.wanted().exists() && created != step.wanted().kv().getCreateRevision();
     String creation = (isAnother ? "deleted, then " : "") + "created at revision " + created;
     if (created == found.revision()) {
       return "  (" + creation + ")";
@@ -123,10 +137,14 @@ final class TextReport {
     }
     outcome.gap().ifPresent(this::warn);
     var parts = new ArrayList<String>();
+    addCount(parts, outcome.written(Action.CREATE), "created");
     addCount(parts, outcome.written(Action.RESTORE), "restored");
     addCount(parts, outcome.written(Action.OVERWRITE), "overwritten");
     addCount(parts, outcome.written(Action.DELETE), "deleted");
-    addCount(parts, outcome.unchanged(), "already changed back by another client");
+    addCount(
+        parts,
+        outcome.unchanged(),
+        importing ? "already written by another client" : "already changed back by another client");
     addCount(parts, skipped(plan, outcome), "SKIPPED");
     long left = plan.writeCount() - outcome.done();
     addCount(parts, left, outcome.isUncertain() ? "not confirmed" : "not written");

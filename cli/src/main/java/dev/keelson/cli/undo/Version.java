@@ -52,6 +52,10 @@ record Version(KeyValue kv) implements SortedSpool.Item {
         && key().endsWith(ByteString.copyFromUtf8("/" + Long.toString(kv.getLease(), 16)));
   }
 
+  Version withLease(long lease) {
+    return new Version(kv.toBuilder().setLease(lease).build());
+  }
+
   Version withoutValue() {
     return new Version(kv.toBuilder().clearValue().build());
   }

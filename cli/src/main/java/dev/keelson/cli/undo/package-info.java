@@ -1,4 +1,7 @@
-/** {@code keelson undo}: returns keys of a running cluster to an earlier state. */
+/**
+ * {@code keelson undo}, which returns keys of a running cluster to an earlier state, and the plans
+ * and guarded writes that {@code import} shares with it.
+ */
 @NullMarked
 package dev.keelson.cli.undo;
 

@@ -8,6 +8,7 @@ import dev.keelson.tls.TlsSockets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,13 @@ record ClusterCertificates(
 
   /** By which a member shows its certificate, and wants to see those of clients and peers. */
   List<String> flags(PlannedMember member) {
+    var flags = new ArrayList<>(clientFlags(member));
+    clientFlags(member).forEach(flag -> flags.add("--peer-" + flag.substring(2)));
+    return flags;
+  }
+
+  /** The same for clients only. */
+  List<String> clientFlags(PlannedMember member) {
     var own = members.get(member.name());
     if (own == null) {
       throw new IllegalArgumentException(member.name());
@@ -52,11 +60,7 @@ record ClusterCertificates(
         "--cert-file=" + own.certificate(),
         "--key-file=" + own.key(),
         "--trusted-ca-file=" + authority,
-        "--client-cert-auth=true",
-        "--peer-cert-file=" + own.certificate(),
-        "--peer-key-file=" + own.key(),
-        "--peer-trusted-ca-file=" + authority,
-        "--peer-client-cert-auth=true");
+        "--client-cert-auth=true");
   }
 
   /** For the connections of this console. */

@@ -1,8 +1,16 @@
 package dev.keelson.cli.up;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.api.authpb.Permission;
+import dev.keelson.api.etcdserverpb.AuthGrpc;
+import dev.keelson.api.etcdserverpb.AuthRoleAddRequest;
+import dev.keelson.api.etcdserverpb.AuthRoleGrantPermissionRequest;
+import dev.keelson.api.etcdserverpb.AuthUserAddRequest;
+import dev.keelson.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.keelson.api.quota.QuotaGrpc;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
+import dev.keelson.cli.ctl.KeySpan;
 import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
@@ -13,6 +21,7 @@ import dev.keelson.client.Op;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import dev.keelson.client.WatchSpec;
+import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,10 +30,12 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
- * {@code keelson up --demo}: loads sample data into an empty store, and runs a light workload on a
- * thread of its own ("demo") until it is closed.
+ * {@code keelson up --demo}: loads sample data into an empty store, and runs a light workload on
+ * two threads of its own ("demo") until it is closed. One client misbehaves, for the user to find.
  */
 final class Demo implements AutoCloseable {
   /** Marks a store as the demo's. It is put again when all sample data is loaded. */
@@ -38,19 +49,27 @@ final class Demo implements AutoCloseable {
   private static final int PUTS_PER_TXN = 50;
   private static final Duration TTL = Duration.ofSeconds(30);
 
+  private static final int FIRST_REPORTS = 200;
+
   private final KeelsonClient client;
+  private final KeelsonClient orders;
+  private final KeelsonClient storefront;
+  private final KeelsonClient reportJob;
   private final Consumer<String> console;
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("demo").daemon().factory());
+      Executors.newScheduledThreadPool(2, Thread.ofPlatform().name("demo").daemon().factory());
   private final List<KeptLease> instances = new ArrayList<>();
   private boolean needsQuota;
   private long nextOrder;
+  private long nextReport;
   private long failures;
 
-  /** Takes ownership of the client. */
-  Demo(KeelsonClient client, Consumer<String> console) {
-    this.client = client;
+  /** Takes ownership of the clients, which it asks for by name. */
+  Demo(Function<String, KeelsonClient> clients, Consumer<String> console) {
+    this.client = clients.apply("deployer");
+    this.orders = clients.apply("orders");
+    this.storefront = clients.apply("storefront");
+    this.reportJob = clients.apply("report-job");
     this.console = console;
   }
 
@@ -62,9 +81,11 @@ final class Demo implements AutoCloseable {
   private void begin() {
     try {
       if (load()) {
-        var _ = client.watches().listen(WatchSpec.prefix("/config/"), _ -> {});
+        var _ = storefront.watches().listen(WatchSpec.prefix("/config/"), _ -> {});
         var _ = client.watches().listen(WatchSpec.prefix("/registry/deployments/"), _ -> {});
         var _ = thread.scheduleWithFixedDelay(this::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+        var _ =
+            thread.scheduleWithFixedDelay(this::report, 0, STEP_MILLIS / 2, TimeUnit.MILLISECONDS);
       }
     } catch (KeelsonException | RejectedExecutionException e) {
       if (!thread.isShutdown()) {
@@ -100,11 +121,60 @@ final class Demo implements AutoCloseable {
           release(service, version);
         }
       }
+      addUsers();
+      misbehave();
       var _ = kv.run(mark);
     }
     needsQuota = fresh;
-    nextOrder = DemoData.ORDERS + kv.get(NEXT_ORDER).map(counter -> counter.version()).orElse(0L);
+    nextReport = reportJob.kv().run(Get.prefix("/reports/").countOnly()).count();
+    nextOrder =
+        DemoData.ORDERS + orders.kv().get(NEXT_ORDER).map(counter -> counter.version()).orElse(0L);
     return true;
+  }
+
+  /** They have no effect until the user enables authentication. */
+  private void addUsers() {
+    DemoData.CLIENTS.forEach(
+        (name, prefixes) -> {
+          add(AuthGrpc.getRoleAddMethod(), AuthRoleAddRequest.newBuilder().setName(name).build());
+          for (String prefix : prefixes) {
+            var span = KeySpan.prefixOrAll(ByteString.copyFromUtf8(prefix));
+            var grant = AuthRoleGrantPermissionRequest.newBuilder().setName(name);
+            grant
+                .getPermBuilder()
+                .setPermType(Permission.Type.READWRITE)
+                .setKey(span.key())
+                .setRangeEnd(span.end());
+            add(AuthGrpc.getRoleGrantPermissionMethod(), grant.build());
+          }
+          var user = AuthUserAddRequest.newBuilder().setName(name);
+          user.getOptionsBuilder().setNoPassword(true);
+          add(AuthGrpc.getUserAddMethod(), user.build());
+          add(
+              AuthGrpc.getUserGrantRoleMethod(),
+              AuthUserGrantRoleRequest.newBuilder().setUser(name).setRole(name).build());
+        });
+  }
+
+  private <Q> void add(MethodDescriptor<Q, ?> method, Q request) {
+    // An earlier run may have added it, and the demo works without it.
+    var _ = client.raw().change(method, request).exceptionally(_ -> null).join();
+  }
+
+  private void misbehave() {
+    for (int from = 0; from < FIRST_REPORTS; from += PUTS_PER_TXN) {
+      var puts = IntStream.range(from, from + PUTS_PER_TXN).mapToObj(DemoData::report);
+      var _ = reportJob.kv().run(Txn.of(puts.toArray(Op<?>[]::new)));
+    }
+    var _ = reportJob.kv().run(Delete.prefix(DemoData.FLAGS));
+  }
+
+  private void report() {
+    try {
+      var _ = reportJob.kv().run(DemoData.report(nextReport++));
+    } catch (KeelsonException e) {
+      // The user is expected to limit or block this client.
+    }
   }
 
   private void release(String service, int version) {
@@ -123,9 +193,9 @@ final class Demo implements AutoCloseable {
       if (nextOrder % STEPS_PER_RELEASE == 0) {
         release(service, (int) (nextOrder / STEPS_PER_RELEASE));
       }
-      var _ = client.kv().run(Get.prefix("/services/" + service + "/"));
-      var _ = client.kv().run(Get.prefix("/config/shop/"));
-      var _ = client.kv().get(DemoData.orderKey(nextOrder - 1));
+      var _ = storefront.kv().run(Get.prefix("/services/" + service + "/"));
+      var _ = storefront.kv().run(Get.prefix("/config/shop/"));
+      var _ = orders.kv().get(DemoData.orderKey(nextOrder - 1));
       setQuota();
       failures = 0;
     } catch (RuntimeException e) {
@@ -138,7 +208,7 @@ final class Demo implements AutoCloseable {
 
   private void placeOrder() {
     var _ =
-        client
+        orders
             .kv()
             .run(
                 Txn.of(
@@ -154,12 +224,12 @@ final class Demo implements AutoCloseable {
       instances.removeLast().close();
     }
     for (String service : DemoData.SERVICES) {
-      var lease = client.leases().keep(TTL);
+      var lease = storefront.leases().keep(TTL);
       instances.add(lease);
       String place = "/" + Long.toString(lease.id(), 16);
       String address = "{\"address\":\"10.0.1." + (10 + instances.size()) + ":8443\"}";
       var _ =
-          client
+          storefront
               .kv()
               .run(
                   Txn.of(
@@ -187,6 +257,6 @@ final class Demo implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdownNow();
-    client.close();
+    List.of(client, orders, storefront, reportJob).forEach(KeelsonClient::close);
   }
 }

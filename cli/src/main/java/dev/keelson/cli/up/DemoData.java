@@ -8,12 +8,32 @@ import dev.keelson.client.Put;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** The sample keys of {@code keelson up --demo}: an online shop that runs on Kubernetes. */
 final class DemoData {
   static final List<String> PREFIXES =
       List.of(
-          "/config/", "/demo", "/elections/", "/locks/", "/registry/", "/services/", "/tenants/");
+          "/config/",
+          "/demo",
+          "/elections/",
+          "/locks/",
+          "/registry/",
+          "/reports/",
+          "/services/",
+          "/tenants/");
+
+  /** The clients, and the prefixes that their roles grant. */
+  static final Map<String, List<String>> CLIENTS =
+      Map.of(
+          "deployer", List.of("/config/", "/demo", "/registry/"),
+          "orders", List.of("/tenants/"),
+          "report-job", List.of("/config/", "/reports/"),
+          "storefront", List.of("/config/", "/elections/", "/locks/", "/services/"));
+
+  /** The client report-job deletes these keys by mistake. */
+  static final String FLAGS = "/config/flags/";
+
   static final List<String> SERVICES = List.of("basket", "catalogue", "checkout", "payments");
   static final List<String> TENANTS = List.of("acme", "globex", "initech");
 
@@ -22,6 +42,7 @@ final class DemoData {
 
   private static final int PODS_PER_SERVICE = 3;
   private static final int NODES = 3;
+  private static final int REPORTS = 20_000;
 
   private DemoData() {}
 
@@ -40,6 +61,9 @@ final class DemoData {
               server 10.0.1.12:8443;
             }
             """));
+    puts.add(Put.of(FLAGS + "express-delivery", "on"));
+    puts.add(Put.of(FLAGS + "gift-cards", "on"));
+    puts.add(Put.of(FLAGS + "new-checkout", "10%"));
     puts.add(secret());
     puts.add(
         Put.of(
@@ -96,6 +120,14 @@ final class DemoData {
             100 + number * 13 % 400,
             1 + number % 3,
             499 + number * 731 % 20_000));
+  }
+
+  /** The client report-job writes these far too often, and never deletes them. */
+  static Put report(long number) {
+    String row =
+        "SKU-%d,%d,%d\n".formatted(100 + number % 400, 1 + number % 9, 499 + number % 5_000);
+    return Put.of(
+        "/reports/sales/" + (100_000 + number % REPORTS), "sku,sold,cents\n" + row.repeat(100));
   }
 
   // Kubernetes' protobuf messages, by their field numbers.

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Starts the members, waits until they serve, then reports their changes and restarts those that
@@ -52,6 +53,7 @@ final class Supervisor {
   private final List<String> javaCommand;
   private final boolean restart;
   private final String cors;
+  private final Function<PlannedMember, List<String>> moreFlags;
   private final Console console;
   private final ClusterView view;
   private final StatusProbe probe;
@@ -63,12 +65,17 @@ final class Supervisor {
 
   /** For a directory that is prepared. */
   Supervisor(
-      ClusterDirectory directory, List<String> javaCommand, UpOptions options, Console console)
+      ClusterDirectory directory,
+      List<String> javaCommand,
+      Function<PlannedMember, List<String>> moreFlags,
+      UpOptions options,
+      Console console)
       throws UpException {
     this.directory = directory;
     this.javaCommand = javaCommand;
     this.restart = options.restart();
     this.cors = options.cors();
+    this.moreFlags = moreFlags;
     this.console = console;
     var certificates = directory.certificates();
     this.probe =
@@ -99,6 +106,7 @@ final class Supervisor {
       }
       var flags = new ArrayList<>(directory.flags(member));
       flags.add("--cors=" + cors);
+      flags.addAll(moreFlags.apply(member));
       var run = MemberProcess.start(javaCommand, flags, directory.memberLog(member));
       var watched = members.get(member.name());
       if (watched == null) {

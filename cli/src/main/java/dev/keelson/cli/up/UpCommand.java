@@ -2,13 +2,13 @@ package dev.keelson.cli.up;
 
 import dev.keelson.cli.ExitCode;
 import dev.keelson.cli.up.ClusterPlan.PlannedMember;
-import dev.keelson.client.KeelsonClient;
-import dev.keelson.client.Tls;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** {@code keelson up}: runs a cluster on this machine until Ctrl-C. */
@@ -74,8 +74,16 @@ public final class UpCommand {
       Supplier<Optional<Process>> onceServing)
       throws UpException, InterruptedException {
     var console = new Console(System.out);
+    Optional<DemoSetup> setup =
+        options.demo() ? Optional.of(DemoSetup.in(directory)) : Optional.empty();
+    Function<PlannedMember, List<String>> flags =
+        member -> {
+          var more = new ArrayList<>(setup.map(one -> one.flags(member)).orElse(List.of()));
+          more.add("--cluster-name=" + (options.demo() ? "demo" : "local"));
+          return more;
+        };
     var supervisor =
-        new Supervisor(directory, MemberJvm.command(System.getenv()), options, console);
+        new Supervisor(directory, MemberJvm.command(System.getenv()), flags, options, console);
     var besides = new CopyOnWriteArrayList<Process>();
     var demo = new CopyOnWriteArrayList<Demo>();
     Runtime.getRuntime()
@@ -87,8 +95,8 @@ public final class UpCommand {
       greet(directory, leader, Duration.ofNanos(System.nanoTime() - start), console);
       supervisor.reportAlarm();
       onceServing.get().ifPresent(besides::add);
-      if (options.demo()) {
-        demo.add(new Demo(client(directory), console::line));
+      if (setup.isPresent()) {
+        demo.add(new Demo(setup.get()::connect, console::line));
         demo.forEach(Demo::start);
       }
       supervisor.watch();
@@ -122,20 +130,6 @@ public final class UpCommand {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
     }
-  }
-
-  private static KeelsonClient client(ClusterDirectory directory) {
-    var builder =
-        KeelsonClient.builder()
-            .endpoints(directory.plan().members().stream().map(PlannedMember::clientUrl).toList());
-    directory
-        .certificates()
-        .ifPresent(
-            files ->
-                builder.tls(
-                    Tls.trusting(files.authority())
-                        .showing(files.client().certificate(), files.client().key())));
-    return builder.build();
   }
 
   private static void greet(

@@ -43,6 +43,9 @@ record UpOptions(
         --no-restart         do not restart a member that exits
         --help               show this help
 
+      Example:
+        keelson up --demo --data-dir=demo-data
+
       Ctrl-C stops all members. Their data is kept for the next start.
       """;
 

@@ -9,10 +9,12 @@ import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.RowLimit;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Format;
 import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.cli.history.InspectClient;
+import dev.keelson.client.KeelsonException;
 import dev.keelson.server.maintenance.usage.Breakdown;
 import java.io.File;
 import java.util.ArrayList;
@@ -24,12 +26,16 @@ public final class DuCommand implements CtlCommand {
   private static final Flag SNAPSHOT =
       Flag.text("snapshot", "", "read this snapshot file of etcd or Keelson instead of a cluster");
   private static final Flag LIMIT =
-      Flag.number("limit", Breakdown.DEFAULT_LIMIT, "number of child prefixes to list, up to 1000");
-  private static final Flag ALL = Flag.on("all", "list every child prefix, in key order");
+      Flag.number(
+          "limit",
+          Breakdown.DEFAULT_LIMIT,
+          "number of child prefixes to list, up to 1000; 0 for all, in key order");
+
   private static final Flag KEYS =
       Flag.on("keys", "also list the 20 largest and the 20 most rewritten keys");
   private static final Flag CACHED =
-      Flag.on("cached", "accept the figures of the last background scan; works without quorum");
+      Flag.on(
+          "cached", "the same as --consistency=s: accept the figures of the last background scan");
 
   private static final ByteString SLASH = ByteString.copyFromUtf8("/");
   private static final int HEAP_SHARE = 3;
@@ -51,7 +57,7 @@ public final class DuCommand implements CtlCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(SNAPSHOT, LIMIT, ALL, KEYS, CACHED);
+    return List.of(SNAPSHOT, LIMIT, RowLimit.ALL, KEYS, InspectClient.CONSISTENCY, CACHED);
   }
 
   @Override
@@ -104,13 +110,10 @@ public final class DuCommand implements CtlCommand {
     if (arguments.words().size() > 1) {
       throw CtlException.badArgs("du takes at most one prefix");
     }
-    long limit = arguments.number(LIMIT.name());
-    if (limit < 1 || limit > Breakdown.MAX_LIMIT) {
-      throw CtlException.badArgs("--limit must be from 1 to 1000; use --all for every prefix");
-    }
-    boolean all = arguments.isOn(ALL.name());
-    if (all && arguments.isGiven(LIMIT.name())) {
-      throw CtlException.badArgs("--all and --limit cannot be used together");
+    long limit = RowLimit.of(arguments);
+    boolean all = limit == Long.MAX_VALUE;
+    if (!all && limit > Breakdown.MAX_LIMIT) {
+      throw CtlException.badArgs("--limit must be at most 1000; use --all for every prefix");
     }
     if (arguments.isGiven(SNAPSHOT.name()) && arguments.text(SNAPSHOT.name()).isEmpty()) {
       throw CtlException.badArgs("--snapshot needs the name of a file");
@@ -120,7 +123,7 @@ public final class DuCommand implements CtlCommand {
         .setLimit(all ? Breakdown.MAX_LIMIT : (int) limit)
         .setAll(all)
         .setKeys(arguments.isOn(KEYS.name()))
-        .setCached(arguments.isOn(CACHED.name()))
+        .setCached(!InspectClient.isLinearizable(arguments) || arguments.isOn(CACHED.name()))
         .build();
   }
 
@@ -141,8 +144,14 @@ public final class DuCommand implements CtlCommand {
     var children = new ArrayList<Space>();
     var cursor = ByteString.EMPTY;
     while (true) {
-      var page =
-          client.call(InspectGrpc.getUsageMethod(), request.toBuilder().setCursor(cursor).build());
+      UsageResponse page;
+      try {
+        page =
+            client.call(
+                InspectGrpc.getUsageMethod(), request.toBuilder().setCursor(cursor).build());
+      } catch (KeelsonException e) {
+        throw client.explain(e);
+      }
       cursor = page.getCursor();
       if (request.getAll() || cursor.isEmpty()) {
         children.addAll(page.getChildrenList());

@@ -36,6 +36,9 @@ record DuReport(UsageResponse usage, boolean fromFile, boolean withKeys) {
     }
     lines.add("");
     lines.add(origin());
+    if (bytes(usage.getTotal()) > 0) {
+      lines.add("Sizes are stored sizes: values, keys and the overhead of each version.");
+    }
     if (usage.getRestricted()) {
       lines.add("Only the keys that you may read are counted.");
     }
@@ -67,9 +70,9 @@ record DuReport(UsageResponse usage, boolean fromFile, boolean withKeys) {
     String sign = growth == 0 ? "" : growth > 0 ? "+" : "-";
     return List.of(
         Long.toString(space.getKeys()),
-        Sizes.text(space.getLiveBytes()),
-        Sizes.text(space.getHistoryBytes()),
-        space.hasGrowthBytes() ? sign + Sizes.text(Math.abs(growth)) : "-",
+        Sizes.binary(space.getLiveBytes()),
+        Sizes.binary(space.getHistoryBytes()),
+        space.hasGrowthBytes() ? sign + Sizes.binary(Math.abs(growth)) : "-",
         name);
   }
 
@@ -81,7 +84,7 @@ record DuReport(UsageResponse usage, boolean fromFile, boolean withKeys) {
     rows.add(List.of("LIVE", "WRITES", title));
     for (var key : keys) {
       String name = Escaped.line(key.getKey()) + (key.getTruncated() ? "..." : "");
-      rows.add(List.of(Sizes.text(key.getLiveBytes()), Long.toString(key.getVersion()), name));
+      rows.add(List.of(Sizes.binary(key.getLiveBytes()), Long.toString(key.getVersion()), name));
     }
     lines.add("");
     lines.addAll(Reports.table(rows));
@@ -101,13 +104,13 @@ record DuReport(UsageResponse usage, boolean fromFile, boolean withKeys) {
   }
 
   private static String store(StoreUsage store) {
-    var line = new StringBuilder("The store uses ").append(Sizes.text(store.getStoredBytes()));
+    var line = new StringBuilder("The store uses ").append(Sizes.binary(store.getStoredBytes()));
     if (store.getQuotaBytes() > 0) {
-      line.append(" of its quota of ").append(Sizes.text(store.getQuotaBytes()));
+      line.append(" of its quota of ").append(Sizes.binary(store.getQuotaBytes()));
     }
     if (store.hasForecast()) {
       var forecast = store.getForecast();
-      line.append(" and grows by ").append(Sizes.text(forecast.getBytesPerHour()));
+      line.append(" and grows by ").append(Sizes.binary(forecast.getBytesPerHour()));
       line.append(" per hour");
       long seconds = forecast.getSecondsUntilFull();
       if (seconds > 0 && seconds < MAX_FORECAST_SECONDS) {

@@ -3,7 +3,6 @@ package dev.keelson.cli.usage;
 import com.google.protobuf.ByteString;
 import dev.keelson.cli.ctl.print.JsonObject;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 
 /** Formatting that the reports of {@code du} and {@code top} share. */
@@ -58,11 +57,9 @@ final class Reports {
     }
   }
 
-  /** Adds a key as text, and also in Base64 if the text cannot represent it. */
+  /** Adds a key as text, which may have replaced bytes, and in its exact forms. */
   static void key(JsonObject json, String name, ByteString key) {
     text(json, name, key.toStringUtf8());
-    if (!key.isValidUtf8()) {
-      json.text(name + "_base64", Base64.getEncoder().encodeToString(key.toByteArray()));
-    }
+    json.keyForms(name, key);
   }
 }

@@ -7,6 +7,7 @@ import dev.keelson.cli.ctl.CtlCommand;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Failures;
 import dev.keelson.cli.ctl.Flag;
+import dev.keelson.cli.ctl.RowLimit;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.Format;
@@ -22,7 +23,8 @@ public final class TopCommand implements CtlCommand {
   private static final Flag ONCE =
       Flag.on("once", "print one report and exit; the default with -w json or without a terminal");
   private static final Flag SORT = Flag.text("sort", "calls", "sort by calls, bytes or time");
-  private static final Flag LIMIT = Flag.number("limit", 10, "rows in each table, up to 200");
+  private static final Flag LIMIT =
+      Flag.number("limit", 10, "rows in each table, up to 200; 0 for 200");
   private static final Flag WINDOW =
       Flag.duration("window", "15s", "period that the rates cover, from 5s to 1m");
   private static final Flag INTERVAL =
@@ -46,7 +48,7 @@ public final class TopCommand implements CtlCommand {
 
   @Override
   public List<Flag> flags() {
-    return List.of(ONCE, SORT, LIMIT, WINDOW, INTERVAL);
+    return List.of(ONCE, SORT, LIMIT, RowLimit.ALL, WINDOW, INTERVAL);
   }
 
   @Override
@@ -64,16 +66,20 @@ public final class TopCommand implements CtlCommand {
     } else if (arguments.isOn(ONCE.name()) || session.terminal().screen().isEmpty()) {
       report.lines(SLOW_CALLS).forEach(session.out()::escapedLine);
     } else {
-      refresh(session, request, interval, arguments.isGiven(LIMIT.name()));
+      refresh(
+          session,
+          request,
+          interval,
+          arguments.isGiven(LIMIT.name()) || arguments.isOn(RowLimit.ALL.name()));
     }
     return 0;
   }
 
   private static ClientsRequest request(Arguments arguments) throws CtlException {
     arguments.requireNoWords("top takes no arguments");
-    long limit = arguments.number(LIMIT.name());
-    if (limit < 1 || limit > LoadReport.MAX_ROWS) {
-      throw CtlException.badArgs("--limit must be from 1 to 200");
+    long limit = RowLimit.of(arguments);
+    if (limit != Long.MAX_VALUE && limit > LoadReport.MAX_ROWS) {
+      throw CtlException.badArgs("--limit must be at most 200");
     }
     var order =
         switch (arguments.text(SORT.name())) {
@@ -84,7 +90,7 @@ public final class TopCommand implements CtlCommand {
         };
     var window = duration(arguments, WINDOW, Duration.ofSeconds(5), Duration.ofMinutes(1));
     return ClientsRequest.newBuilder()
-        .setLimit((int) limit)
+        .setLimit((int) Math.min(limit, LoadReport.MAX_ROWS))
         .setOrder(order)
         .setWindowSeconds((int) window.toSeconds())
         .build();

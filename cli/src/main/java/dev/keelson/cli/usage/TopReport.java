@@ -21,7 +21,7 @@ record TopReport(ClientsResponse load) {
       List.of("CALLS/s", "WRITES/s", "REFUSED/s", "IN/s", "OUT/s", "LATENCY");
 
   /** Fixed, so that the columns stay in place from one refresh to the next. */
-  private static final int[] WIDTHS = {7, 8, 9, 6, 6, 7};
+  private static final int[] WIDTHS = {7, 8, 9, 8, 8, 7};
 
   private static final double THOUSAND = 1_000;
   private static final int TEN = 10;
@@ -78,8 +78,8 @@ record TopReport(ClientsResponse load) {
         rate(load.getCalls()),
         rate(load.getWrites()),
         rate(load.getRefusals()),
-        Sizes.text(Math.round(load.getReceivedBytes())),
-        Sizes.text(Math.round(load.getSentBytes())),
+        Sizes.binary(Math.round(load.getReceivedBytes())),
+        Sizes.binary(Math.round(load.getSentBytes())),
         load.getWaitSeconds() == 0 ? "-" : time(load.getWaitSeconds() / load.getCalls()),
         name);
   }
@@ -140,6 +140,8 @@ record TopReport(ClientsResponse load) {
                 Reports.text(row, "name", client.getName());
                 Reports.text(row, "address", client.getAddress());
                 rates(row, client.getLoad());
+                row.objects(
+                    "prefixes", client.getPrefixesList(), (used, one) -> key(used, "prefix", one));
               });
           json.allObjects(
               "prefixes", load.getPrefixesList(), (row, one) -> key(row, "prefix", one));

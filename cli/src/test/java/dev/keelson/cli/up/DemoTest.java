@@ -48,7 +48,7 @@ class DemoTest {
   }
 
   private void during(ThrowingRunnable expectation) {
-    try (var demo = new Demo(KeelsonClient.connect(cluster.endpoint(0)), said::add)) {
+    try (var demo = new Demo(_ -> KeelsonClient.connect(cluster.endpoint(0)), said::add)) {
       demo.start();
       await()
           .atMost(Duration.ofMinutes(2))

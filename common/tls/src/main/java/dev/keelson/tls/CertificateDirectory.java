@@ -66,7 +66,12 @@ public final class CertificateDirectory {
    * certificate if it does not exist.
    */
   public CertificateFiles client() throws IOException {
-    return issue(CLIENT, CertificateProfile.client(CLIENT, now, VALIDITY));
+    return client(CLIENT);
+  }
+
+  /** As {@link #client()}, for another user. */
+  public CertificateFiles client(String user) throws IOException {
+    return issue(user, CertificateProfile.client(user, now, VALIDITY));
   }
 
   private CertificateFiles issue(String name, CertificateProfile profile) throws IOException {

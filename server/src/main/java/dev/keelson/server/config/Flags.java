@@ -101,6 +101,7 @@ final class Flags {
     lines.add(program + ": run a cluster member");
     lines.add("");
     lines.add("Usage: " + program + " [--flag=value ...]");
+    lines.add("Example: " + program + " --name=m1 --data-dir=/var/lib/keelson");
     lines.add("");
     lines.add(
         "You can also set each flag with an environment variable (%s for --name)"

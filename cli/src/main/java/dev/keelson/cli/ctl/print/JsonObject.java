@@ -74,6 +74,14 @@ public final class JsonObject {
     return value.isEmpty() ? this : raw(name, quoted(value));
   }
 
+  /**
+   * Adds NAME_base64, and NAME_text if the key is UTF-8. All of Keelson's own commands have both.
+   */
+  public JsonObject keyForms(String name, ByteString key) {
+    return (key.isValidUtf8() ? raw(name + "_text", quoted(key.toStringUtf8())) : this)
+        .raw(name + "_base64", base64(key));
+  }
+
   public JsonObject texts(String name, List<String> values) {
     return values.isEmpty()
         ? this

@@ -29,7 +29,7 @@ public final class Overview {
     row.add(answer.endpoint());
     row.add(status.getLeader() == 0 ? "no leader" : state);
     row.add(status.getVersion());
-    row.add(Sizes.text(status.getDbSize()));
+    row.add(Sizes.binary(status.getDbSize()));
     row.add(Long.toUnsignedString(status.getRaftTerm()));
     row.add(Long.toUnsignedString(status.getRaftAppliedIndex()));
     row.addAll(status.getErrorsList());

@@ -1,15 +1,16 @@
 package dev.keelson.cli.ctl.print;
 
 import dev.keelson.api.etcdserverpb.ResponseHeader;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.PrefixUsage;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaStatus;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 
 /**
- * Quotas with a row for each prefix.
+ * Quotas with a row for each prefix or client.
  *
  * @param title a first line in the simple format; empty for none
  */
@@ -17,11 +18,9 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
     implements Answer {
   private static final List<String> HEADS =
       List.of("PATTERN", "PREFIX", "KEYS", "BYTES", "WRITE RATE", "READ RATE", "STATE");
-  private static final List<String> BINARY_UNITS =
-      List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+  private static final List<String> CLIENT_HEADS =
+      List.of("CLIENT", "WRITE RATE", "READ RATE", "EXPIRES", "STATE");
   private static final String NONE = "-";
-  private static final int KIBIBYTE = 1 << 10;
-  private static final int MEBIBYTE = 1 << 20;
 
   @Override
   public void simple(Output out) {
@@ -30,10 +29,47 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
     }
     if (quotas.isEmpty()) {
       out.line("No quotas are set.");
-      return;
     }
+    if (!select(false).isEmpty()) {
+      printPrefixes(out);
+      out.text(select(true).isEmpty() ? "" : "\n");
+    }
+    if (!select(true).isEmpty()) {
+      var rows = new ArrayList<>(List.of(CLIENT_HEADS));
+      select(true).forEach(quota -> rows.add(clientRow(quota)));
+      Columns.print(out, rows);
+    }
+  }
+
+  private List<QuotaStatus> select(boolean ofClients) {
+    return quotas.stream().filter(quota -> quota.getRule().hasClient() == ofClients).toList();
+  }
+
+  private static List<String> clientRow(QuotaStatus quota) {
+    var rule = quota.getRule();
+    long expires = rule.getExpiresMillis();
+    String state = rule.getBlocked() ? "blocked" : "limited";
+    return List.of(
+        Escaped.line(ClientSelectors.text(rule.getClient())),
+        writeRate(rule),
+        readRate(rule),
+        expires == 0 ? "never" : Instant.ofEpochMilli(expires).toString(),
+        quota.getExpired() ? "expired" : state + (rule.getWarnOnly() ? ", warn only" : ""));
+  }
+
+  private static String writeRate(QuotaRule rule) {
+    return rule.getWritesPerSecond() == 0 ? NONE : rule.getWritesPerSecond() + "/s";
+  }
+
+  private static String readRate(QuotaRule rule) {
+    return rule.getReadBytesPerSecond() == 0
+        ? NONE
+        : Sizes.binary(rule.getReadBytesPerSecond()) + "/s";
+  }
+
+  private void printPrefixes(Output out) {
     var rows = new ArrayList<>(List.of(HEADS));
-    for (var quota : quotas) {
+    for (var quota : select(false)) {
       if (quota.getPrefixesCount() == 0) {
         rows.add(row(quota, NONE, PrefixUsage.getDefaultInstance()));
       }
@@ -54,14 +90,14 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
   private static List<String> row(QuotaStatus quota, String prefix, PrefixUsage usage) {
     var rule = quota.getRule();
     long maxBytes = rule.getMaxBytes();
-    long readRate = rule.getReadBytesPerSecond();
+
     return List.of(
         Escaped.line(rule.getPattern()),
         prefix,
         usage.getKeys() + (rule.getMaxKeys() == 0 ? "" : " of " + rule.getMaxKeys()),
-        size(usage.getBytes(), maxBytes) + (maxBytes == 0 ? "" : " of " + size(maxBytes, maxBytes)),
-        rule.getWritesPerSecond() == 0 ? NONE : rule.getWritesPerSecond() + "/s",
-        readRate == 0 ? NONE : size(readRate, readRate) + "/s",
+        Sizes.binary(usage.getBytes()) + (maxBytes == 0 ? "" : " of " + Sizes.binary(maxBytes)),
+        writeRate(rule),
+        readRate(rule),
         state(quota, usage) + (rule.getWarnOnly() ? ", warn only" : ""));
   }
 
@@ -84,25 +120,27 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
     return limit == 0 ? 0 : 100.0 * used / limit;
   }
 
-  /** Uses the kind of unit in which the limit was probably typed. */
-  private static String size(long bytes, long limit) {
-    if (limit % 1000 == 0 && limit % MEBIBYTE != 0) {
-      return Sizes.text(bytes);
-    }
-    double size = bytes;
-    int unit = 0;
-    for (; size >= KIBIBYTE; unit++) {
-      size /= KIBIBYTE;
-    }
-    return String.format(Locale.ROOT, "%.1f", size).replace(".0", "")
-        + " "
-        + BINARY_UNITS.get(unit);
-  }
-
   @Override
   public String json() {
     return JsonObject.escaped(
-        json -> json.header(header).allObjects("quotas", quotas, QuotaAnswer::json));
+        json ->
+            json.header(header)
+                .allObjects("quotas", select(false), QuotaAnswer::json)
+                .objects("client_quotas", select(true), QuotaAnswer::clientJson));
+  }
+
+  private static void clientJson(JsonObject json, QuotaStatus quota) {
+    var rule = quota.getRule();
+    json.text("client", ClientSelectors.text(rule.getClient()))
+        .text("name", rule.getClient().getName())
+        .text("address", rule.getClient().getAddress())
+        .raw("blocked", Boolean.toString(rule.getBlocked()))
+        .number("writes_per_second", rule.getWritesPerSecond())
+        .number("read_bytes_per_second", rule.getReadBytesPerSecond())
+        .raw("warn_only", Boolean.toString(rule.getWarnOnly()))
+        .number("set_millis", rule.getSetMillis())
+        .number("expires_millis", rule.getExpiresMillis())
+        .raw("expired", Boolean.toString(quota.getExpired()));
   }
 
   private static void json(JsonObject json, QuotaStatus quota) {
@@ -121,9 +159,8 @@ public record QuotaAnswer(ResponseHeader header, List<QuotaStatus> quotas, Strin
   private static void prefixJson(JsonObject json, PrefixUsage usage) {
     var prefix = usage.getPrefix();
     json.raw("prefix", JsonObject.quoted(prefix.toStringUtf8()));
-    if (!prefix.isValidUtf8()) {
-      json.text("prefix_base64", Base64.getEncoder().encodeToString(prefix.toByteArray()));
-    }
-    json.number("keys", usage.getKeys()).number("bytes", usage.getBytes());
+    json.number("keys", usage.getKeys())
+        .number("bytes", usage.getBytes())
+        .keyForms("prefix", prefix);
   }
 }

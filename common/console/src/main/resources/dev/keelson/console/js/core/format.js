@@ -20,6 +20,9 @@ export const big = (value) => BigInt(value ?? 0);
 /** @param {Numeric} value */
 export const count = (value) => grouped.format(typeof value === 'number' ? Math.round(value) : big(value));
 
+/** Without separators, so that it can be pasted into a command. @param {Numeric} revision */
+export const rev = (revision) => String(big(revision));
+
 /** @param {Numeric} value @param {string} noun @param {string} [nouns] */
 export const plural = (value, noun, nouns = `${noun}s`) => `${count(value)} ${num(value) === 1 ? noun : nouns}`;
 

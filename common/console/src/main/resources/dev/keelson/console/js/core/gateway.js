@@ -20,6 +20,9 @@ let lastResponse = Date.now();
 /** If the calls reach another cluster than the one that the page shows, the cause and the remedy; otherwise empty. */
 export const otherCluster = createStore('');
 
+/** Whether `keelson ui --read-only` serves the page. */
+export const readOnly = createStore(false);
+
 const port = location.port || (location.protocol === 'https:' ? '443' : '80');
 
 /** The flags with which a command reaches this cluster, `--endpoints` first. `keelson ui` reports its own. */
@@ -79,6 +82,7 @@ async function post(path, request, token, signal) {
     if (foreign || response.status === 502 || (response.status > 502 && !text.startsWith('{'))) throw new Error(text);
     const flags = response.headers.get('Keelson-Ui-Flags');
     if (flags) connectionFlags.set(fromBase64(flags).split('\0'));
+    if (flags) readOnly.set(response.headers.has('Keelson-Ui-Read-Only'));
     lastResponse = Date.now();
     disconnectedSince.set(0);
     return { ok: response.ok, text };

@@ -29,13 +29,13 @@ function covers(session, right, start, end) {
 }
 
 /** @param {Api.Rights} session @param {Bytes} key */
-export const mayWrite = (session, key) => covers(session, 'WRITE', key, `${key}\0`);
+export const mayWrite = (session, key) => !session.read_only && covers(session, 'WRITE', key, `${key}\0`);
 
 /** @param {Api.Rights} session @param {Bytes} prefix */
-export const mayWritePrefix = (session, prefix) => covers(session, 'WRITE', prefix, prefixEnd(prefix));
+export const mayWritePrefix = (session, prefix) => !session.read_only && covers(session, 'WRITE', prefix, prefixEnd(prefix));
 
 /** @param {Api.Rights} session */
-export const mayWriteAnything = (session) => Boolean(session.root) || rangesOf(session, 'WRITE').length > 0;
+export const mayWriteAnything = (session) => !session.read_only && (Boolean(session.root) || rangesOf(session, 'WRITE').length > 0);
 
 /** Undo reads and writes all keys with its prefix. @param {Api.Rights} session @param {Bytes} prefix */
 export const mayUndoPrefix = (session, prefix) => mayWritePrefix(session, prefix) && covers(session, 'READ', prefix, prefixEnd(prefix));

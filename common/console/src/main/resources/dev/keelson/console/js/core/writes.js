@@ -12,10 +12,10 @@ const UNCERTAIN = [0, 1, 2, 4, 13, 14];
 const mayBeApplied = ({ code, message }) =>
   message === 'mvcc: database space exceeded' || (UNCERTAIN.includes(code) && !message.startsWith('too many requests'));
 
-/** @param {object[]} compare @param {object} operation */
-async function transact(compare, operation) {
+/** @param {object[]} compare @param {object[]} success */
+export async function transact(compare, success) {
   try {
-    return await call('kv/txn', { compare, success: [operation] });
+    return await call('kv/txn', { compare, success });
   } catch (error) {
     if (!(error instanceof CallError && mayBeApplied(error))) throw error;
     throw new Error(`The change may or may not have been applied. It is safe to try again. Cause: ${error.message}`);
@@ -25,7 +25,7 @@ async function transact(compare, operation) {
 /** @param {Bytes} key @param {string} revision @param {object} operation @returns {Promise<string | null>} */
 async function ifUnchanged(key, revision, operation) {
   const compare = [{ key: toBase64(key), target: 'MOD', result: 'EQUAL', mod_revision: revision }];
-  const response = await transact(compare, operation);
+  const response = await transact(compare, [operation]);
   return response.succeeded ? response.header.revision : null;
 }
 
@@ -86,7 +86,7 @@ export async function countKeys(prefix) {
  */
 export async function deletePrefix(prefix, counted) {
   const compare = [{ ...rangeOf(prefix), target: 'CREATE', result: 'LESS', create_revision: String(big(counted) + 1n) }];
-  const response = await transact(compare, { request_delete_range: rangeOf(prefix) });
+  const response = await transact(compare, [{ request_delete_range: rangeOf(prefix) }]);
   if (!response.succeeded) return null;
   return { keys: response.responses[0].response_delete_range.deleted ?? '0', revision: response.header.revision };
 }

@@ -1,14 +1,16 @@
 // Puts the frame around the view that the address names.
+
 import { useEffect, useErrorBoundary } from 'preact/hooks';
 import { address } from '../core/address.js';
 import { clock, hexId } from '../core/format.js';
-import { disconnectedSince, otherCluster, signInNeeded } from '../core/gateway.js';
+import { disconnectedSince, otherCluster, readOnly, signInNeeded } from '../core/gateway.js';
 import { rights } from '../core/inspect.js';
 import { asError, useLoad } from '../core/loading.js';
 import { Session, useSession } from '../core/session.js';
 import { useStore } from '../core/store.js';
 import { classes, html } from '../parts/html.js';
 import { Brand } from '../parts/icon.js';
+import { clusterName } from '../parts/names.js';
 import { Empty, Failed, Notice } from '../parts/states.js';
 import { safe } from '../parts/text.js';
 import { Toast } from '../parts/toast.js';
@@ -21,7 +23,7 @@ import { VIEWS } from './views.js';
 async function loadSession(signal) {
   const session = await rights({}, signal);
   if (session.auth_enabled && !session.user) signInNeeded.set(true);
-  return session;
+  return { ...session, read_only: readOnly.get() };
 }
 
 export function App() {
@@ -54,8 +56,8 @@ function View() {
   const [crash, retry] = useErrorBoundary(reportError);
   const view = VIEWS.find((each) => each.name === name);
   useEffect(() => {
-    document.title = `${view?.title ?? 'Not found'} · Keelson`;
-  }, [view]);
+    document.title = `${view?.title ?? 'Not found'} · ${clusterName(session)} · Keelson`;
+  }, [view, clusterName(session)]);
   if (crash) return html`<${Failed} error=${asError(crash)} retry=${retry} />`;
   if (view && (session.root || !view.rootOnly)) return html`<${view.component} params=${params} />`;
   const [title, text] = view

@@ -6,7 +6,7 @@ import { hexId } from '../core/format.js';
 import { hasToken, signOut } from '../core/gateway.js';
 import { children, versions } from '../core/inspect.js';
 import { useSession } from '../core/session.js';
-import { IconButton, onSubmit, onValue } from '../parts/controls.js';
+import { IconButton, onSubmit, onValue, tag } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { icon } from '../parts/icon.js';
 import { safe } from '../parts/text.js';
@@ -15,10 +15,10 @@ import { safe } from '../parts/text.js';
 async function destination(text) {
   const [key, prefix] = await Promise.all([
     versions({ key: toBase64(text), limit: 1 }).catch(() => undefined),
-    text.endsWith('/') ? children({ prefix: toBase64(text), limit: 1 }).catch(() => undefined) : undefined,
+    text.endsWith('/') ? children({ prefix: toBase64(text), limit: 1, with_deleted: true }).catch(() => undefined) : undefined,
   ]);
   if (key?.versions) return { key: text };
-  return prefix?.children ? { prefix: text } : { search: text };
+  return prefix?.children ? { prefix: text, deleted: prefix.children[0]?.deleted ? '1' : '' } : { search: text };
 }
 
 function Jump() {
@@ -56,7 +56,11 @@ export function TopBar({ disconnected }) {
   const [tone, state] = disconnected ? ['bad', 'Disconnected from'] : session.no_leader ? ['warn', 'Local data of'] : ['good', 'Live from'];
   return html`
     <header class="top">
-      <p class="row cluster-name"><b>Cluster</b><span class="key dim clip">${hexId(session.header.cluster_id)}</span></p>
+      <p class="row cluster-name">
+        <b class="clip">${session.cluster_name ? safe(session.cluster_name) : 'Cluster'}</b>
+        <span class="key dim clip ${session.cluster_name && 'wordy'}">${hexId(session.header.cluster_id)}</span>
+        ${session.read_only && tag('Read-only', 'warn')}
+      </p>
       <${Jump} />
       <div class="row session">
         <i class="dot ${tone}" /><span class="dim"><span class="wordy">${state} </span>${safe(session.member_name)}</span>

@@ -1,7 +1,7 @@
 // Chooses the revision at which the tree and its values are read.
 import { useState } from 'preact/hooks';
 import { change, revisionIn } from '../core/address.js';
-import { big, count } from '../core/format.js';
+import { big, rev } from '../core/format.js';
 import { revision } from '../core/inspect.js';
 import { useAction } from '../core/loading.js';
 import { Input } from '../parts/controls.js';
@@ -15,9 +15,9 @@ async function resolve(typed, time) {
   const found = await revision(time ? { time_millis: String(new Date(time).getTime()) } : { revision: wanted });
   const result = time ? found.revision : wanted;
   if (!result) throw new Error('The store has no record of that time.');
-  if (big(result) > big(found.header.revision)) throw new Error(`The newest revision is ${count(found.header.revision)}.`);
+  if (big(result) > big(found.header.revision)) throw new Error(`The newest revision is ${rev(found.header.revision)}.`);
   if (big(result) < big(found.compact_revision))
-    throw new Error(`That revision is compacted. The oldest revision is ${count(found.compact_revision)}.`);
+    throw new Error(`That revision is compacted. The oldest revision is ${rev(found.compact_revision)}.`);
   return result;
 }
 

@@ -1,5 +1,5 @@
 // Shows lines with numbers, change marks and syntax colours.
-import { useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { bytePieces, textPieces } from '../core/bytes.js';
 import { plural } from '../core/format.js';
 import { classes, html } from '../parts/html.js';
@@ -52,6 +52,11 @@ export function Code({ lines, structured = false, raw = false, label }) {
     const gap = (/** @type {string} */ text, /** @type {() => void} */ show) =>
       html`<div class="gap"><button type="button" onClick=${show}>${text}</button></div>`;
     const content = raw ? rawLine : structured ? coloured : plain;
+    const part = raw ? rawLine : plain;
+    // Without a line break, the browser leaves an empty line out of a copied selection.
+    const text = (/** @type {Line} */ line) =>
+      line.parts?.map(({ text, marked }) => (marked ? html`<mark>${part(text)}</mark>` : part(text))) ??
+      (line.text ? content(line.text) : html`<br />`);
     const list = [];
     let index = 0;
     for (let line = lines[0]; line && list.length < limit; line = lines[index]) {
@@ -60,7 +65,7 @@ export function Code({ lines, structured = false, raw = false, label }) {
       list.push(
         hidden
           ? gap(`Show ${plural(hidden, 'line')}`, () => setUnfolded([...unfolded, start]))
-          : html`<div class=${classes('line', line.change)}><i data-number=${line.number} /><span class="stored">${content(line.text)}</span></div>`,
+          : html`<div class=${classes('line', line.change)}><i data-number=${line.number} /><span class="stored">${text(line)}</span></div>`,
       );
       index += hidden || 1;
     }
@@ -68,5 +73,7 @@ export function Code({ lines, structured = false, raw = false, label }) {
       list.push(gap(`Show more of the remaining ${plural(lines.length - index, 'line')}`, () => setLimit(limit + PAGE)));
     return list;
   }, [lines, structured, raw, unfolded, limit]);
-  return html`<div class="code" role="group" aria-label=${label} tabindex="0">${rows}</div>`;
+  const element = useRef(/** @type {HTMLElement | null} */ (null));
+  useEffect(() => element.current?.querySelector('mark')?.scrollIntoView({ block: 'nearest' }), [lines]);
+  return html`<div ref=${element} class="code" role="group" aria-label=${label} tabindex="0">${rows}</div>`;
 }

@@ -37,10 +37,11 @@ export function useDraft(key) {
   return foreign ? undefined : draft;
 }
 
-/** @param {Bytes} key @param {boolean} reveal @param {string | undefined} user */
-export async function startDraft(key, reveal, user) {
+/** @param {Bytes} key @param {boolean} reveal @param {string | undefined} user @param {Bytes} [uploaded] replaces the text */
+export async function startDraft(key, reveal, user, uploaded) {
   const base = await value(key, { rendering: 'RAW', reveal, linearizable: true });
   if (!base.version || base.version.deleted) throw new Error('The key has been deleted.');
   if (base.masked) throw new Error('Reveal the value before you edit it.');
-  setDraft(key, { ...draftText(base.bytes, !isUtf8(base.bytes)), base, reveal, user });
+  const bytes = uploaded ?? base.bytes;
+  setDraft(key, { ...draftText(bytes, !isUtf8(bytes)), base, reveal, user });
 }

@@ -1,8 +1,10 @@
 // Edits a value. A save succeeds only if nobody has changed the key since it was read.
+
 import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { fromBase64, isPlain, isUtf8, toText } from '../core/bytes.js';
-import { count } from '../core/format.js';
+import { rev } from '../core/format.js';
 import { value } from '../core/inspect.js';
+import { formatJson, jsonProblem } from '../core/json-text.js';
 import { useAction, useLoad } from '../core/loading.js';
 import { liveVersion, preparePut, sendPut } from '../core/writes.js';
 import { onValue, Switch } from '../parts/controls.js';
@@ -11,6 +13,7 @@ import { html } from '../parts/html.js';
 import { icon } from '../parts/icon.js';
 import { writerName } from '../parts/names.js';
 import { Notice, whenLoaded } from '../parts/states.js';
+import { safe } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
 import { bytesOf, draftText } from './draft-text.js';
 import { setDraft } from './drafts.js';
@@ -19,23 +22,13 @@ import { PutChanges, PutFacts } from './put-preview.js';
 
 /** @typedef {{name: import('../core/bytes.js').Bytes, draft: import('./drafts.js').Draft}} Props */
 
-/** @param {string} text */
-function isJson(text) {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
 /** @param {Api.Value} stored */
 const conflictNotice = (stored) => html`
   <${Notice} tone="warn">
     ${
       !liveVersion(stored)
         ? html`<b>The key was deleted while you were editing.</b> Nothing was saved. Overwrite creates the key again.`
-        : html`<b>The key was changed while you were editing</b>, at revision ${count(stored.version?.revision)} by ${writerName(stored.version?.origin)}. Nothing was saved. The lines below compare the stored value (−) with your draft (+).`
+        : html`<b>The key was changed while you were editing</b>, at revision ${rev(stored.version?.revision)} by ${writerName(stored.version?.origin)}. Nothing was saved. The lines below compare the stored value (−) with your draft (+).`
     }
     ${stored.masked && ' The stored value is masked.'}
   <//>`;
@@ -58,11 +51,11 @@ function ReviewDialog({ name, draft, onClose }) {
       if (!review.data) return undefined;
       const revision = await sendPut(review.data.put);
       if (!revision) return setStored(await value(name, { rendering: 'RAW', reveal: draft.reveal, linearizable: true }));
-      toast(`Saved as revision ${count(revision)}`);
+      toast(`Saved as revision ${rev(revision)}`);
       return setDraft(name, undefined);
     });
   const render = (/** @type {Awaited<ReturnType<typeof prepare>>} */ { put, lease }) => html`
-    ${draft.base.format === 'json' && !isJson(toText(fromBase64(put.request.value))) && html`<${Notice} tone="warn">The stored value is JSON, but your draft is not valid JSON.<//>`}
+    ${draft.base.format === 'json' && jsonProblem(toText(fromBase64(put.request.value))) && html`<${Notice} tone="warn">The stored value is JSON, but your draft is not valid JSON.<//>`}
     <${PutFacts} put=${put} wanted=${lease} />
     <${PutChanges} put=${put} stored=${stored.bytes} />`;
   return html`
@@ -90,6 +83,10 @@ export function Editor({ name, draft }) {
   const { source, escapes } = draft;
   const [initial, note] = useMemo(() => [draftText(source, escapes).text, footnote(draft)], [source, escapes]);
   const unchanged = draft.text === initial && source === draft.base.bytes;
+  const isJson = !escapes && (draft.base.format === 'json' || /^\s*(\{\s*"|\[\s*[{"])/.test(draft.text));
+  const problem = useMemo(() => (isJson ? jsonProblem(draft.text) : ''), [isJson, draft.text]);
+  const format = (/** @type {string} */ label, /** @type {boolean} */ compact) =>
+    html`<button type="button" class="compact" disabled=${problem !== ''} onClick=${() => setDraft(name, { ...draft, text: formatJson(draft.text, compact) })}>${label}</button>`;
   /** @param {boolean} wanted */
   const setEscapes = (wanted) => {
     const bytes = bytesOf(draft);
@@ -104,14 +101,15 @@ export function Editor({ name, draft }) {
   return html`
     <div class="value">
       <header>
-        <h2>Editing revision ${count(draft.base.version?.revision)}</h2>
+        <h2>Editing revision ${rev(draft.base.version?.revision)}</h2>
         <span class="push" />
+        ${isJson && [format('Format', false), format('Compact', true)]}
         <${Switch} label="Escapes" checked=${escapes} onChange=${setEscapes} />
         <button type="button" class="compact" onClick=${() => setDraft(name, undefined)}>Discard</button>
         <button type="button" class="compact primary" disabled=${unchanged} onClick=${() => setReviewing(true)}>Review and save…</button>
       </header>
       <textarea ref=${area} aria-label="Draft" spellcheck=${false} value=${draft.text} onInput=${onValue((text) => setDraft(name, { ...draft, text }))} onKeyDown=${shortcut} />
-      <footer>${icon('info')}<span>${note}</span></footer>
+      <footer role="status">${problem ? html`${icon('warn')}<span class="bad toned clip">Invalid JSON: ${safe(problem)}</span>` : html`${icon('info')}<span>${note}</span>`}</footer>
       ${reviewing && html`<${ReviewDialog} name=${name} draft=${draft} onClose=${() => setReviewing(false)} />`}
     </div>`;
 }

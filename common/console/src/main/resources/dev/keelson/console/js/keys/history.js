@@ -1,6 +1,6 @@
 // The versions of a key, newest first, with who wrote each and what changed.
 import { linkWith } from '../core/address.js';
-import { count, num, plural } from '../core/format.js';
+import { count, num, plural, rev } from '../core/format.js';
 import { useKept, useLoad } from '../core/loading.js';
 import { useSession } from '../core/session.js';
 import { moreLink } from '../parts/controls.js';
@@ -57,7 +57,7 @@ export function History({ history: { list, more, compacted }, selected, past, re
     return html`
       <li key=${revision} class=${classes(current && 'now', chosen && 'on', deleted && 'removal')}>
         <a href=${linkWith({ version: chosen ? '' : revision, pane: '' })} aria-current=${chosen}>
-          <span class="when"><b>${versionName(version)}</b><span class="key dim">${count(revision)}</span></span>
+          <span class="when"><b>${versionName(version)}</b><span class="key dim">${rev(revision)}</span></span>
           <p>${what}</p>
           <p class="dim clip">${writerName(version.origin)}</p>
         </a>

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import { change } from '../core/address.js';
 import { toBase64, toText } from '../core/bytes.js';
-import { count, num, size } from '../core/format.js';
+import { num, rev, size } from '../core/format.js';
 import { value } from '../core/inspect.js';
 import { useAction, useLoad } from '../core/loading.js';
 import { deleteIfUnchanged, liveVersion, preparePut, sendPut } from '../core/writes.js';
@@ -76,12 +76,12 @@ export function RestoreDialog({ name, version, onClose }) {
         setAttempt(attempt + 1);
         throw new Error('Nothing was restored, because the key or its lease has changed. Check the new preview and try again.');
       }
-      toast(`Restored as revision ${count(written)}`);
+      toast(`Restored as revision ${rev(written)}`);
       change({ version: '', at: '' });
       onClose();
     });
   return html`
-    <${Dialog} wide title="Restore revision ${count(revision)}?" onClose=${onClose} action=${action} submit=${{ label: 'Restore', run, disabled: !preview.data }}>
+    <${Dialog} wide title="Restore revision ${rev(revision)}?" onClose=${onClose} action=${action} submit=${{ label: 'Restore', run, disabled: !preview.data }}>
       <p>The old value of ${keyText(name)} is written as a new revision.</p>
       ${whenLoaded(preview, restorePreview, 3)}
     <//>`;
@@ -94,7 +94,7 @@ export function DeleteKeyDialog({ name, version, content, onClose }) {
     action.run(async () => {
       const revision = await deleteIfUnchanged(name, version.revision);
       if (!revision) throw new Error('Nothing was deleted, because the key has changed. Close this dialog to see its new value.');
-      toast(`Deleted at revision ${count(revision)}`);
+      toast(`Deleted at revision ${rev(revision)}`);
       onClose();
     });
   return html`

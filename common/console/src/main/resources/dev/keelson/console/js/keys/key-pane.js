@@ -1,16 +1,19 @@
 // The selected key: its facts, value and history.
+
 import { useMemo, useState } from 'preact/hooks';
 import { change, link, revisionIn } from '../core/address.js';
 import { toBase64 } from '../core/bytes.js';
-import { ago, count, leaseId, plural, size } from '../core/format.js';
+import { ago, count, leaseId, plural, rev, size } from '../core/format.js';
 import { versions, watchers } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
 import { mayWrite, useSession } from '../core/session.js';
 import { Choice, facts, IconButton, tag } from '../parts/controls.js';
 import { classes, html } from '../parts/html.js';
 import { icon } from '../parts/icon.js';
+import { writerName } from '../parts/names.js';
 import { Empty, whenLoaded } from '../parts/states.js';
 import { keyText, safe } from '../parts/text.js';
+import { UndoButton } from '../views/recent-deletes.js';
 import { useDraft } from './drafts.js';
 import { Editor } from './editor.js';
 import { History } from './history.js';
@@ -53,7 +56,8 @@ function WatcherCount({ name }) {
 function keyFacts(name, { deleted, origin, revision, version, value_bytes, lease }, root) {
   return facts([
     [deleted ? 'Deleted' : 'Changed', origin?.time_millis ? ago(origin.time_millis) : 'Unknown'],
-    ['Revision', count(revision)],
+    deleted && ['Deleted by', writerName(origin)],
+    ['Revision', rev(revision)],
     !deleted && ['Version', count(version)],
     !deleted && ['Size', size(value_bytes)],
     !deleted && ['Lease', lease ? html`<a class="key" href=${link('leases', { id: leaseId(lease) })}>${leaseId(lease)}</a>` : 'None'],
@@ -75,9 +79,12 @@ function Key({ name, at, params, history, current, showMore }) {
   const writable = mayWrite(session, name);
   const kind = objectKind(shown.data?.content);
   const close = () => setDialog({});
+  // Kept after the undo, whose dialog then shows the outcome.
+  const deletion = history.list.slice(0, 2).find((version) => version.deleted)?.revision;
 
-  const tags = html`${kind && tag(safe(kind))}${current.deleted && tag('Deleted', 'bad')}${at && tag(`As of revision ${count(at)}`, 'warn')}`;
+  const tags = html`${kind && tag(safe(kind))}${current.deleted && tag('Deleted', 'bad')}${at && tag(`As of revision ${rev(at)}`, 'warn')}`;
   const actions = html`
+    ${writable && !at && deletion && html`<${UndoButton} revision=${deletion} prefix=${name} hidden=${!current.deleted} />`}
     <a class="button" href=${link('changes', { prefix: name })}>${icon('eye')}Watch</a>
     ${writable && !at && !current.deleted && html`<${IconButton} name="trash" label="Delete key" disabled=${session.no_leader} onClick=${() => setDialog({ remove: current })} />`}`;
   const restore = writable && !session.no_leader ? (/** @type {Api.Version} */ version) => setDialog({ restore: version }) : undefined;
@@ -108,6 +115,6 @@ export function KeyPane(props) {
     const [current] = history.list;
     if (current) return html`<${Key} ...${props} history=${history} current=${current} showMore=${() => setWanted(wanted + PAGE)} />`;
     if (draft) return html`<${Editor} name=${name} draft=${draft} />`;
-    return html`<${Empty} name="search" title="Key not found" text=${html`${keyText(name)} does not exist${at && ` at revision ${count(at)}`}, and the store has no history of it.`} />`;
+    return html`<${Empty} name="search" title="Key not found" text=${html`${keyText(name)} does not exist${at && ` at revision ${rev(at)}`}, and the store has no history of it.`} />`;
   });
 }

@@ -1,8 +1,9 @@
 // The Keys view: the tree or search results, next to the selected key or prefix.
+
 import { useState } from 'preact/hooks';
 import { change, linkWith, revisionIn } from '../core/address.js';
 import { parentOf } from '../core/bytes.js';
-import { count, plural } from '../core/format.js';
+import { plural, rev } from '../core/format.js';
 import { usage } from '../core/inspect.js';
 import { useLoad } from '../core/loading.js';
 import { mayWriteAnything, useSession } from '../core/session.js';
@@ -16,6 +17,7 @@ import { KeyPane } from './key-pane.js';
 import { NewKeyDialog } from './new-key.js';
 import { PrefixPane } from './prefix-pane.js';
 import { SearchResults } from './search.js';
+import { ImportDialog } from './transfer.js';
 import { Tree } from './tree.js';
 
 /** @param {{root: string}} props */
@@ -38,7 +40,7 @@ export function Keys({ params }) {
     : html`
       <div class="options">
         <button type="button" class=${classes('plain compact', at && 'past')} onClick=${() => setDialog('time')}>
-          ${icon('changes')}<span>As of <b>${at ? `revision ${count(at)}` : 'now'}</b></span>${icon('down')}
+          ${icon('changes')}<span>As of <b>${at ? `revision ${rev(at)}` : 'now'}</b></span>${icon('down')}
         </button>
         <${Switch} label="Deleted keys" checked=${Boolean(params.deleted)} onChange=${(/** @type {boolean} */ on) => change({ deleted: on ? '1' : '' })} />
       </div>
@@ -55,6 +57,7 @@ export function Keys({ params }) {
         <header>
           <${PrefixField} label="Filter by prefix" value=${root} onChange=${(/** @type {string} */ value) => change({ root: value })} />
           ${create && html`<${IconButton} name="plus" label="New key" onClick=${create} />`}
+          ${create && html`<${IconButton} name="upload" label="Import keys" onClick=${() => setDialog('import')} />`}
         </header>
         ${browser}
       </section>
@@ -63,6 +66,7 @@ export function Keys({ params }) {
         ${detail}
       </section>
       ${dialog === 'new' && html`<${NewKeyDialog} prefix=${key ? parentOf(key) : (prefix ?? root)} onClose=${close} />`}
+      ${dialog === 'import' && html`<${ImportDialog} prefix=${prefix} onClose=${close} />`}
       ${dialog === 'time' && html`<${AsOfDialog} at=${at} onClose=${close} />`}
     </div>`;
 }

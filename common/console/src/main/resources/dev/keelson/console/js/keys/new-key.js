@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import { go } from '../core/address.js';
 import { escaped, fromText, unescaped } from '../core/bytes.js';
-import { count } from '../core/format.js';
+import { rev } from '../core/format.js';
 import { useAction } from '../core/loading.js';
 import { mayWrite, useSession } from '../core/session.js';
 import { preparePut, sendPut } from '../core/writes.js';
@@ -25,7 +25,7 @@ export function NewKeyDialog({ prefix, onClose }) {
     action.run(async () => {
       const revision = await sendPut(await preparePut(key, fromText(text)));
       if (!revision) throw new Error('A key with this name already exists.');
-      toast(`Created at revision ${count(revision)}`);
+      toast(`Created at revision ${rev(revision)}`);
       go(selection({ key }));
       onClose();
     });

@@ -1,4 +1,5 @@
 // Search results. The search continues until it is complete, is stopped, or has filled the list.
+
 import { useState } from 'preact/hooks';
 import { change } from '../core/address.js';
 import { fromBase64, toBase64 } from '../core/bytes.js';
@@ -9,6 +10,7 @@ import { IconButton } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { Empty, Failed } from '../parts/states.js';
 import { keyText } from '../parts/text.js';
+import { RecentDeletes } from '../views/recent-deletes.js';
 import { selection } from './selection.js';
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
@@ -46,7 +48,7 @@ function result(hit, { text, selected }) {
 
 /** @param {Bytes} root @param {Progress} progress */
 const noMatches = (root, { masked }) =>
-  `No key or stored value that you can read${root ? ' below this prefix' : ''} contains this text.${masked ? ' Masked values were not searched.' : ''}`;
+  `No existing key or stored value that you can read${root ? ' below this prefix' : ''} contains this text.${masked ? ' Masked values were not searched.' : ''}`;
 
 /** @param {Props} props */
 function Search(props) {
@@ -86,6 +88,7 @@ function Search(props) {
     </div>
     <div class="listing">
       ${error && html`<${Failed} error=${error} retry=${reload} />`}
+      <${RecentDeletes} prefix=${root} text=${text} />
       ${done && hits.length === 0 && html`<${Empty} name="search" title="No matches" text=${noMatches(root, progress)} />`}
       <ul class="hits">${hits.map((hit) => result(hit, props))}</ul>
     </div>

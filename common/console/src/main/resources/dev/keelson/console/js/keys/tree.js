@@ -22,8 +22,18 @@ import { treeKeyboard } from './tree-keyboard.js';
 const PAGE = 200;
 const REFRESH_MILLIS = 10_000;
 
+// To reach the selection, a level loads up to this many rows.
+const MOST_ROWS = 5000;
+
+/** Whether a key belongs to a level, but after its loaded rows. @param {Bytes} key @param {Bytes} prefix @param {Api.Child[]} rows */
+function isBelow(key, prefix, rows) {
+  const last = fromBase64(rows.at(-1)?.key);
+  return key.startsWith(prefix) && key > last && !(rows.at(-1)?.is_prefix && key.startsWith(last));
+}
+
 /** @param {Bytes} prefix @param {Options} options @param {number} wanted @param {AbortSignal} signal */
-async function loadLevel(prefix, { at, deleted }, wanted, signal) {
+async function loadLevel(prefix, { at, deleted, selectedKey, selectedPrefix }, wanted, signal) {
+  const target = selectedKey ?? selectedPrefix ?? '';
   /** @type {Api.Child[]} */
   const rows = [];
   let cursor;
@@ -31,18 +41,18 @@ async function loadLevel(prefix, { at, deleted }, wanted, signal) {
     const page = await children({ prefix: toBase64(prefix), revision: at, with_deleted: deleted, with_counts: true, cursor }, signal);
     rows.push(...(page.children ?? []));
     cursor = page.cursor;
-  } while (cursor && rows.length < wanted);
+  } while (cursor && (rows.length < wanted || (rows.length < MOST_ROWS && isBelow(target, prefix, rows))));
   return { rows, more: Boolean(cursor) };
 }
 
-/** The usage scan has the size of a prefix, and its keys if they are too many to count. @param {Api.Child} child @param {Api.Usage | undefined} scan */
+/** Sizes are those of the values, as in `keelson tree`. The usage scan has the keys that are too many to count. @param {Api.Child} child @param {Api.Usage | undefined} scan */
 function figures(child, scan) {
   if (child.deleted) return html`<span class="n both">${tag('Deleted', 'bad')}</span>`;
   if (!child.is_prefix) return html`<span class="n both">${size(child.version?.value_bytes)}</span>`;
   const scanned = scan?.children?.find((space) => space.prefix === child.key);
   const keys = child.at_least ? (scanned ? `≈${count(scanned.keys)}` : `${count(child.keys)}+`) : count(child.keys);
   const age = scan && countedAgo(scan);
-  return html`<span class="n" title=${child.at_least && age}>${keys}</span><span class="n" title=${age}>${scanned && size(scanned.live_bytes)}</span>`;
+  return html`<span class="n" title=${child.at_least && age}>${keys}</span><span class="n">${size(child.value_bytes)}${child.at_least && '+'}</span>`;
 }
 
 /** @param {number} depth */
@@ -92,6 +102,10 @@ function useLevel(prefix, options) {
     [prefix, hasPrefixes],
     REFRESH_MILLIS,
   );
+  const target = options.selectedKey ?? options.selectedPrefix ?? '';
+  useEffect(() => {
+    if (loaded.data?.more && isBelow(target, prefix, loaded.data.rows)) loaded.reload();
+  }, [target]);
   const error = loaded.data && disconnectedSince.get() ? undefined : loaded.error;
   return { ...loaded, error, scan: scan.data, showMore: () => setWanted(wanted + PAGE) };
 }
@@ -140,5 +154,5 @@ function Root(options) {
 
 /** @param {Options} options */
 export const Tree = (options) => html`
-  <div class="columns" aria-hidden="true"><span>Name</span><span class="n">Keys</span><span class="n">Size</span></div>
+  <div class="columns" aria-hidden="true"><span>Name</span><span class="n">Keys</span><span class="n">Values</span></div>
   <div class="listing"><${Root} key=${options.root} ...${options} /></div>`;

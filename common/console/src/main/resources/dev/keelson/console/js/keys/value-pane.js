@@ -1,10 +1,14 @@
 // The decoded value of a key, or the difference between two versions.
+
 import { useMemo } from 'preact/hooks';
 import { change } from '../core/address.js';
-import { clock, count, size } from '../core/format.js';
+import { isUtf8, parentOf, toText } from '../core/bytes.js';
+import { bytesOfArray, download, readFile } from '../core/files.js';
+import { clock, rev, size } from '../core/format.js';
+import { value } from '../core/inspect.js';
 import { useAction } from '../core/loading.js';
 import { useSession } from '../core/session.js';
-import { Choice, onValue } from '../parts/controls.js';
+import { Choice, copy, FileButton, IconButton, onValue } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { icon } from '../parts/icon.js';
 import { Empty, failure, whenLoaded } from '../parts/states.js';
@@ -15,6 +19,9 @@ import { difference, linesOf } from './lines.js';
 import { objectKind } from './values.js';
 
 /** @typedef {import('./values.js').Shown} Shown */
+
+// Far above the default --max-request-bytes, which the member enforces.
+const UPLOADED_BYTES = 10 << 20;
 
 const HEX = ['HEX', 'Hex'];
 const STRUCTURED = [['YAML', 'YAML'], ['JSON', 'JSON'], HEX];
@@ -38,7 +45,7 @@ const FORMATS = {
 export const formatOf = (content) => FORMATS[content?.format ?? ''] ?? OTHER;
 
 /** @param {Api.Version} version */
-export const versionName = ({ origin, revision }) => (origin?.time_millis ? clock(origin.time_millis) : `revision ${count(revision)}`);
+export const versionName = ({ origin, revision }) => (origin?.time_millis ? clock(origin.time_millis) : `revision ${rev(revision)}`);
 
 /** @param {Shown} shown @param {boolean} revealed */
 function footnote({ content, before, compared }, revealed) {
@@ -79,6 +86,19 @@ export function ValuePane({ name, shown, wanted, onReveal, editable }) {
   const renderings = all.filter((option) => !masked || option !== HEX);
   const automatic = structured ? (objectKind(content) ? 'YAML' : 'JSON') : 'AUTO';
   const rendering = renderings.some(([option]) => option === wanted.rendering) ? wanted.rendering : automatic;
+  const stored = async () => (await value(name, { revision: content?.version?.revision, rendering: 'RAW', reveal: wanted.reveal })).bytes;
+  const copyValue = async () => {
+    const bytes = isText ? await stored() : undefined;
+    await copy(bytes !== undefined && isUtf8(bytes) ? toText(bytes) : (content?.text ?? ''));
+  };
+  const save = async () =>
+    download(
+      name.slice(parentOf(name).length),
+      '',
+      Uint8Array.from(await stored(), (byte) => byte.charCodeAt(0)),
+    );
+  const upload = async (/** @type {File} */ file) =>
+    startDraft(name, wanted.reveal, session.user, bytesOfArray(await readFile(file, UPLOADED_BYTES, 'Use keelson put.')));
   const body = () => {
     if (lines.length)
       return html`<${Code} key=${wanted.selected} label="Value" lines=${lines} structured=${structured && rendering !== 'HEX'} />`;
@@ -92,11 +112,20 @@ export function ValuePane({ name, shown, wanted, onReveal, editable }) {
         ${wanted.selected && comparison(lines, wanted, masked)}
         ${(masked || wanted.reveal) && html`<button type="button" class="compact" onClick=${() => onReveal(!wanted.reveal)}>${icon('eye')}${wanted.reveal ? 'Mask' : 'Reveal'}</button>`}
         ${
+          content &&
+          !masked &&
+          !wanted.selected &&
+          html`
+          <${IconButton} name="copy" label="Copy value" class="plain" onClick=${() => action.run(copyValue)} />
+          <${IconButton} name="download" label="Download value" class="plain" onClick=${() => action.run(save)} />`
+        }
+        ${
           editable &&
           isText &&
           !masked &&
           !wanted.selected &&
           html`
+          <${FileButton} icon label="Upload value" disabled=${session.no_leader} onFile=${(/** @type {File} */ file) => action.run(() => upload(file))} />
           <button type="button" class="compact" disabled=${session.no_leader} onClick=${() => action.run(() => startDraft(name, wanted.reveal, session.user))}>${icon('edit')}Edit</button>`
         }
       </header>

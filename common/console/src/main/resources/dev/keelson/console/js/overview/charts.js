@@ -1,8 +1,10 @@
 // The request rate and write latency of all members.
+
 import { useMemo } from 'preact/hooks';
-import { latency, num, rate } from '../core/format.js';
+import { hexId, latency, num, rate } from '../core/format.js';
 import { Chart } from '../parts/chart.js';
 import { html } from '../parts/html.js';
+import { safe } from '../parts/text.js';
 
 const MOST_POINTS = 150;
 
@@ -30,12 +32,13 @@ function points(series) {
   };
 }
 
-/** @param {{series?: Api.Series}} props */
-export function Charts({ series }) {
+/** @param {{series?: Api.Series, missing: Api.Member[]}} props */
+export function Charts({ series, missing }) {
   const { times, requests, latencies } = useMemo(() => points(series ?? {}), [series]);
   return html`
     <section class="card charts" aria-label="Load">
       <${Chart} title="Requests per second" times=${times} lines=${requests} format=${rate} />
       <${Chart} title="Write latency" timed times=${times} lines=${latencies} format=${latency} />
+      ${missing.length > 0 && html`<p class="warn toned small">The requests of ${safe(missing.map(({ name, id }) => name || hexId(id)).join(', '))} are missing, including earlier ones.</p>`}
     </section>`;
 }

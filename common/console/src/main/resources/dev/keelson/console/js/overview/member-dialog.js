@@ -1,5 +1,5 @@
 // The details of one member: its version, certificates and recent events.
-import { ago, clock, count, duration, hexId, num, size } from '../core/format.js';
+import { ago, clock, duration, hexId, num, rev, size } from '../core/format.js';
 import { useSession } from '../core/session.js';
 import { Command } from '../parts/command.js';
 import { facts, tag } from '../parts/controls.js';
@@ -42,7 +42,7 @@ export function MemberDialog({ member, members, onClose }) {
         facts([
           ['Version', safe(member.version)],
           ['Started', ago(member.started_millis)],
-          ['Revision', count(status.header?.revision)],
+          ['Revision', rev(status.header?.revision)],
           ['Store size', size(status.dbSize)],
           ['Free disk space', size(member.disk_free_bytes)],
         ])

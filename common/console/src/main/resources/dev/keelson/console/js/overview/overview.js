@@ -1,6 +1,6 @@
 // The first view: is the cluster healthy, what is in it, and who loads it?
 import { change } from '../core/address.js';
-import { ago, count, num } from '../core/format.js';
+import { ago, num, rev } from '../core/format.js';
 import { cluster } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
 import { useSession } from '../core/session.js';
@@ -44,7 +44,7 @@ function ClusterOverview({ params }) {
         <${Choice} label="Period of the charts" options=${PERIODS} value=${period} onChange=${(/** @type {string} */ value) => change({ period: value })} />
       <//>
       <${Findings} findings=${state.findings ?? []} />
-      <div class="pair"><${Members} state=${state} /><${Charts} series=${state.series} /></div>
+      <div class="pair"><${Members} state=${state} /><${Charts} series=${state.series} missing=${members.filter((member) => member.contact)} /></div>
       <div class="pair"><${LargestPrefixes} /><${BusiestClients} /></div>
       ${selected && html`<${MemberDialog} member=${selected} members=${members} onClose=${() => change({ member: '' })} />`}`;
   };
@@ -58,12 +58,12 @@ function summary({ verdict, header, checks_pending, members = [] }) {
   let backup = backups.length ? 'no backup yet' : 'no continuous backups';
   if (backups.some((each) => each.failing_since_millis)) backup = 'backups are failing';
   else if (lastFull) backup = `last full backup ${ago(lastFull)}`;
-  return `${verdict?.voters_responding ?? 0} of ${verdict?.voters} voters respond · revision ${count(header.revision)} · ${backup}${checks_pending ? ' · checks in progress' : ''}`;
+  return `${verdict?.voters_responding ?? 0} of ${verdict?.voters} voters respond · revision ${rev(header.revision)} · ${backup}${checks_pending ? ' · checks in progress' : ''}`;
 }
 
 function UserOverview() {
   const session = useSession();
-  const note = html`${safe(session.member_name)} is at revision ${count(session.header.revision)} · the state of the members requires the root role`;
+  const note = html`${safe(session.member_name)} is at revision ${rev(session.header.revision)} · the state of the members requires the root role`;
   return html`
     <${Heading} title=${session.no_leader ? 'This member has no leader' : 'The cluster has a leader'} note=${note} sign=${seal(session.no_leader ? 'bad' : 'good')} />
     <div class="pair">

@@ -8,7 +8,7 @@ import { moreLink } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { Card, table } from '../parts/layout.js';
 import { Empty, whenLoaded } from '../parts/states.js';
-import { clientLink } from '../views/clients.js';
+import { clientLink, missingLoad } from '../views/clients.js';
 import { bytesOf, countedAgo, spaceTable } from '../views/space-table.js';
 
 const ROWS = 5;
@@ -48,5 +48,5 @@ export function BusiestClients() {
           ['Sent/s', ({ load }) => size(load?.sent_bytes), 'n dim optional'],
         ])
       : html`<${Empty} name="clients" title="No calls in the last minute" />`;
-  return html`<${Card} title="Busiest clients" note="last minute" action=${moreLink('#clients', 'Clients')}>${whenLoaded(loaded, render)}<//>`;
+  return html`<${Card} title="Busiest clients" note="last minute" action=${moreLink('#clients', 'Clients')}>${loaded.data && missingLoad(loaded.data)}${whenLoaded(loaded, render)}<//>`;
 }

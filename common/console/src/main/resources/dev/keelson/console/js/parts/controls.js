@@ -1,5 +1,5 @@
 // Small controls that all views use.
-import { useId, useLayoutEffect, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { escaped, unescaped } from '../core/bytes.js';
 import { classes, html } from './html.js';
 import { icon } from './icon.js';
@@ -40,7 +40,7 @@ export const Choice = ({ label, options, value, onChange }) => html`
     )}
   </div>`;
 
-/** @param {{label: string, checked: boolean, onChange: (checked: boolean) => void}} props */
+/** @param {{label: Children, checked: boolean, onChange: (checked: boolean) => void}} props */
 export const Switch = ({ label, checked, onChange }) => html`
   <label class="switch">
     <input type="checkbox" role="switch" checked=${checked} onChange=${() => onChange(!checked)} />${label}
@@ -66,6 +66,24 @@ export function PrefixField({ label, value, onChange }) {
       ${icon('search')}
       <input class="key" aria-label=${label} placeholder=${label} spellcheck=${false} value=${text} onInput=${onValue(setText)} />
     </form>`;
+}
+
+/** @param {{label: string, icon?: boolean, disabled?: boolean, onFile: (file: File) => void}} props */
+export function FileButton({ label, icon: iconOnly, disabled, onFile }) {
+  const input = useRef(/** @type {HTMLInputElement | null} */ (null));
+  const open = () => input.current?.click();
+  function chosen(/** @type {FieldEvent} */ { currentTarget }) {
+    const file = currentTarget.files?.[0];
+    currentTarget.value = '';
+    if (file) onFile(file);
+  }
+  return html`
+    <input ref=${input} type="file" hidden onChange=${chosen} />
+    ${
+      iconOnly
+        ? html`<${IconButton} name="upload" label=${label} class="plain" disabled=${disabled} onClick=${open} />`
+        : html`<button type="button" disabled=${disabled} onClick=${open}>${icon('upload')}${label}</button>`
+    }`;
 }
 
 /** @param {string} text */

@@ -1,8 +1,12 @@
 // A modal dialog. The browser keeps the focus inside it, and closes it on Escape.
+
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
+import { useSession } from '../core/session.js';
 import { IconButton, onSubmit } from './controls.js';
 import { classes, html } from './html.js';
+import { clusterName } from './names.js';
 import { failure } from './states.js';
+import { safe } from './text.js';
 
 /**
  * @param {object} props
@@ -17,6 +21,7 @@ import { failure } from './states.js';
 export function Dialog({ title, onClose, cancel = 'Cancel', submit, action, wide, children }) {
   const element = useRef(/** @type {HTMLDialogElement | null} */ (null));
   const id = useId();
+  const session = useSession();
   useLayoutEffect(() => {
     const dialog = element.current;
     dialog?.showModal();
@@ -37,6 +42,7 @@ export function Dialog({ title, onClose, cancel = 'Cancel', submit, action, wide
           submit &&
           html`
           <footer class="row">
+            <span class="dim small clip target">Cluster <b>${safe(clusterName(session))}</b></span>
             <button type="button" onClick=${onClose}>${cancel}</button>
             <button class=${submit.danger ? 'danger' : 'primary'} disabled=${submit.disabled || action?.busy}>${submit.label}</button>
           </footer>`

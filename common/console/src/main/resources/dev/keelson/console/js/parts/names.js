@@ -1,6 +1,6 @@
 // How clients and key ranges are named in all views.
 import { fromBase64, prefixEnd } from '../core/bytes.js';
-import { leaseId } from '../core/format.js';
+import { hexId, leaseId } from '../core/format.js';
 import { tag } from './controls.js';
 import { html } from './html.js';
 import { keyText, safe } from './text.js';
@@ -22,3 +22,15 @@ export function rangeName(range) {
   if (end === prefixEnd(key)) return html`${keyText(key)} ${tag('prefix')}`;
   return end === '\0' ? html`${keyText(key)} and all later keys` : html`${keyText(key)} up to ${keyText(end)}`;
 }
+
+/** Reads `NAME`, `ADDRESS` or `NAME@ADDRESS`, as the commands do. @param {string} text @returns {Api.ClientSelector} */
+export function parseClient(text) {
+  const [, name, address] = /^(?:(.*)@)?(|local|\d+\.\d[\d.:/*]*|.*::[^@]*|(?:[\da-f]{1,4}:){7}[^@]*)$/is.exec(text) ?? [];
+  return address === undefined ? { name: text } : { name, address };
+}
+
+/** @param {Api.ClientSelector} selector */
+export const selectorText = ({ name = '', address = '' }) => (name && address ? `${name}@${address}` : name || address);
+
+/** The name of the cluster, or else its ID. @param {Api.Rights} session */
+export const clusterName = ({ cluster_name, header }) => cluster_name || hexId(header.cluster_id);

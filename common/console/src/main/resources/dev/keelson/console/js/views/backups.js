@@ -1,7 +1,7 @@
 // The Backups view: what can be restored, and the command that restores it.
 import { change } from '../core/address.js';
 import { fromText } from '../core/bytes.js';
-import { ago, clock, count, duration, num, size } from '../core/format.js';
+import { ago, clock, count, duration, num, rev, size } from '../core/format.js';
 import { cluster } from '../core/inspect.js';
 import { useLoad } from '../core/loading.js';
 import { command } from '../core/shell.js';
@@ -82,7 +82,7 @@ function totals(states, periods) {
       ? [
           'Last trial restore',
           html`<span class="toned ${trial.error ? 'bad' : 'good'}">${trial.error ? 'Failed' : 'Passed'}</span>`,
-          trial.error ? safe(trial.error) : `${ago(trial.time_millis)}, up to revision ${count(trial.revision)}`,
+          trial.error ? safe(trial.error) : `${ago(trial.time_millis)}, up to revision ${rev(trial.revision)}`,
         ]
       : [
           'Last trial restore',
@@ -122,7 +122,7 @@ function backups({ members = [], findings: all = [] }, chosen) {
         ${table(periods, [
           ['From', ({ span }) => clock(span.first_millis), 'time'],
           ['To', ({ span }) => clock(span.last_millis), 'time'],
-          ['Revisions', ({ span }) => `${count(span.first_revision)} to ${count(span.last_revision)}`, 'wide'],
+          ['Revisions', ({ span }) => `${rev(span.first_revision)} to ${rev(span.last_revision)}`, 'wide'],
           ['Timeline', ({ span }) => safe(span.history), 'key dim optional'],
           ['Full backups', ({ span }) => count(span.full_backups), 'n optional'],
         ])}

@@ -1,5 +1,5 @@
-// Loads the newest revisions below a prefix, and then only those that were added since.
-import { toBase64 } from '../core/bytes.js';
+// Loads the newest revisions that match a filter, and then only those that were added since.
+
 import { big } from '../core/format.js';
 import { changes } from '../core/inspect.js';
 
@@ -37,13 +37,13 @@ export async function readChanges(request, wanted, signal) {
 }
 
 /**
- * @param {{prefix: import('../core/bytes.js').Bytes, wanted: number, live: boolean}} options
+ * @param {{filter: object, wanted: number, live: boolean}} options `filter` has fields of the request
  * @param {Feed | undefined} previous
  * @param {AbortSignal} signal
  * @returns {Promise<Feed>}
  */
-export async function advanceFeed({ prefix, wanted, live }, previous, signal) {
-  const request = { prefix: toBase64(prefix), keys_per_revision: 3 };
+export async function advanceFeed({ filter, wanted, live }, previous, signal) {
+  const request = { keys_per_revision: 3, ...filter };
   let feed = previous ?? (await readChanges(request, wanted, signal));
   if (previous && live) {
     const added = await readChanges({ ...request, min_revision: String(previous.newest + 1n) }, wanted, signal);

@@ -1,4 +1,5 @@
 // The Clients view: who loads the cluster, what they watch, and which calls were slow.
+
 import { change, link } from '../core/address.js';
 import { fromBase64, fromText, toBase64, toText } from '../core/bytes.js';
 import { clock, count, latency, num, plural, rate, size } from '../core/format.js';
@@ -7,9 +8,10 @@ import { useKept, useLoad } from '../core/loading.js';
 import { Choice, tag } from '../parts/controls.js';
 import { html } from '../parts/html.js';
 import { Card, figures, Heading, table } from '../parts/layout.js';
-import { clientName, rangeName } from '../parts/names.js';
+import { clientName, rangeName, selectorText } from '../parts/names.js';
 import { Empty, Notice, whenLoaded } from '../parts/states.js';
 import { keyLink, keyText, safe } from '../parts/text.js';
+import { ClientQuotas, useLimitDialog } from './client-quotas.js';
 
 /** @typedef {import('../core/address.js').Params} Params */
 
@@ -19,6 +21,9 @@ const ORDERS = [
   ['TIME', 'Time'],
 ];
 const ROWS = 50;
+
+// Calls per second that are shown as "<0.1".
+const RARELY = 0.05;
 
 /** @param {Api.ClientLoad} client */
 export const clientLink = ({ name, address }) =>
@@ -61,12 +66,21 @@ function Watchers({ params }) {
   return html`<${Card} title="Watchers" note=${params.key ? html`of ${keyText(params.key)}` : 'most lag first'}>${whenLoaded(loaded, render, 2)}<//>`;
 }
 
+/** @param {import('../core/bytes.js').Bytes} prefix */
+const prefixLink = (prefix) => html`<a href=${link('usage', { prefix })}>${prefix ? keyText(prefix) : 'All keys'}</a>`;
+
+/** @param {Api.Clients} data */
+export const missingLoad = ({ members }) =>
+  members?.map(
+    ({ name, missing }) => missing && html`<${Notice} tone="warn">The load of <b>${safe(name)}</b> is not included: ${safe(missing)}.<//>`,
+  );
+
 /** @param {string} title @param {Api.KeyLoad[] | undefined} rows @param {(key: string) => import('../parts/html.js').Children} name */
 const keyLoads = (title, rows, name) => html`
   <${Card} title=${title}>
     ${
-      rows
-        ? table(rows.slice(0, 6), [
+      rows?.length
+        ? table(rows, [
             ['Name', ({ key }) => name(fromBase64(key)), 'wide'],
             ['Reads/s', ({ load }) => rate(load?.reads), 'n'],
             ['Writes/s', ({ load }) => rate(load?.writes), 'n'],
@@ -111,25 +125,29 @@ const clientTable = (rows) =>
 export function Clients({ params }) {
   const order = ORDERS.find(([name]) => name === params.order)?.[0] ?? '';
   const loaded = useKept(useLoad((signal) => clients({ limit: ROWS, window_seconds: 60, order: order || 'CALLS' }, signal), [order]));
+  const client = params.address ? { name: toText(params.client ?? '') || undefined, address: toText(params.address) } : undefined;
+  const limit = useLimitDialog();
   const sorting = html`<${Choice} label="Sort by" options=${ORDERS} value=${order} onChange=${(/** @type {string} */ value) => change({ order: value })} />`;
   const render = (/** @type {Api.Clients} */ data) => {
     const rows = (data.clients ?? []).filter((each) => isSelected(params, each.name, each.address));
     const load = params.address ? rows[0]?.load : data.total;
     return html`
-      ${data.members?.map(({ name, missing }) => missing && html`<${Notice} tone="warn">The load of <b>${safe(name)}</b> is not included: ${safe(missing)}.<//>`)}
+      ${missingLoad(data)}
       ${figures([
         ['Calls per second', rate(load?.calls), `${rate(load?.reads)} reads, ${rate(load?.writes)} writes`],
         ['Mean wait', meanWait(load), 'from request to response'],
         ['Sent per second', size(load?.sent_bytes), `${size(load?.received_bytes)} received`],
         ['Refused per second', rate(load?.refusals), 'quotas, overload and permissions'],
       ])}
+      <${ClientQuotas} of=${client} />
+      ${client && keyLoads('Its prefixes', rows[0]?.prefixes, prefixLink)}
       ${
-        !params.address &&
+        !client &&
         html`
         <${Card} title="Busiest clients" action=${sorting}>${clientTable(rows)}<//>
         <div class="pair even">
-          ${keyLoads('Busiest prefixes', data.prefixes, (prefix) => html`<a href=${link('keys', { prefix })}>${prefix ? keyText(prefix) : 'All keys'}</a>`)}
-          ${keyLoads('Busiest keys', data.keys, keyLink)}
+          ${keyLoads('Busiest prefixes', data.prefixes?.slice(0, 6), prefixLink)}
+          ${keyLoads('Busiest keys', data.keys?.filter(({ load }) => num(load?.calls) >= RARELY).slice(0, 6), keyLink)}
         </div>`
       }
       <${Watchers} params=${params} />
@@ -139,8 +157,10 @@ export function Clients({ params }) {
   return html`
     <div class="page">
       <${Heading} title=${title} note="Load on all members during the last minute">
-        ${(params.address || params.key) && html`<a class="button" href="#clients">All clients</a>`}
+        ${client && html`${limit.button(client, 'Limit or block…')}<a class="button compact" href=${link('changes', { client: fromText(selectorText(client)) })}>Its changes</a>`}
+        ${(params.address || params.key) && html`<a class="button compact" href="#clients">All clients</a>`}
       <//>
+      ${limit.dialog}
       ${params.key ? html`<${Watchers} params=${params} />` : whenLoaded(loaded, render, 10)}
     </div>`;
 }

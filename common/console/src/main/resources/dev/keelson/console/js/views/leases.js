@@ -1,8 +1,9 @@
 // The Leases view: leases with their keys, and the queues of locks and elections.
+
 import { useState } from 'preact/hooks';
 import { change, linkWith } from '../core/address.js';
 import { fromBase64 } from '../core/bytes.js';
-import { count, duration, leaseId, num, plural } from '../core/format.js';
+import { ago, count, duration, leaseId, num, plural } from '../core/format.js';
 import { leases } from '../core/inspect.js';
 import { useKept, useLoad } from '../core/loading.js';
 import { mayWrite, useSession } from '../core/session.js';
@@ -11,6 +12,7 @@ import { facts, meter, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { Card, Heading, table } from '../parts/layout.js';
+import { clientName } from '../parts/names.js';
 import { Empty, whenLoaded } from '../parts/states.js';
 import { keyLink, keyText } from '../parts/text.js';
 
@@ -45,10 +47,11 @@ const keyCount = ({ key_count, more_keys }) => `${count(key_count)}${more_keys ?
 /** @param {Api.Queue} queue */
 function queueCard({ name, election, entries = [], length = 0 }) {
   const shown = entries.slice(0, 1 + WAITERS_SHOWN);
-  const entry = (/** @type {Api.QueueEntry} */ { lease, value }, /** @type {number} */ index) => html`
+  const entry = (/** @type {Api.QueueEntry} */ { lease, value, user, address, since_millis }, /** @type {number} */ index) => html`
     <li class="row">
       ${index ? tag(`Waiting ${index}`) : tag(election ? 'Leader' : 'Holder', 'accent')}
-      <span class="clip">${keyText(fromBase64(value))}</span>
+      <span class="clip">${value && html`${keyText(fromBase64(value))} `}${address && clientName(user, address)}</span>
+      ${since_millis && html`<span class="dim small n" title="When it joined the queue">${ago(since_millis)}</span>`}
       <span class="push">${leaseLink(lease)}</span>
     </li>`;
   return html`

@@ -1,19 +1,20 @@
 // The quotas by prefix, and the dialog that sets one.
+
 import { useState } from 'preact/hooks';
 import { fromBase64, isUtf8, toText } from '../core/bytes.js';
 import { count, num, plural, size } from '../core/format.js';
 import { call } from '../core/gateway.js';
 import { asError, useAction, useLoad } from '../core/loading.js';
+import { limitText, parseLimit } from '../core/quantities.js';
 import { useSession } from '../core/session.js';
 import { IconButton, Input, meter, Switch, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { Card, table } from '../parts/layout.js';
+import { selectorText } from '../parts/names.js';
 import { Empty, whenLoaded } from '../parts/states.js';
 import { keyText, safe } from '../parts/text.js';
 import { toast } from '../parts/toast.js';
-
-const UNITS = ['', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 /** @type {{field: 'max_bytes' | 'max_keys' | 'writes_per_second' | 'read_bytes_per_second', label: string, bytes?: boolean, show: (limit: string) => string}[]} */
 const LIMITS = [
@@ -22,25 +23,6 @@ const LIMITS = [
   { field: 'writes_per_second', label: 'Writes per second', show: (limit) => `${plural(limit, 'write')}/s` },
   { field: 'read_bytes_per_second', label: 'Bytes read per second', bytes: true, show: (limit) => `${size(limit)}/s read` },
 ];
-
-/** The largest unit that represents the limit exactly. @param {string | undefined} limit @param {boolean | undefined} bytes */
-function limitText(limit, bytes) {
-  if (!limit || !bytes) return limit ?? '';
-  const unit = UNITS.findLastIndex((_, power) => BigInt(limit) % 1024n ** BigInt(power) === 0n);
-  return `${BigInt(limit) / 1024n ** BigInt(unit)}${UNITS[unit]}`;
-}
-
-/** @param {string} text @param {(typeof LIMITS)[number]} limit @returns {Api.Int64 | undefined} */
-function parseLimit(text, { label, bytes }) {
-  if (!text.trim()) return undefined;
-  const [, digits, unit = ''] = /^(\d+) ?([KMGT]iB)?$/.exec(text.trim()) ?? [];
-  if (!digits || (unit && !bytes))
-    throw new Error(`${label} must be a whole number${bytes ? ', optionally with KiB, MiB, GiB or TiB' : ''}.`);
-  const limit = BigInt(digits) * 1024n ** BigInt(UNITS.indexOf(unit));
-  if (limit === 0n) throw new Error(`${label} must be at least 1. Leave the field empty for no limit.`);
-  if (limit >= 2n ** 63n) throw new Error(`${label} must be less than ${count(2n ** 63n)}.`);
-  return String(limit);
-}
 
 /** @param {string} pattern @param {string[]} texts in the order of LIMITS @param {boolean} warn_only @returns {{rule?: Api.QuotaRule, error?: Error}} */
 function parseRule(pattern, texts, warn_only) {
@@ -53,7 +35,7 @@ function parseRule(pattern, texts, warn_only) {
 }
 
 /** @param {AbortSignal} [signal] @returns {Promise<Api.Quotas>} */
-const listQuotas = (signal) => call('keelson/quota/list', { max_prefixes: 1 }, signal);
+export const listQuotas = (signal) => call('keelson/quota/list', { max_prefixes: 1 }, signal);
 
 /** @param {Api.Quotas | undefined} list @param {string} pattern */
 const ruleOf = (list, pattern) => list?.quotas?.find(({ rule }) => rule?.pattern === pattern)?.rule;
@@ -118,12 +100,12 @@ function SetDialog({ initial, onClose }) {
 }
 
 /** @param {{rule: Api.QuotaRule, onClose: () => void}} props */
-function RemoveDialog({ rule: { pattern }, onClose }) {
+export function RemoveDialog({ rule: { pattern, client }, onClose }) {
   const action = useAction();
-  const run = () => action.run(() => call('keelson/quota/delete', { pattern }).then(onClose));
+  const run = () => action.run(() => call('keelson/quota/delete', { pattern, client }).then(onClose));
   return html`
     <${Dialog} title="Remove this quota?" onClose=${onClose} action=${action} submit=${{ label: 'Remove', danger: true, run }}>
-      <p>The limits for <span class="key">${safe(pattern)}</span> will no longer apply. No keys are deleted.</p>
+      <p>The limits for <span class="key">${safe(client ? selectorText(client) : pattern)}</span> will no longer apply. No keys are deleted.</p>
     <//>`;
 }
 
@@ -141,9 +123,12 @@ function fullness({ rule = {}, prefixes: [fullest] = [], counting }) {
 /** @param {{prefix: import('../core/bytes.js').Bytes}} props */
 function QuotaList({ prefix }) {
   const [{ edit, remove }, setDialog] = useState(/** @type {{edit?: Api.QuotaRule, remove?: Api.QuotaRule}} */ ({}));
+  const { read_only } = useSession();
   const loaded = useLoad(listQuotas, [], 5000);
   const close = () => setDialog({});
-  const buttons = (/** @type {Api.Quota} */ { rule }) => html`
+  const buttons = (/** @type {Api.Quota} */ { rule }) =>
+    !read_only &&
+    html`
     <span class="row">
       <${IconButton} name="edit" label="Change quota" class="plain" onClick=${() => setDialog({ edit: rule })} />
       <${IconButton} name="trash" label="Remove quota" class="plain" onClick=${() => setDialog({ remove: rule })} />
@@ -158,7 +143,9 @@ function QuotaList({ prefix }) {
           [html`<span class="unseen">Actions</span>`, buttons],
         ])
       : html`<${Empty} name="usage" title="No quotas" text="A quota keeps one prefix from filling or overloading the whole store." />`;
-  const set = html`<button type="button" class="compact" onClick=${() => setDialog({ edit: { pattern: isUtf8(prefix) ? toText(prefix) : '' } })}>Set a quota…</button>`;
+  const set =
+    !read_only &&
+    html`<button type="button" class="compact" onClick=${() => setDialog({ edit: { pattern: isUtf8(prefix) ? toText(prefix) : '' } })}>Set a quota…</button>`;
   return html`
     <${Card} title="Quotas" action=${set}>${whenLoaded(loaded, render, 2)}<//>
     ${edit && html`<${SetDialog} initial=${edit} onClose=${close} />`}

@@ -1,4 +1,5 @@
 // The Usage view: what fills the store, and how fast it grows.
+
 import { link } from '../core/address.js';
 import { count, duration, num, size } from '../core/format.js';
 import { usage } from '../core/inspect.js';
@@ -9,9 +10,11 @@ import { html } from '../parts/html.js';
 import { Card, figures, Heading } from '../parts/layout.js';
 import { whenLoaded } from '../parts/states.js';
 import { keyText } from '../parts/text.js';
+import { ClientQuotas } from './client-quotas.js';
 import { HeatMap } from './heat-map.js';
 import { Quotas } from './quotas.js';
 import { countedAgo, hourlyGrowth, keySizeTable, spaceTable } from './space-table.js';
+import { Writers } from './writers.js';
 
 /** @param {import('../core/bytes.js').Bytes} prefix */
 function breadcrumbs(prefix) {
@@ -52,9 +55,12 @@ function totals(level) {
 export function Usage({ params: { prefix = '' } }) {
   const { root } = useSession();
   const loaded = useLoad((signal) => usage(prefix, { limit: 50, keys: true, heat_map: true }, signal), [prefix], 5000);
+  const writers = html`<${Writers} key=${prefix} prefix=${prefix} />${root && html`<${ClientQuotas} />`}`;
   const render = (/** @type {Api.Usage} */ level) => html`
     ${totals(level)}
+    ${prefix && writers}
     <${Card} title="Space by prefix" note=${countedAgo(level)} action=${moreLink(link('keys', { prefix }), 'Keys')}>${spaceTable(prefix, level)}<//>
+    ${!prefix && writers}
     ${level.children && html`<${HeatMap} prefix=${prefix} map=${level.heat_map ?? {}} />`}
     ${
       level.largest_keys &&

@@ -1,0 +1,189 @@
+package dev.keelson.cli.ctl;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.Compare;
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.mvccpb.KeyValue;
+import dev.keelson.cli.ctl.print.Escaped;
+import dev.keelson.cli.ctl.print.Format;
+import dev.keelson.cli.ctl.print.RawText;
+import dev.keelson.server.backup.Scratch;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+
+/** {@code edit}: changes a value in the user's editor, and saves it with compare-and-swap. */
+public final class EditCommand implements CtlCommand {
+  private static final ByteString LINE_FEED = ByteString.copyFromUtf8("\n");
+
+  @Override
+  public String name() {
+    return "edit";
+  }
+
+  @Override
+  public String synopsis() {
+    return "KEY";
+  }
+
+  @Override
+  public String summary() {
+    return "edit a value in $EDITOR, and save it unless the key has changed";
+  }
+
+  @Override
+  public List<Flag> flags() {
+    return List.of(
+        Flag.on(
+            "exact", "save the file as it is, even with an added final line feed or invalid JSON"));
+  }
+
+  @Override
+  public List<Format> formats() {
+    return List.of(Format.SIMPLE);
+  }
+
+  @Override
+  public int run(Arguments arguments, Session session) throws CtlException {
+    ByteString key = RawText.bytes(arguments.onlyWord("edit needs one argument, the key"));
+    var found =
+        session.read(KVGrpc.getRangeMethod(), RangeRequest.newBuilder().setKey(key).build());
+    // The editor may stay open while the endpoint starts to lead elsewhere.
+    session.requireCluster(found.getHeader().getClusterId());
+    KeyValue stored =
+        found.getKvsCount() == 0 ? KeyValue.newBuilder().setKey(key).build() : found.getKvs(0);
+    ByteString before = stored.getValue();
+    if (!before.isValidUtf8() || before.toStringUtf8().indexOf(0) >= 0) {
+      throw CtlException.failed(
+          Escaped.line(key)
+              + " has a binary value, which an editor would corrupt. Use keelson put with a file");
+    }
+    try {
+      Path draft = draft(key, before);
+      boolean keep = false;
+      try {
+        int exitCode = edit(draft, session);
+        ByteString after = ByteString.copyFrom(Files.readAllBytes(draft));
+        keep = !after.equals(before);
+        if (exitCode != 0) {
+          throw CtlException.failed(
+              "nothing was saved, because the editor exited with code " + exitCode);
+        }
+        save(
+            stored,
+            arguments.isOn("exact") ? after : checked(before, after, session.terminal()),
+            arguments,
+            session);
+        keep = false;
+      } finally {
+        if (keep) {
+          String put = FollowUp.command(session, arguments, List.of("put", "--", RawText.of(key)));
+          session
+              .terminal()
+              .say(
+                  "Your text is kept. To write it anyway: "
+                      + put
+                      + " < "
+                      + FollowUp.quoted(draft.toString()));
+        } else {
+          Files.deleteIfExists(draft);
+        }
+      }
+    } catch (IOException e) {
+      throw CtlException.failed(
+          "cannot use a temporary file: " + e + ". Set TMPDIR to a writable directory");
+    }
+    return 0;
+  }
+
+  /** The extension lets the editor choose its colours. */
+  private static Path draft(ByteString key, ByteString value) throws IOException {
+    String name = key.toStringUtf8();
+    String extension =
+        name.matches("(?s).*\\.[a-z]{1,10}")
+            ? name.substring(name.lastIndexOf('.'))
+            : isJson(value) ? ".json" : ".txt";
+    var ownerOnly =
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+    return Files.write(
+        Files.createTempFile(Scratch.path(), "keelson-edit-", extension, ownerOnly),
+        value.toByteArray());
+  }
+
+  private static int edit(Path draft, Session session) throws CtlException {
+    var environment = session.call().environment();
+    String editor =
+        java.util.stream.Stream.of("VISUAL", "EDITOR")
+            .map(name -> environment.getOrDefault(name, ""))
+            .filter(text -> !text.isBlank())
+            .findFirst()
+            .orElse("vi");
+    // The variable may have options, as in "code --wait".
+    var command = List.of("/bin/sh", "-c", editor + " \"$1\"", "keelson-edit", draft.toString());
+    return Programs.start(command, Map.of(), session.call()).onExit().join().exitValue();
+  }
+
+  private static ByteString checked(ByteString before, ByteString after, Terminal terminal)
+      throws CtlException {
+    if (isJson(before) && !isJson(after)) {
+      throw CtlException.failed(
+          "nothing was saved, because the value was JSON and your text is not valid JSON. Add"
+              + " --exact to allow that");
+    }
+    if (before.endsWith(LINE_FEED) || !after.endsWith(LINE_FEED)) {
+      return after;
+    }
+    terminal.say("Note: removed the final line feed, which editors add. Add --exact to keep it.");
+    return after.substring(0, after.size() - 1);
+  }
+
+  private static boolean isJson(ByteString value) {
+    try (var json = new JsonReader(new StringReader(value.toStringUtf8()))) {
+      json.setStrictness(Strictness.STRICT);
+      boolean structured =
+          json.peek() == JsonToken.BEGIN_OBJECT || json.peek() == JsonToken.BEGIN_ARRAY;
+      json.skipValue();
+      return structured && json.peek() == JsonToken.END_DOCUMENT;
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  private static void save(KeyValue stored, ByteString value, Arguments arguments, Session session)
+      throws CtlException {
+    if (value.equals(stored.getValue())) {
+      session.out().line("No changes.");
+      return;
+    }
+    var request = TxnRequest.newBuilder();
+    request
+        .addCompareBuilder()
+        .setKey(stored.getKey())
+        .setTarget(Compare.CompareTarget.MOD)
+        .setModRevision(stored.getModRevision());
+    request
+        .addSuccessBuilder()
+        .getRequestPutBuilder()
+        .setKey(stored.getKey())
+        .setValue(value)
+        .setIgnoreLease(stored.getLease() != 0);
+    var response = session.change(KVGrpc.getTxnMethod(), request.build());
+    if (!response.getSucceeded()) {
+      String history =
+          FollowUp.command(
+              session, arguments, List.of("history", "--", RawText.of(stored.getKey())));
+      throw CtlException.failed(
+          "nothing was saved, because the key has changed since you opened it. See: " + history);
+    }
+    session.out().line("Saved as revision " + response.getHeader().getRevision() + ".");
+  }
+}

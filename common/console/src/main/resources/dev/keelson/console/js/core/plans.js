@@ -1,0 +1,171 @@
+// Plans an undo or an import by the rules of `keelson undo` and `keelson import`, and writes the plan.
+import { MOST_KEYS, newestRevision, readKeys, readPrefix, tooLarge } from './bulk-reads.js';
+import { fromBase64, toBase64 } from './bytes.js';
+import { big, num } from './format.js';
+import { call } from './gateway.js';
+import { changes } from './inspect.js';
+import { transact } from './writes.js';
+
+/** @typedef {import('./bytes.js').Bytes} Bytes */
+/** @typedef {'create' | 'restore' | 'overwrite' | 'delete' | 'conflict' | 'lease_ended' | 'live_lease' | 'leased' | 'denied'} Action */
+/** @typedef {{key: Bytes, action: Action, wanted?: Api.KeyValue, current?: Api.KeyValue}} Step */
+/** @typedef {{revision: string, steps: Step[], unchanged: number}} Plan */
+/** @typedef {{written: number, revisions: string[], skipped: Step[]}} Outcome */
+
+// With nested transactions, these fit the default --max-txn-ops and --max-request-bytes.
+const BATCH_KEYS = 63 * 64;
+const BATCH_BYTES = (3 << 19) - (16 << 10);
+const FRAMING_BYTES = 56;
+
+/** @param {Step} step */
+export const writes = ({ action }) => ['create', 'restore', 'overwrite', 'delete'].includes(action);
+
+/** @param {Api.KeyValue | undefined} one @param {Api.KeyValue | undefined} other */
+const sameContent = (one, other) => !one === !other && one?.lease === other?.lease && (one?.value ?? '') === (other?.value ?? '');
+
+/** Calls back with each change that the request selects. @param {object} request @param {(key: Bytes, deleted: boolean) => void} visit @param {AbortSignal} [signal] */
+async function forEachChange(request, visit, signal) {
+  /** @type {Api.Changes | undefined} */
+  let page;
+  do {
+    page = await changes({ ...request, limit: 1000, keys_per_revision: MOST_KEYS, linearizable: true, cursor: page?.cursor }, signal);
+    for (const { key, deleted } of (page.revisions ?? []).flatMap((row) => row.keys ?? [])) visit(fromBase64(key), Boolean(deleted));
+  } while (page.cursor);
+  if (page.compacted) throw new Error('The store has compacted this change. The command can read it from the backups.');
+}
+
+/** A deleted key does not show when it last changed, so the history must. @param {Bytes[]} keys @param {string} after @param {AbortSignal} [signal] */
+async function deletedAfter(keys, after, signal) {
+  const wanted = new Set(keys);
+  const found = new Set();
+  let prefix = keys[0] ?? '';
+  for (const key of keys) while (!key.startsWith(prefix)) prefix = prefix.slice(0, -1);
+  const request = { prefix: toBase64(prefix), min_revision: String(big(after) + 1n), kinds: ['DELETE'] };
+  if (keys.length > 0) await forEachChange(request, (key, deleted) => deleted && wanted.has(key) && found.add(key), signal);
+  return found;
+}
+
+/**
+ * @param {{revision: string, prefix: Bytes, includeLeased: boolean, mayWrite: (key: Bytes) => boolean}} goal
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Plan>}
+ */
+export async function planUndo({ revision: undone, prefix, includeLeased, mayWrite }, signal) {
+  /** @type {Map<Bytes, boolean>} whether the revision left the key deleted */
+  const changed = new Map();
+  const add = (/** @type {Bytes} */ key, /** @type {boolean} */ deleted) => {
+    if (changed.set(key, deleted).size > MOST_KEYS) throw tooLarge();
+  };
+  await forEachChange({ prefix: toBase64(prefix), min_revision: undone, max_revision: undone }, add, signal);
+  const keys = [...changed.keys()].sort();
+  if (!keys[0]) throw new Error('This revision changed no such key that you can read.');
+  const before = await readKeys(keys, String(big(undone) - 1n), signal).catch((error) => {
+    throw /has been compacted/.test(error.message)
+      ? new Error('The store has compacted the earlier values. The command can read them from the backups.')
+      : error;
+  });
+  const revision = await newestRevision(keys[0], signal);
+  const now = await readKeys(keys, revision, signal);
+  const deletedAgain = await deletedAfter(
+    keys.filter((key) => changed.get(key) && !now.has(key)),
+    undone,
+    signal,
+  );
+  const alive = new Set([undefined, ...[...now.values()].map((kv) => kv.lease)]);
+  for (const lease of new Set([...before.values()].map((kv) => kv.lease)))
+    if (!alive.has(lease) && (await call('lease/timetolive', { ID: lease }, signal)).grantedTTL) alive.add(lease);
+
+  /** @param {Bytes} key @param {Api.KeyValue | undefined} wanted @param {Api.KeyValue | undefined} current @returns {Action} */
+  function actionOf(key, wanted, current) {
+    if (deletedAgain.has(key) || current?.mod_revision !== (changed.get(key) ? undefined : undone)) return 'conflict';
+    if (!alive.has(wanted?.lease)) return 'lease_ended';
+    const isLock = wanted?.lease && key.endsWith(`/${big(wanted.lease).toString(16)}`);
+    if (!includeLeased && (current?.lease || isLock)) return 'live_lease';
+    if (!mayWrite(key)) return 'denied';
+    return wanted ? (current ? 'overwrite' : 'restore') : 'delete';
+  }
+  const steps = keys
+    .map((key) => ({ key, wanted: before.get(key), current: now.get(key) }))
+    .filter(({ wanted, current }) => !sameContent(wanted, current))
+    .map((step) => ({ ...step, action: actionOf(step.key, step.wanted, step.current) }));
+  return { revision, steps, unchanged: keys.length - steps.length };
+}
+
+/**
+ * @param {{entries: import('./export-file.js').Entry[], prefix: Bytes, prune: boolean, mayWrite: (key: Bytes) => boolean}} goal with the names in the cluster
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Plan>}
+ */
+export async function planImport({ entries, prefix, prune, mayWrite }, signal) {
+  if (entries.length > MOST_KEYS) throw tooLarge();
+  const file = new Map(entries.map((entry) => [entry.key, entry]));
+  if (file.has('')) throw new Error('A key of the file would be empty without its prefix.');
+  const revision = await newestRevision(entries[0]?.key ?? prefix, signal);
+  const now = await (prune ? readPrefix(prefix, revision, signal) : readKeys([...file.keys()], revision, signal));
+  const keys = [...new Set([...file.keys(), ...now.keys()])];
+  /** @type {Step[]} */
+  const steps = keys.flatMap((key) => {
+    const [entry, current] = [file.get(key), now.get(key)];
+    const wanted = entry && { key: toBase64(key), value: toBase64(entry.value), lease: current?.lease };
+    if (sameContent(wanted, current)) return [];
+    const action =
+      entry?.leased || current?.lease ? 'leased' : !mayWrite(key) ? 'denied' : wanted ? (current ? 'overwrite' : 'create') : 'delete';
+    return [{ key, action, wanted, current }];
+  });
+  return { revision, steps, unchanged: keys.length - steps.length };
+}
+
+/** Keys are written in the order of their creation, and deletes follow in the opposite order. @param {Plan} plan */
+export function batchesOf({ steps }) {
+  const order = (/** @type {Step} */ { wanted, current }) =>
+    wanted ? num(wanted.create_revision) : Number.MAX_SAFE_INTEGER - num(current?.create_revision);
+  /** @type {Step[][]} */
+  const batches = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const step of steps.filter(writes).sort((a, b) => order(a) - order(b))) {
+    const added = 2 * step.key.length + 0.75 * (step.wanted?.value?.length ?? 0) + FRAMING_BYTES;
+    if (bytes + added > BATCH_BYTES || batches.at(-1)?.length === BATCH_KEYS) {
+      batches.push([]);
+      bytes = 0;
+    }
+    batches.at(-1)?.push(step);
+    bytes += added;
+  }
+  return batches;
+}
+
+/** Each key has a nested transaction as its guard. @param {Step[]} steps */
+async function writeBatch(steps) {
+  const guarded = steps.map(({ key: bytes, wanted, current }) => {
+    const key = toBase64(bytes);
+    const compare = [{ key, target: 'MOD', result: 'EQUAL', mod_revision: current?.mod_revision ?? '0' }];
+    const write = wanted ? { request_put: { key, value: wanted.value, lease: wanted.lease } } : { request_delete_range: { key } };
+    return { request_txn: { compare, success: [write] } };
+  });
+  const width = Math.ceil(Math.sqrt(steps.length));
+  const groups = Array.from({ length: Math.ceil(steps.length / width) }, (_, index) => ({
+    request_txn: { success: guarded.slice(index * width, (index + 1) * width) },
+  }));
+  const { header, responses } = await transact([], groups);
+  const results = responses.flatMap((/** @type {any} */ group) => group.response_txn.responses);
+  return { revision: header.revision, refused: steps.filter((_, index) => !results[index].response_txn.succeeded) };
+}
+
+/** Reports the outcome so far after each transaction, because a later one may fail. @param {Plan} plan @param {(outcome: Outcome) => void} report */
+export async function writePlan(plan, report) {
+  /** @type {Outcome} */
+  const outcome = { written: 0, revisions: [], skipped: [] };
+  for (const batch of batchesOf(plan)) {
+    // A guard holds for a key that was created and deleted again since the plan.
+    const deleted = await deletedAfter(
+      batch.filter(({ action }) => action === 'restore').map(({ key }) => key),
+      plan.revision,
+    );
+    const steps = batch.filter(({ key }) => !deleted.has(key));
+    const { revision, refused } = steps.length > 0 ? await writeBatch(steps) : { revision: '', refused: [] };
+    outcome.written += steps.length - refused.length;
+    if (refused.length < steps.length) outcome.revisions.push(revision);
+    for (const step of [...batch.filter(({ key }) => deleted.has(key)), ...refused]) outcome.skipped.push({ ...step, action: 'conflict' });
+    report({ ...outcome });
+  }
+}

@@ -1,0 +1,85 @@
+// Exports a prefix to a file, and imports one.
+import { useState } from 'preact/hooks';
+import { MOST_BYTES, newestRevision, readPrefix } from '../core/bulk-reads.js';
+import { escaped, fromBase64, unescaped } from '../core/bytes.js';
+import { exportText, parseExport } from '../core/export-file.js';
+import { download, readFile } from '../core/files.js';
+import { plural, size } from '../core/format.js';
+import { useLoad } from '../core/loading.js';
+import { planImport } from '../core/plans.js';
+import { mayWrite, useSession } from '../core/session.js';
+import { Command } from '../parts/command.js';
+import { FileButton, facts, Input, Switch } from '../parts/controls.js';
+import { Dialog } from '../parts/dialog.js';
+import { html } from '../parts/html.js';
+import { PlanDialog } from '../parts/plan-dialog.js';
+import { failure, Notice, skeleton } from '../parts/states.js';
+import { keyText, safe } from '../parts/text.js';
+
+/** @typedef {import('../core/bytes.js').Bytes} Bytes */
+
+/** @param {Bytes} prefix @param {string | undefined} at @param {AbortSignal} signal */
+async function loadExport(prefix, at, signal) {
+  const revision = at ?? (await newestRevision(prefix, signal));
+  const keys = await readPrefix(prefix, revision, signal);
+  const entries = [...keys].flatMap(([key, { value, lease }]) => (lease ? [] : [{ key, value: fromBase64(value) }]));
+  return { revision, file: new Blob([exportText(prefix, entries)]), keys: entries.length, leased: keys.size - entries.length };
+}
+
+/** @param {{prefix: Bytes, at?: string, onClose: () => void}} props */
+export function ExportDialog({ prefix, at, onClose }) {
+  const { data, error } = useLoad((signal) => loadExport(prefix, at, signal), [prefix, at], 0);
+  function run() {
+    if (data) download(prefix, '.json', data.file);
+    onClose();
+  }
+  const summary = data && [
+    facts([
+      ['Keys', plural(data.keys, 'key')],
+      ['Revision', data.revision],
+      ['File size', size(data.file.size)],
+    ]),
+    data.leased > 0 && html`<p>Skips ${plural(data.leased, 'key')} with a lease. Add --include-leased to the command to export them.</p>`,
+    html`<${Notice} tone="quiet">The file contains all values unmasked, including any Secrets.<//>`,
+  ];
+  return html`
+    <${Dialog} title=${html`Export ${keyText(prefix)}`} onClose=${onClose} submit=${{ label: 'Download', run, disabled: !data }}>
+      ${error ? failure(error) : (summary ?? skeleton(2))}
+      <${Command} name="export" operands=${[prefix]} flags=${at ? [`--at=${at}`] : []} />
+    <//>`;
+}
+
+/** @param {{prefix?: Bytes, onClose: () => void}} props without a prefix, that of the file is the default */
+export function ImportDialog({ prefix, onClose }) {
+  const session = useSession();
+  const [chosen, setChosen] = useState(/** @type {File | undefined} */ (undefined));
+  const [typed, setTyped] = useState(prefix && escaped(prefix));
+  const [prune, setPrune] = useState(false);
+  // Base64 and escapes make a file larger than its keys.
+  const parsed = useLoad(
+    async () => (chosen ? parseExport(await readFile(chosen, 2 * MOST_BYTES, 'Use keelson import.')) : null),
+    [chosen],
+    0,
+  );
+  const file = parsed.data;
+  const text = typed ?? escaped(file?.prefix ?? '');
+  const target = unescaped(text);
+  async function plan(/** @type {AbortSignal} */ signal) {
+    if (!file) return null;
+    if (file.prefix.endsWith('/') && target && !target.endsWith('/'))
+      throw new Error('The destination must end with a slash, like the prefix of the file.');
+    const entries = file.entries.map((entry) => ({ ...entry, key: target + entry.key.slice(file.prefix.length) }));
+    return planImport({ entries, prefix: target, prune, mayWrite: (key) => mayWrite(session, key) }, signal);
+  }
+  return html`
+    <${PlanDialog} title="Import keys" verb="Import" plan=${plan} inputs=${[file, target, prune]} onClose=${onClose}>
+      <div class="row"><${FileButton} label="Choose a file…" onFile=${setChosen} /><span class="dim clip">${chosen ? safe(chosen.name) : 'An export of Keelson'}</span></div>
+      ${failure(parsed.error)}
+      ${
+        file &&
+        html`
+        <${Input} label="Destination prefix" class="key" hint=${file.prefix ? html`Replaces the file's prefix ${keyText(file.prefix)}` : 'Is put before each key of the file.'} value=${text} onChange=${setTyped} />
+        <${Switch} label="Also delete the keys that the file does not have" checked=${prune} onChange=${setPrune} />`
+      }
+    <//>`;
+}
