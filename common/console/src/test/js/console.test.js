@@ -7,6 +7,7 @@ import * as editing from './scenarios/editing.js';
 import * as failures from './scenarios/failures.js';
 import * as hostile from './scenarios/hostile.js';
 import * as keys from './scenarios/keys.js';
+import * as plans from './scenarios/plans.js';
 import * as previews from './scenarios/previews.js';
 import * as views from './scenarios/views.js';
 import { launchBrowser, Tab } from './support/browser.js';
@@ -31,7 +32,7 @@ describe('console.BrowserTest', () => {
   });
 
   // The failures come last, because they stop the members.
-  for (const { scenarios, extended } of [keys, editing, previews, hostile, views, commands, access, failures]) {
+  for (const { scenarios, extended } of [keys, editing, previews, hostile, views, plans, commands, access, failures]) {
     for (const [name, scenario] of Object.entries({ ...scenarios, ...(process.env.EXTENDED && extended) })) {
       it(name, async () => {
         try {

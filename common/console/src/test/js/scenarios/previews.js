@@ -24,7 +24,11 @@ async function shown(tab) {
   const lines = await tab.page
     .locator('dialog .line:not(.del) .stored')
     .evaluateAll((all) =>
-      all.map((line) => [...line.childNodes].map((node) => ({ text: node.textContent, escape: node.className === 'escape' }))),
+      all.map((line) =>
+        [...line.childNodes]
+          .flatMap((node) => (node.nodeName === 'MARK' ? [...node.childNodes] : node))
+          .map((node) => ({ text: node.textContent, escape: node.className === 'escape' })),
+      ),
     );
   const [size, lease] = await tab.page.locator('dialog .facts dd').allTextContents();
   const value = Buffer.concat(lines.flatMap((pieces) => [...pieces.map(pieceBytes), Buffer.from('\n')]));

@@ -51,6 +51,8 @@ export const scenarios = {
     await tab.button('Set a quota…').click();
     await tab.field('Size').fill('1 lot');
     await tab.sees('Size must be a whole number', 'dialog');
+    await tab.field('Size').fill('1.5 GB');
+    await tab.sees('1500000000', 'dialog');
     await tab.field('Size').fill('64MiB');
     await tab.button('Set quota').click();
     await tab.sees('64 MiB', 'tr');
@@ -99,6 +101,7 @@ export const extended = {
     await tab.sees('Paused');
     await root.put(`${prefix}two`, '2');
     await tab.role('link', 'Undo…').click();
+    await tab.page.getByText('Commands').click();
     await tab.sees(`keelson undo ${revision}`, 'dialog');
     await tab.button('Copy command').last().click();
     const copied = await eventually(() => tab.page.evaluate(() => navigator.clipboard.readText()));

@@ -1,5 +1,5 @@
 // Three real members on loopback, with authentication and backups, and a small client for them.
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, openSync, rmSync } from 'node:fs';
@@ -32,8 +32,16 @@ export async function eventually(check) {
   }
 }
 
+/** Runs a command as root. Exit code 6 only means that the plan skips keys. */
+export function keelson(url, ...words) {
+  const flags = [`--endpoints=${url}`, `--user=root:${PASSWORD}`, '--command-timeout=60s', '--dial-timeout=30s'];
+  return new Promise((resolve, reject) => {
+    execFile(LAUNCHER, [...words, ...flags], (error, stdout) => (error && error.code !== 6 ? reject(error) : resolve({ stdout })));
+  });
+}
+
 /** Ports below the range from which the system assigns ports to connections. */
-async function freePorts(wanted) {
+export async function freePorts(wanted) {
   const ports = new Set();
   for (let tries = 0; ports.size < wanted && tries < 1000; tries++) {
     const port = randomInt(7000, 10_000);

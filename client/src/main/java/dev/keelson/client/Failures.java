@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 final class Failures {
   private static final String TOO_LARGE = "grpc: received message larger than max";
 
+  private static final String OVER_CLIENT_QUOTA = "etcdserver: too many requests: the quota";
   private static final String OVER_QUOTA = "etcdserver: prefix quota exceeded";
 
   /** The beginnings of refusals that have the code RESOURCE_EXHAUSTED and change nothing. */
@@ -40,7 +41,8 @@ final class Failures {
   private static KeelsonException classify(Status status, CallKind kind, boolean sent) {
     String message = text(status);
     StatusCode code = codeOf(status);
-    if (isOverload(status)) {
+    // The quota of a client is no fault of the member, so that call is not repeated elsewhere.
+    if (isOverload(status) || message.startsWith(OVER_CLIENT_QUOTA)) {
       return new OverloadedException(code, message);
     }
     // Refused before anything was proposed, though with code UNKNOWN.
@@ -148,10 +150,7 @@ final class Failures {
    * with code UNKNOWN.
    */
   static boolean isOverload(Status status) {
-    // The rate quota of a client adds its rule to the text.
-    return text(status).startsWith(EtcdError.REQUEST_TOO_MANY_REQUESTS.message() + ": the quota")
-        || is(status, EtcdError.REQUEST_TOO_MANY_REQUESTS)
-        || is(status, EtcdError.BUSY);
+    return is(status, EtcdError.REQUEST_TOO_MANY_REQUESTS) || is(status, EtcdError.BUSY);
   }
 
   /** Whether a new token may help: the present one is invalid, or there was none. */

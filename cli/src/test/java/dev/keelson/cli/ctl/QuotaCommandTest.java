@@ -71,7 +71,7 @@ class QuotaCommandTest {
     assertThat(run("quota list -w json --limit=1"))
         .contains(
             "\"pattern\":\"/t/*/\",\"max_bytes\":1024,\"max_keys\":1,",
-            "\"prefix_count\":2,\"prefixes\":[{\"prefix\":\"/t/a/\",\"keys\":1,\"bytes\":7}]");
+            "\"prefix_count\":2,\"prefixes\":[{\"prefix\":\"/t/a/\",\"keys\":1,\"bytes\":7,");
     assertThat(attempt("downgrade validate 3.6").said())
         .containsAnyOf("cannot downgrade while quotas are set", "cluster version not found");
     run("del /t/a/1");

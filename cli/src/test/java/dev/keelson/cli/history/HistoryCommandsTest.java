@@ -85,6 +85,48 @@ class HistoryCommandsTest {
     return JsonParser.parseString(all.substring(all.indexOf('{'))).getAsJsonObject();
   }
 
+  @Test
+  void logIsFilteredByClientAndKindOfChange() {
+    assertThat(column(json("log", "/app/", "--change=delete"), "changes", "revision"))
+        .containsOnly("8");
+    assertThat(
+            column(
+                json("log", "/app/", "--change=create,update", "--client=127.0.0.1"),
+                "changes",
+                "revision"))
+        .containsExactly("7", "6", "5", "4");
+    assertThat(ok("log", "--client=billing")).startsWith("No changes");
+    assertThat(run("log", "--change=put").said()).contains("create, update or delete");
+  }
+
+  @Test
+  void commandsAcceptTheSameSpellings() {
+    for (String command :
+        List.of("tree", "log", "history /app/config", "du", "top", "quota list")) {
+      for (String flag : List.of("--all", "--limit=0", "-w table")) {
+        ok((command + " " + flag).split(" "));
+      }
+    }
+    ok("du", "--consistency=s");
+    assertThat(column(json("history", "/app/config", "--since=5"), "versions", "revision"))
+        .containsExactly("5");
+    assertThat(ok("diff", "/app/config", "--since=4", "--until=5"))
+        .isEqualTo(ok("diff", "/app/config", "--from=4", "--to=5"));
+    assertThat(column(json("tree", "/app/"), "children", "key_base64"))
+        .contains("L2FwcC9jb25maWc=");
+    assertThat(column(json("du", "--all"), "children", "prefix_text")).contains("/app/");
+    assertThat(
+            ok(
+                "move-leader",
+                json("member", "list")
+                    .getAsJsonArray("members")
+                    .get(0)
+                    .getAsJsonObject()
+                    .get("name")
+                    .getAsString()))
+        .contains("transferred");
+  }
+
   private static List<String> column(JsonObject json, String list, String field) {
     return json.getAsJsonArray(list).asList().stream()
         .map(row -> row.getAsJsonObject().get(field).getAsString())
@@ -95,9 +137,9 @@ class HistoryCommandsTest {
   void treeListsOneLevel() {
     assertThat(lines("tree", "--limit=3"))
         .containsExactly(
-            "KEYS SIZE REVISION NAME",
+            "KEYS VALUES REVISION NAME",
             "1 28 B - /app/",
-            "- 400 kB 13 /long",
+            "- 391 KiB 13 /long",
             "1 10 B - /odd/",
             "More entries follow. Use a longer prefix, or --limit=0 to list all.");
     assertThat(lines("tree", "/app", "--at=7"))

@@ -18,9 +18,11 @@ import java.net.http.WebSocket;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -42,8 +44,10 @@ class UiCommandTest {
 
   /** A running command, and the address that it has printed. */
   private record Ui(RunningCommand command, URI address) {
-    static Ui start(Map<String, String> environment) {
-      var command = RunningCommand.start(environment, "ui");
+    static Ui start(Map<String, String> environment, String... flags) {
+      var command =
+          RunningCommand.start(
+              environment, Stream.concat(Stream.of("ui"), Stream.of(flags)).toArray(String[]::new));
       command.awaitText("Ctrl-C");
       String line =
           command
@@ -106,6 +110,31 @@ class UiCommandTest {
     assertThat(ui.send("GET /ui/?token=x HTTP/1.1\r\nHost: localhost:8000\r\n\r\n"))
         .startsWith("HTTP/1.1 200 ")
         .contains("frame-ancestors 'none'", "<html");
+  }
+
+  @Test
+  @Tag("safety")
+  void readOnlyModeForwardsOnlyReads() throws Exception {
+    var readOnly = Ui.start(environment, "--read-only");
+    try {
+      for (String path :
+          List.of(
+              "kv/put",
+              "kv/txn",
+              "kv/deleterange",
+              "lease/revoke",
+              "keelson/quota/set",
+              "auth/enable",
+              "kv/range/",
+              "maintenance/snapshot")) {
+        assertThat(readOnly.call(path, PUT)).startsWith("HTTP/1.1 403 ").contains("--read-only");
+      }
+      assertThat(readOnly.call("kv/range", "{\"key\":\"YQ==\"}"))
+          .startsWith("HTTP/1.1 200 ")
+          .contains("Keelson-Ui-Read-Only: true");
+    } finally {
+      var _ = readOnly.command.stop();
+    }
   }
 
   @Test

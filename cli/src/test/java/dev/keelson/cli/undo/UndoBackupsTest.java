@@ -204,7 +204,7 @@ class UndoBackupsTest {
       assertThat(undo(store, undo).said()).contains("permission denied", "--prefix=PREFIX");
       assertThat(undo(store, undo + " --prefix=/app/").said()).contains("Add --backups=LOCATION");
       assertThat(undo(store, undo + " --prefix=/read/" + backups).said())
-          .contains("permission denied: undo must write");
+          .contains("permission denied: you must be allowed to write");
       assertThat(undo(store, undo + " --prefix=/app/" + backups).said())
           .contains("Done: 1 key restored.", "--prefix=/app/", "--user=app\n")
           .doesNotContain("pw");

@@ -104,7 +104,7 @@ class UsageCommandsTest {
     String varying = ",\"(growth_bytes|growth_seconds|age_millis)\":\\d+|,\"store\":\\{[^}]*}";
     assertThat(saved.replaceAll(varying, ""))
         .isEqualTo(live.replaceAll(varying, ""))
-        .contains("{\"prefix\":\"app/\",\"keys\":0,\"live_bytes\":0,\"history_bytes\":")
+        .contains("{\"prefix\":\"app/\",", "\"keys\":0,\"live_bytes\":0,\"history_bytes\":")
         .doesNotContain("\u001b", "\u009b");
   }
 
@@ -118,14 +118,14 @@ class UsageCommandsTest {
         .contains(" 127.0.0.1\n", " /busy/one/\n", " /busy/two/\n", "/evil\\x1b[2J")
         .doesNotContain("\u001b", "\u009b");
     assertThat(succeed(1, "top", "--window=1m", "--limit=50", "-w", "json"))
-        .contains("{\"prefix\":\"/busy/one/\",\"calls_per_second\":")
+        .contains("{\"prefix\":\"/busy/one/\",", "\"calls_per_second\":")
         .doesNotContain("\u001b", "\u009b");
   }
 
   @Test
   @Order(4)
   void badArgumentsNameTheLimit() {
-    assertThat(run(0, "du", "--limit=0").said()).contains("from 1 to 1000");
+    assertThat(run(0, "du", "--limit=1001").said()).contains("at most 1000");
     assertThat(run(0, "du", "a", "b").exitCode()).isEqualTo(128);
     assertThat(run(0, "top", "--window=2m").said()).contains("from 5s to 1m");
     assertThat(run(0, "top", "--sort=size").said()).contains("calls, bytes or time");

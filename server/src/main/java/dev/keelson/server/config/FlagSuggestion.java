@@ -14,10 +14,11 @@ public final class FlagSuggestion {
   /** The nearest of {@code known}; empty if none is close enough to be a typing error. */
   public static Optional<String> nearest(String unknown, Collection<String> known) {
     // One edit turns most words of two letters into another command.
-    int allowed =
-        unknown.length() < SHORTEST_WORD ? 0 : Math.max(1, unknown.length() / LETTERS_PER_EDIT);
+    boolean isShort = unknown.length() < SHORTEST_WORD;
+    int allowed = Math.max(1, unknown.length() / LETTERS_PER_EDIT);
     return known.stream()
-        .filter(word -> distance(unknown, word) <= allowed)
+        .filter(
+            word -> distance(unknown, word) <= allowed && (!isShort || word.startsWith(unknown)))
         .min(
             Comparator.<String>comparingInt(word -> distance(unknown, word))
                 .thenComparing(Comparator.naturalOrder()));

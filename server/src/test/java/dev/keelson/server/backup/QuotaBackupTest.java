@@ -7,8 +7,10 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.keelson.api.command.Command;
 import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.QuotaCommand;
 import dev.keelson.api.quota.QuotaGrpc;
+import dev.keelson.api.quota.QuotaListRequest;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.machine.disk.PosixDisk;
@@ -90,6 +92,14 @@ class QuotaBackupTest {
       var _ =
           QuotaGrpc.newBlockingStub(cluster.client(0).channel())
               .set(QuotaSetRequest.newBuilder().setRule(RULE).build());
+      var quotas = QuotaGrpc.newBlockingStub(cluster.client(0).channel());
+      for (String client : List.of("billing", "10.0.0.7")) {
+        var block =
+            QuotaRule.newBuilder().setClient(ClientSelectors.parse(client)).setBlocked(true);
+        var _ =
+            quotas.set(QuotaSetRequest.newBuilder().setRule(block).setTtlSeconds(3_600).build());
+      }
+      var blocks = quotas.list(QuotaListRequest.getDefaultInstance()).getClientQuotasList();
       long revision = cluster.client(0).put("/a/2", "v");
       await()
           .until(
@@ -106,6 +116,12 @@ class QuotaBackupTest {
               tools, backups, new Wanted.AtRevision(revision), 0, cluster.config(0));
       var _ = cluster.startAll();
 
+      assertThat(
+              QuotaGrpc.newBlockingStub(cluster.client(0).channel())
+                  .list(QuotaListRequest.getDefaultInstance())
+                  .getClientQuotasList())
+          .hasSize(2)
+          .isEqualTo(blocks);
       assertThatThrownBy(() -> cluster.client(0).put("/a/3", "v"))
           .hasMessageContaining("RESOURCE_EXHAUSTED")
           .hasMessageContaining("uses 2 of 2 keys");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.machine.testing.ManualClock;
 import dev.keelson.raft.Bytes;
@@ -17,8 +18,10 @@ import dev.keelson.server.state.quota.QuotaRules;
 import dev.keelson.testing.Seeds;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -67,6 +70,27 @@ class RateLimitsTest {
             .setReadBytesPerSecond(readBytes)
             .setWarnOnly(warnOnly);
     rules = new QuotaRules(List.of(rule.build()));
+  }
+
+  @Test
+  void clientIsSubjectToEveryRuleThatSelectsIt() {
+    var byName =
+        QuotaRule.newBuilder()
+            .setClient(ClientSelectors.parse("eve"))
+            .setWritesPerSecond(2)
+            .build();
+    var byAddress =
+        QuotaRule.newBuilder().setClient(ClientSelectors.parse("fe80::7")).setBlocked(true).build();
+    rules = new QuotaRules(List.of(byName, byAddress));
+    Function<Client, RateLimits.Decision> write =
+        client -> rates.admit(rates.limitsOf(Rate.WRITE, client, Optional.empty()), 0, client);
+
+    assertThat(write.apply(new Client("eve", "10.0.0.1")).clientRule()).isEmpty();
+    assertThat(write.apply(new Client("eve", "fe80:0:0:0:0:0:0:7%2")).clientRule())
+        .contains(byAddress);
+    assertThat(write.apply(new Client("eve", "10.0.0.2")).clientRule()).isEmpty();
+    assertThat(write.apply(new Client("eve", "10.0.0.3")).clientRule()).contains(byName);
+    assertThat(write.apply(new Client("bob", "10.0.0.3")).waitNanos()).hasValue(0);
   }
 
   private List<Limit> limits(Rate rate, String... keys) {

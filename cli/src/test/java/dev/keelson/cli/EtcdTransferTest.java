@@ -1,0 +1,40 @@
+package dev.keelson.cli;
+
+import dev.keelson.cli.transfer.TransferContract;
+import dev.keelson.machine.net.ReservedPort;
+import dev.keelson.member.testing.External;
+import dev.keelson.member.testing.TestProcess;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+
+class EtcdTransferTest extends TransferContract {
+  private final ReservedPort client = ReservedPort.any();
+  private final ReservedPort peer = ReservedPort.any();
+  private Optional<TestProcess> etcd = Optional.empty();
+
+  @Override
+  protected String start() throws IOException {
+    External.needsEtcd();
+    etcd =
+        Optional.of(
+            RealEtcd.start(
+                directory,
+                List.of(
+                    "--data-dir=" + directory.resolve("etcd"),
+                    "--listen-client-urls=" + client.url(),
+                    "--advertise-client-urls=" + client.url(),
+                    "--listen-peer-urls=" + peer.url(),
+                    "--initial-advertise-peer-urls=" + peer.url(),
+                    "--initial-cluster=default=" + peer.url())));
+    return client.url();
+  }
+
+  @AfterEach
+  void stop() {
+    etcd.ifPresent(TestProcess::close);
+    client.close();
+    peer.close();
+  }
+}

@@ -1,0 +1,111 @@
+package dev.keelson.cli.ctl;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.Put;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("full")
+@Tag("safety")
+@Timeout(300)
+class EditCommandTest {
+  @TempDir private static Path directory;
+  private static TestMember member;
+  private static KeelsonClient client;
+
+  @BeforeAll
+  static void start() {
+    member = TestMember.start(directory.resolve("member"));
+    client = member.connect();
+  }
+
+  @AfterAll
+  static void stop() {
+    client.close();
+    member.close();
+  }
+
+  /** The script gets the file as $1. */
+  private static Map<String, String> withEditor(String script) throws IOException {
+    var environment = new HashMap<>(member.environment());
+    environment.put(
+        "EDITOR",
+        "sh " + Files.writeString(Files.createTempFile(directory, "editor", ".sh"), script));
+    return environment;
+  }
+
+  private static String value(String key) {
+    return client.kv().get(key).orElseThrow().value().utf8();
+  }
+
+  /** Returns the text that the command has kept, and removes its file. */
+  private static String keptText(Run run) throws IOException {
+    Path file = Path.of(run.said().replaceFirst("(?s).* < (\\S+)\n.*", "$1"));
+    String text = Files.readString(file);
+    Files.delete(file);
+    return text;
+  }
+
+  @Test
+  void editKeepsTheLeaseAndDropsTheEditorsFinalLineFeed() throws IOException {
+    try (var lease = client.leases().keep(Duration.ofMinutes(10))) {
+      var _ = client.kv().run(Put.of("/color", "red").withLease(lease.id()));
+      var editor = withEditor("echo blue >\"$1\"");
+
+      assertThat(Run.of("edit /color", editor).said()).contains("Saved as revision");
+      assertThat(value("/color")).isEqualTo("blue");
+      assertThat(client.kv().get("/color").orElseThrow().lease()).isEqualTo(lease.id());
+      assertThat(Run.of("edit /color", editor).said()).contains("No changes");
+      assertThat(Run.of("edit /new --exact", editor).exitCode()).isZero();
+      assertThat(value("/new")).isEqualTo("blue\n");
+    }
+  }
+
+  @Test
+  void invalidJsonFailedEditorAndBinaryValueSaveNothing() throws IOException {
+    client.kv().put("/json", "{\"a\":1}");
+    client.kv().put("/binary", "k8s\0");
+
+    Run invalid = Run.of("edit /json", withEditor("printf { >\"$1\""));
+    Run failed = Run.of("edit /json", withEditor("printf {} >\"$1\"; exit 3"));
+
+    assertThat(invalid.said()).contains("not valid JSON");
+    assertThat(failed.said()).contains("exited with code 3");
+    assertThat(List.of(keptText(invalid), keptText(failed))).containsExactly("{", "{}");
+    assertThat(value("/json")).isEqualTo("{\"a\":1}");
+    assertThat(Run.of("edit /binary", withEditor("exit 9")).said()).contains("binary value");
+  }
+
+  @Test
+  void changeDuringTheEditIsNotOverwritten() throws Exception {
+    client.kv().put("/shared", "old");
+    Path pipe = directory.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    var edit = RunningCommand.start(withEditor("cat " + pipe + " >\"$1\""), "edit", "/shared");
+
+    try (var typing = Files.newOutputStream(pipe)) { // opens once the editor reads
+      client.kv().put("/shared", "theirs");
+      typing.write("mine".getBytes(UTF_8));
+    }
+
+    Run run = edit.awaitEnd();
+    assertThat(run.exitCode()).isOne();
+    assertThat(run.said()).contains("the key has changed");
+    assertThat(keptText(run)).isEqualTo("mine");
+    assertThat(value("/shared")).isEqualTo("theirs");
+  }
+}
