@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Imports and exports KEYS / 10 and then KEYS keys of 100 bytes, with fixed heaps, and prints the CPU time of each
-# command. Fails if an export differs from the imported file. Usage: transfer-scale.sh [KEYS], by default a million.
+# command. Fails if an export differs from the imported file, or if ten times the keys take more than twelve times
+# the CPU. Usage: transfer-scale.sh [KEYS], by default a million.
 set -euo pipefail
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
 keelson=$root/cli/target/dist/bin/keelson
@@ -12,7 +13,7 @@ work=$(mktemp -d)
   --advertise-client-urls="http://127.0.0.1:$port" --listen-peer-urls="http://127.0.0.1:$((port + 1))" \
   --initial-advertise-peer-urls="http://127.0.0.1:$((port + 1))" >"$work/server.log" 2>&1 &
 server=$!
-trap 'kill "$server" && wait "$server"; rm -rf "$work"' EXIT
+trap 'kill "$server" && wait "$server" || true; rm -rf "$work"' EXIT
 for _ in $(seq 600); do
   grep -q 'ready to serve' "$work/server.log" && break
   kill -0 "$server" || { cat "$work/server.log" && exit 1; }
@@ -35,4 +36,6 @@ for count in $((keys / 10)) "$keys"; do
   measure 192m import "$work/in.json" --yes >/dev/null
   measure 48m export "/$count/" >"$work/out.json"
   cmp "$work/in.json" "$work/out.json"
-done
+done 2>&1 | awk '{ print } /CPU/ { cpu = $9 + $13 }
+  /CPU/ && first[$3] { printf "%s %.1f times the CPU\n", $3, cpu / first[$3]; failed += cpu > 12 * first[$3] }
+  /CPU/ { first[$3] = cpu } END { exit failed }'

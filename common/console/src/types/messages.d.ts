@@ -48,6 +48,7 @@ declare namespace Api {
     cursor: Base64;
     compacted: boolean;
     next_revision: Int64;
+    filtered: boolean;
   }>;
   type Revision = Response<{ compact_revision: Int64; revision: Int64; origin: Origin; oldest_time_millis: Int64 }>;
 

@@ -32,7 +32,7 @@ describe('console.BrowserTest', () => {
   });
 
   // The failures come last, because they stop the members.
-  for (const { scenarios, extended } of [keys, editing, previews, hostile, views, plans, commands, access, failures]) {
+  for (const { scenarios, extended } of [keys, editing, previews, hostile, views, commands, plans, access, failures]) {
     for (const [name, scenario] of Object.entries({ ...scenarios, ...(process.env.EXTENDED && extended) })) {
       it(name, async () => {
         try {

@@ -76,6 +76,14 @@ describe('console.IncidentTest', () => {
     await tab.role('link', /^report-job/).click();
     await tab.sees('/reports/sales/', '[aria-label="Its prefixes"]');
     await picture('client');
+    const expiry = async () => (await store.call('keelson/quota/list')).client_quotas[0].rule.expires_millis;
+    const before = await expiry();
+    await tab.button('Change…').click();
+    await tab.sees('This replaces the current quota', 'dialog');
+    await tab.field('Writes per second').fill('2');
+    await tab.button('Limit client').click();
+    await tab.sees('2 writes/s', '[aria-label="Limited clients"]');
+    assert.equal(await expiry(), before);
     await tab.role('link', 'Its changes').click();
     await tab.button('Deleted').click();
     await tab.sees('/config/flags/', 'tbody tr:only-child');
@@ -92,7 +100,7 @@ describe('console.IncidentTest', () => {
     await tab.sees('This changes 3 keys in one atomic transaction', 'dialog');
     await picture('undo');
     await tab.button('Undo').click();
-    await tab.sees('Done: 3 keys written', 'dialog');
+    await tab.sees('Done: 3 keys changed', 'dialog');
     assert.equal((await store.get('/config/flags/new-checkout')).value.toString(), '10%');
   });
 

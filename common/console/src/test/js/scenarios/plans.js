@@ -63,7 +63,7 @@ async function undoLikeTheCommand({ tab, root }, random, prefix) {
       .then(() => written.shift());
   const [earlier, now] = [await stored(root, prefix, revision - 1), await stored(root, prefix)];
   await tab.button('Undo').click();
-  await tab.sees(`Done: ${written.length} key`, 'dialog');
+  await tab.sees('Done:', 'dialog');
   const expected = [...earlier.filter(([key]) => written.includes(key)), ...now.filter(([key]) => !written.includes(key))];
   assert.deepEqual((await stored(root, prefix)).sort(), expected.sort());
 }
@@ -107,8 +107,17 @@ export const scenarios = {
     const { revision } = (await root.call('kv/deleterange', range('/many/'))).header;
     await tab.go(`#changes?undo=${revision}`);
     await tab.sees('4,100 keys in 2 transactions', 'dialog');
+    // The plan now has the only copy of the values, and the response to the second transaction is lost.
+    await root.put('/compacted', '');
+    await root.call('kv/compaction', { revision: await root.put('/compacted', '') });
+    let transactions = 0;
+    await tab.page.route('**/kv/txn', async (route) => (++transactions === 2 ? route.fetch().then(() => route.abort()) : route.continue()));
     await tab.button('Undo').click();
-    await tab.sees('Done: 4,100 keys', 'dialog');
+    await tab.sees(/Stopped: [\d,]+ keys changed.*may or may not/s, 'dialog');
+    await tab.page.unrouteAll({ behavior: 'wait' });
+    await tab.button('Retry').click();
+    await tab.sees(/Done: 4,100 keys changed\..*compacted after the plan/s, 'dialog');
+    tab.assertNoErrors(/ERR_FAILED/);
     assert.deepEqual(await stored(root, '/many/'), before);
     await tab.go('#keys?root=/many/&key=/many/2900');
     await tab.sees('2900', '[role=treeitem][aria-selected=true]');

@@ -1,13 +1,17 @@
 package dev.keelson.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.keelson.cli.transfer.TransferContract;
 import dev.keelson.machine.net.ReservedPort;
 import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 class EtcdTransferTest extends TransferContract {
   private final ReservedPort client = ReservedPort.any();
@@ -29,6 +33,15 @@ class EtcdTransferTest extends TransferContract {
                     "--initial-advertise-peer-urls=" + peer.url(),
                     "--initial-cluster=default=" + peer.url())));
     return client.url();
+  }
+
+  @Test
+  void undoOfAFileWithoutAPrefixIsLimitedToItsKeys() throws IOException {
+    ok("put /a/b/1 old");
+    Files.writeString(file(), ok("get /a/ --prefix -w json"));
+    ok("put /a/b/1 new");
+
+    assertThat(ok("import FILE --yes")).containsAnyOf(" -- /a/b/ > ", "keelson undo 4");
   }
 
   @AfterEach

@@ -18,6 +18,7 @@ import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -86,7 +87,9 @@ public final class EditCommand implements CtlCommand {
         keep = false;
       } finally {
         if (keep) {
-          String put = FollowUp.command(session, arguments, List.of("put", "--", RawText.of(key)));
+          var words = new ArrayList<>(List.of("put", "--", RawText.of(key)));
+          words.addAll(1, stored.getLease() == 0 ? List.of() : List.of("--ignore-lease"));
+          String put = FollowUp.command(session, arguments, words);
           session
               .terminal()
               .say(

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.cli.ctl.print.Escaped;
 import dev.keelson.cli.ctl.print.Output;
+import dev.keelson.cli.ctl.print.RawText;
 import java.util.Base64;
 import java.util.StringJoiner;
 
@@ -14,6 +15,8 @@ import java.util.StringJoiner;
 final class ExportWriter {
   static final String FORMAT_FIELD = "keelson_export";
   static final int FORMAT = 1;
+
+  private static final char DELETE = 0x7f;
 
   private final Output out;
   private boolean empty = true;
@@ -84,6 +87,7 @@ final class ExportWriter {
             .replace("\n", "\\n")
             .replace("\r", "\\r")
             .replace("\t", "\\t");
-    return "\"" + Escaped.json(plain) + "\"";
+    boolean isPrintable = RawText.isAscii(plain) && plain.indexOf(DELETE) < 0;
+    return "\"" + (isPrintable ? plain : Escaped.json(plain)) + "\"";
   }
 }

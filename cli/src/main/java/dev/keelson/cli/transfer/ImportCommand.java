@@ -81,6 +81,17 @@ public final class ImportCommand implements CtlCommand {
             .terminal()
             .say("Note: Consul's flags of " + KeyCount.text(file.flagged()) + " are not imported.");
       }
+      if (target.prune() && !target.to().toStringUtf8().endsWith("/")) {
+        String prefix = Escaped.line(target.to());
+        session
+            .terminal()
+            .say(
+                prefix.isEmpty()
+                    ? "Warning: --prune applies to all keys of the cluster."
+                    : "Warning: the prefix has no final slash, so --prune also covers "
+                        + prefix
+                        + "2/, for example.");
+      }
       return keys.apply(name, target);
     }
   }
@@ -128,11 +139,15 @@ public final class ImportCommand implements CtlCommand {
         arguments.isGiven(DEST_PREFIX.name())
             ? RawText.bytes(arguments.text(DEST_PREFIX.name()))
             : from;
-    ByteString slash = ByteString.copyFromUtf8("/");
-    if (from.endsWith(slash) && !to.isEmpty() && !to.endsWith(slash)) {
+    if (prune && to.isEmpty() && !from.isEmpty()) {
       throw CtlException.badArgs(
-          "--dest-prefix must end with a slash, like the prefix %s that it replaces"
-              .formatted(Escaped.line(from)));
+          "--prune with an empty --dest-prefix would delete keys in the whole cluster");
+    }
+    ByteString slash = ByteString.copyFromUtf8("/");
+    if (!from.isEmpty() && !to.isEmpty() && from.endsWith(slash) != to.endsWith(slash)) {
+      throw CtlException.badArgs(
+          "--dest-prefix must %s with a slash, like the prefix %s that it replaces"
+              .formatted(from.endsWith(slash) ? "end" : "not end", Escaped.line(from)));
     }
     if (exported.startsWith(from)) {
       to = to.concat(exported.substring(from.size()));

@@ -90,10 +90,11 @@ final class JsonInput {
   ByteString text(String field) throws IOException, CtlException {
     expect(JsonToken.STRING, "\"" + field + "\" must be a string in double quotes");
     String text = json.nextString();
-    if (text.codePoints().anyMatch(letter -> Character.getType(letter) == Character.SURROGATE)) {
+    ByteString bytes = ByteString.copyFromUtf8(text);
+    if (!bytes.toStringUtf8().equals(text)) {
       throw invalid("\"" + field + "\" is not valid Unicode. Save the file as UTF-8");
     }
-    return ByteString.copyFromUtf8(text);
+    return bytes;
   }
 
   ByteString base64(String field) throws IOException, CtlException {

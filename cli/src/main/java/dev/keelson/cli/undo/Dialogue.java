@@ -121,6 +121,7 @@ final class Dialogue {
     if (!outcome.revisions().isEmpty()) {
       String command = goal instanceof Goal.Import ? "import" : "undo";
       say("To undo this " + command + ": " + followUps.revert(plan, outcome.revisions()));
+      followUps.afterWrite().forEach(this::say);
     }
     if (failure.isEmpty()) {
       return finish("done");

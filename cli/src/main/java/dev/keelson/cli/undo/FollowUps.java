@@ -10,6 +10,11 @@ interface FollowUps {
   /** The command that reverts the revisions that were written for a plan. */
   String revert(Plan plan, Revisions written);
 
+  /** Lines of advice that follow the command of {@link #revert}. */
+  default List<String> afterWrite() {
+    return List.of();
+  }
+
   /** Lines of advice for a plan that skips keys because of newer changes. */
   default List<String> afterConflict(Goal goal) {
     return List.of();

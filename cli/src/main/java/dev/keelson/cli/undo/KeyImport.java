@@ -185,7 +185,7 @@ public final class KeyImport implements AutoCloseable {
 
     @Override
     public String revert(Plan plan, Revisions written) {
-      String prefix = RawText.of(target.to());
+      String prefix = RawText.of(hasUndo ? target.to() : writtenPrefix(plan));
       List<String> leased = plan.writesLeases() ? List.of("--include-leased") : List.of();
       if (!hasUndo) {
         String file = "before-" + plan.revision() + ".json";
@@ -202,6 +202,28 @@ public final class KeyImport implements AutoCloseable {
               ? List.of("--prefix=" + prefix)
               : List.<String>of();
       return command(concat(concat(List.of("undo"), written.words(), flags), leased, List.of()));
+    }
+
+    @Override
+    public List<String> afterWrite() {
+      return hasUndo
+          ? List.of()
+          : List.of(
+              "That command also reverts other clients' later changes with its prefix: read its"
+                  + " plan.");
+    }
+
+    /** The longest prefix of all planned keys that ends with a slash, within the destination. */
+    private ByteString writtenPrefix(Plan plan) {
+      ByteString common = null;
+      for (Step step : plan.writes()) {
+        common = common == null ? step.key() : common;
+        while (common.size() > target.to().size()
+            && !(step.key().startsWith(common) && common.byteAt(common.size() - 1) == '/')) {
+          common = common.substring(0, common.size() - 1);
+        }
+      }
+      return common == null ? target.to() : common;
     }
 
     private static List<String> concat(

@@ -209,7 +209,7 @@ public final class LiveStore {
         throw CtlException.interrupted();
       }
     }
-    return pages(span, revision, consumer);
+    return pages(new KeySpan(request.getKey(), span.end()), revision, consumer);
   }
 
   /** For etcd before 3.7. */

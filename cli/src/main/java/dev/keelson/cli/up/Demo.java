@@ -11,6 +11,7 @@ import dev.keelson.api.quota.QuotaGrpc;
 import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.quota.QuotaSetRequest;
 import dev.keelson.cli.ctl.KeySpan;
+import dev.keelson.client.Changes;
 import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
@@ -20,6 +21,7 @@ import dev.keelson.client.KeyRange;
 import dev.keelson.client.Op;
 import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
+import dev.keelson.client.WatchListener;
 import dev.keelson.client.WatchSpec;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
@@ -81,8 +83,8 @@ final class Demo implements AutoCloseable {
   private void begin() {
     try {
       if (load()) {
-        var _ = storefront.watches().listen(WatchSpec.prefix("/config/"), _ -> {});
-        var _ = client.watches().listen(WatchSpec.prefix("/registry/deployments/"), _ -> {});
+        watch(storefront, "/config/");
+        watch(client, "/registry/deployments/");
         var _ = thread.scheduleWithFixedDelay(this::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
         var _ =
             thread.scheduleWithFixedDelay(this::report, 0, STEP_MILLIS / 2, TimeUnit.MILLISECONDS);
@@ -92,6 +94,24 @@ final class Demo implements AutoCloseable {
         console.accept("The demo failed to start: " + e.getMessage());
       }
     }
+  }
+
+  /** Watches again after a failure, because the user may block the client for a while. */
+  private void watch(KeelsonClient watcher, String prefix) {
+    var listener =
+        new WatchListener() {
+          @Override
+          public void changed(Changes changes) {}
+
+          @Override
+          public void failed(RuntimeException failure) {
+            if (!thread.isShutdown()) {
+              var _ =
+                  thread.schedule(() -> watch(watcher, prefix), STEP_MILLIS, TimeUnit.MILLISECONDS);
+            }
+          }
+        };
+    var _ = watcher.watches().listen(WatchSpec.prefix(prefix), listener);
   }
 
   private boolean load() {

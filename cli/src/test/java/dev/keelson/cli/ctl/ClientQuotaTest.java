@@ -80,9 +80,13 @@ class ClientQuotaTest {
 
   private static void set(String flags) {
     // A new cluster has the feature level once its members have agreed.
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .until(() -> !Run.of("quota set " + flags, environment).said().contains("feature level"));
+    Run set =
+        await()
+            .atMost(Duration.ofMinutes(2))
+            .until(
+                () -> Run.of("quota set " + flags, environment),
+                run -> !run.said().contains("feature level"));
+    assertThat(set.exitCode()).as(set.said()).isZero();
   }
 
   static LongStream seeds() {
@@ -119,7 +123,7 @@ class ClientQuotaTest {
       String said = Run.of(REQUESTS.get(random.nextInt(REQUESTS.size())) + as, environment).said();
 
       if (applying.length == 0) {
-        assertThat(said).doesNotContain("blocked");
+        assertThat(said.replaceFirst("Error: .*future revision", "")).doesNotContain("Error");
       } else {
         assertThat(said).containsAnyOf(applying);
       }
@@ -132,6 +136,21 @@ class ClientQuotaTest {
                     + selector
                     + " --endpoints="
                     + String.join(",", cluster.endpoints())));
+  }
+
+  @Test
+  void blockClosesAnObservedElection() throws InterruptedException {
+    String lease = ok("lease grant 3600").split(" ", 3)[1];
+    ok("put /e/1 first --lease=" + lease);
+    var observer =
+        RunningCommand.start(environment, "elect", "--listen", "/e", "--user=billing:pw");
+    observer.awaitText("first");
+    set("--client=billing --block");
+
+    ok("put /e/1 second --lease=" + lease);
+
+    assertThat(observer.awaitEnd().said()).doesNotContain("second");
+    ok("quota delete --client=billing");
   }
 
   @Test

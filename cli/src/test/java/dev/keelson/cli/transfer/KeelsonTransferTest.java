@@ -9,21 +9,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class KeelsonTransferTest extends TransferContract {
-  private TestMember member;
+  private Optional<TestMember> member = Optional.empty();
 
   @Override
   protected String start() {
-    member = TestMember.start(directory.resolve("member"));
-    return member.endpoint();
+    member = Optional.of(TestMember.start(directory.resolve("member")));
+    return member.get().endpoint();
   }
 
   @AfterEach
   void stop() {
-    member.close();
+    member.ifPresent(TestMember::close);
   }
 
   /** Files of this format must stay readable. */
@@ -93,6 +94,7 @@ class KeelsonTransferTest extends TransferContract {
     assertThat(ok("get /a/ --prefix --keys-only").lines().filter(line -> !line.isEmpty()))
         .containsExactly("/a/other", "/a/x/1", "/a/x/y/1");
     assertThat(run("import FILE --prefix=/b/ --prune --yes").said()).contains("does not overlap");
+    assertThat(run("import FILE --dest-prefix= --prune --yes").said()).contains("whole cluster");
     assertThat(run("import FILE --dest-prefix=/b --yes").said()).contains("must end with a slash");
   }
 

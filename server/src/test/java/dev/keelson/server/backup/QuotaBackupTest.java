@@ -126,7 +126,7 @@ class QuotaBackupTest {
           .hasMessageContaining("RESOURCE_EXHAUSTED")
           .hasMessageContaining("uses 2 of 2 keys");
       var metrics = Scrape.of(cluster.clientPort(0));
-      assertThat(metrics.value("keelson_feature_level{scope=\"used\"}")).isEqualTo(2);
+      assertThat(metrics.value("keelson_feature_level{scope=\"used\"}")).isEqualTo(3);
       assertThat(metrics.value("keelson_quota_exceeded_total{result=\"rejected\"}")).isEqualTo(1);
     }
   }

@@ -24,6 +24,11 @@ public interface Credentials {
     return Optional.empty();
   }
 
+  /** The name in the connection's certificate, which no header can hide from a quota. */
+  default Optional<String> certificateName() {
+    return certificateUser();
+  }
+
   /** What a call brought with it, and its connection. */
   record OfCall(Metadata headers, Attributes connection) implements Credentials {
     /** Of connections whose client has a certificate that names a user. */
@@ -50,6 +55,11 @@ public interface Credentials {
       return headers.containsKey(GATEWAY)
           ? Optional.empty()
           : Optional.ofNullable(connection.get(CERTIFICATE_USER));
+    }
+
+    @Override
+    public Optional<String> certificateName() {
+      return Optional.ofNullable(connection.get(CERTIFICATE_USER));
     }
 
     private Optional<String> first(Metadata.Key<String> key) {

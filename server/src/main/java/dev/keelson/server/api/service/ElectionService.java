@@ -223,6 +223,7 @@ final class ElectionService {
 
   /** E7: the leader, all that it proclaims, and then the next. */
   StreamReceiver<LeaderRequest> observe(StreamSink<LeaderResponse> sink) {
-    return new ObserveStream(sink, watch, access, reads, headers);
+    return new ObserveStream(
+        sink, kv.rates().untilBlocked(sink, sink::send), watch, access, reads, headers);
   }
 }

@@ -74,6 +74,10 @@ final class KvService {
     this.rangeStream = rangeStream;
   }
 
+  RateGate rates() {
+    return proposals.rates();
+  }
+
   Access access() {
     return access;
   }

@@ -32,6 +32,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private static final int MAX_WAITING = 64;
 
   private final StreamSink<LeaderResponse> sink;
+  private final Consumer<LeaderResponse> out;
   private final KeyWatch watch;
   private final Access access;
   private final Permit permit;
@@ -50,11 +51,13 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
 
   ObserveStream(
       StreamSink<LeaderResponse> sink,
+      Consumer<LeaderResponse> out,
       KeyWatch watch,
       Access access,
       LinearizableReads reads,
       ResponseHeaders headers) {
     this.sink = sink;
+    this.out = out;
     this.watch = watch;
     this.access = access;
     this.permit = new Permit(access, () -> sink.execute(this::checkPermission));
@@ -234,7 +237,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     while (!waiting.isEmpty() && sink.isWritable()) {
       var next = waiting.remove();
       waitingBytes -= next.getSerializedSize();
-      sink.send(next);
+      out.accept(next);
     }
     charge();
     if (waiting.isEmpty()) {

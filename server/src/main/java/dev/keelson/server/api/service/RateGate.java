@@ -31,6 +31,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -75,25 +77,35 @@ record RateGate(RateLimits rates, Admission admission) {
     if (!rates.limitsClients()) {
       return ofPrefixes;
     }
-    var limits = new ArrayList<>(rates.limitsOf(rate, client, credentials.certificateUser()));
+    var limits = new ArrayList<>(rates.limitsOf(rate, client, credentials.certificateName()));
     limits.addAll(ofPrefixes);
     return limits;
   }
 
-  /** Sends a response of a watch stream, or closes the stream if its client is blocked. */
-  void watch(StreamSink<?> sink, Runnable send) {
-    if (rates.limitsClients()) {
-      var blocks =
-          rates.limitsOf(Rate.READ, sink.client(), sink.credentials().certificateUser()).stream()
-              .filter(limit -> limit.perSecond() == 0)
-              .toList();
-      var rule = rates.admit(blocks, 0, sink.client()).clientRule();
-      if (rule.isPresent()) {
-        reject(rule, sink::fail);
-        return;
+  /**
+   * Passes the responses of a watch or an observed election, until its client is blocked. None may
+   * follow one that was dropped, even if the rule ends before the stream is closed.
+   */
+  <T> Consumer<T> untilBlocked(StreamSink<?> sink, Consumer<T> send) {
+    var blocked = new AtomicBoolean();
+    return response -> {
+      if (!blocked.get() && rates.limitsClients()) {
+        var blocks =
+            rates.limitsOf(Rate.READ, sink.client(), sink.credentials().certificateName()).stream()
+                .filter(limit -> limit.perSecond() == 0)
+                .toList();
+        var rule = rates.admit(blocks, 0, sink.client()).clientRule();
+        if (rule.isPresent()) {
+          blocked.set(true);
+          sink.executeAfter(
+              TimeUnit.NANOSECONDS.toMillis(RateLimits.MAX_WAIT_NANOS),
+              () -> reject(rule, sink::fail));
+        }
       }
-    }
-    send.run();
+      if (!blocked.get()) {
+        send.accept(response);
+      }
+    };
   }
 
   /** Permissions are checked in apply. A caller without them must not use up a prefix's rate. */

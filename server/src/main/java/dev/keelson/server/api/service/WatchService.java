@@ -64,7 +64,7 @@ final class WatchService {
         new WatchAnswers(headers, fragmentBytes, streaming),
         access,
         sink,
-        answer -> rates.watch(sink, () -> out.accept(answer)));
+        rates.untilBlocked(sink, out));
   }
 
   /** Joins and parses the encoded responses, for callers without a connection. */

@@ -115,8 +115,8 @@ class DiagnosisTest {
               assertThat(one.level()).isEqualTo(Level.WARNING);
               assertThat(one.problem())
                   .isEqualTo(
-                      "will reach its storage quota in about 5.5 hours: it grows by 2.0 GB per"
-                          + " hour, 1.9 GB of it under /registry/events/");
+                      "will reach its storage quota in about 5.5 hours: it grows by 1.9 GiB per"
+                          + " hour, 1.8 GiB of it under /registry/events/");
               assertThat(one.advice()).contains("`keelson du /registry/events/ --endpoints=");
             });
     assertThat(growing(600, "/\033[2J/"))

@@ -2,20 +2,22 @@
 import { MOST_KEYS, newestRevision, readKeys, readPrefix, tooLarge } from './bulk-reads.js';
 import { fromBase64, toBase64 } from './bytes.js';
 import { big, num } from './format.js';
-import { call } from './gateway.js';
+import { CallError, call } from './gateway.js';
 import { changes } from './inspect.js';
 import { transact } from './writes.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
-/** @typedef {'create' | 'restore' | 'overwrite' | 'delete' | 'conflict' | 'lease_ended' | 'live_lease' | 'leased' | 'denied'} Action */
+/** @typedef {'create' | 'restore' | 'overwrite' | 'delete' | 'conflict' | 'lease_ended' | 'live_lease' | 'leased' | 'denied' | 'too_large'} Action */
 /** @typedef {{key: Bytes, action: Action, wanted?: Api.KeyValue, current?: Api.KeyValue}} Step */
 /** @typedef {{revision: string, steps: Step[], unchanged: number}} Plan */
-/** @typedef {{written: number, revisions: string[], skipped: Step[]}} Outcome */
+/** @typedef {{batches: number, written: number, revisions: string[], skipped: Step[], unchecked?: boolean}} Outcome `unchecked` if compacted revisions could not be searched for deletes */
 
 // With nested transactions, these fit the default --max-txn-ops and --max-request-bytes.
 const BATCH_KEYS = 63 * 64;
 const BATCH_BYTES = (3 << 19) - (16 << 10);
 const FRAMING_BYTES = 56;
+
+const compacted = () => new Error('The store has compacted the earlier values. The command can read them from the backups.');
 
 /** @param {Step} step */
 export const writes = ({ action }) => ['create', 'restore', 'overwrite', 'delete'].includes(action);
@@ -23,7 +25,7 @@ export const writes = ({ action }) => ['create', 'restore', 'overwrite', 'delete
 /** @param {Api.KeyValue | undefined} one @param {Api.KeyValue | undefined} other */
 const sameContent = (one, other) => !one === !other && one?.lease === other?.lease && (one?.value ?? '') === (other?.value ?? '');
 
-/** Calls back with each change that the request selects. @param {object} request @param {(key: Bytes, deleted: boolean) => void} visit @param {AbortSignal} [signal] */
+/** Calls back with each change that the request selects, and returns false if some are compacted. @param {object} request @param {(key: Bytes, deleted: boolean) => void} visit @param {AbortSignal} [signal] */
 async function forEachChange(request, visit, signal) {
   /** @type {Api.Changes | undefined} */
   let page;
@@ -31,7 +33,7 @@ async function forEachChange(request, visit, signal) {
     page = await changes({ ...request, limit: 1000, keys_per_revision: MOST_KEYS, linearizable: true, cursor: page?.cursor }, signal);
     for (const { key, deleted } of (page.revisions ?? []).flatMap((row) => row.keys ?? [])) visit(fromBase64(key), Boolean(deleted));
   } while (page.cursor);
-  if (page.compacted) throw new Error('The store has compacted this change. The command can read it from the backups.');
+  return !page.compacted;
 }
 
 /** A deleted key does not show when it last changed, so the history must. @param {Bytes[]} keys @param {string} after @param {AbortSignal} [signal] */
@@ -41,8 +43,9 @@ async function deletedAfter(keys, after, signal) {
   let prefix = keys[0] ?? '';
   for (const key of keys) while (!key.startsWith(prefix)) prefix = prefix.slice(0, -1);
   const request = { prefix: toBase64(prefix), min_revision: String(big(after) + 1n), kinds: ['DELETE'] };
-  if (keys.length > 0) await forEachChange(request, (key, deleted) => deleted && wanted.has(key) && found.add(key), signal);
-  return found;
+  const complete =
+    keys.length === 0 || (await forEachChange(request, (key, deleted) => deleted && wanted.has(key) && found.add(key), signal));
+  return { found, complete };
 }
 
 /**
@@ -56,13 +59,11 @@ export async function planUndo({ revision: undone, prefix, includeLeased, mayWri
   const add = (/** @type {Bytes} */ key, /** @type {boolean} */ deleted) => {
     if (changed.set(key, deleted).size > MOST_KEYS) throw tooLarge();
   };
-  await forEachChange({ prefix: toBase64(prefix), min_revision: undone, max_revision: undone }, add, signal);
+  if (!(await forEachChange({ prefix: toBase64(prefix), min_revision: undone, max_revision: undone }, add, signal))) throw compacted();
   const keys = [...changed.keys()].sort();
   if (!keys[0]) throw new Error('This revision changed no such key that you can read.');
   const before = await readKeys(keys, String(big(undone) - 1n), signal).catch((error) => {
-    throw /has been compacted/.test(error.message)
-      ? new Error('The store has compacted the earlier values. The command can read them from the backups.')
-      : error;
+    throw /has been compacted/.test(error.message) ? compacted() : error;
   });
   const revision = await newestRevision(keys[0], signal);
   const now = await readKeys(keys, revision, signal);
@@ -71,13 +72,14 @@ export async function planUndo({ revision: undone, prefix, includeLeased, mayWri
     undone,
     signal,
   );
+  if (!deletedAgain.complete) throw compacted();
   const alive = new Set([undefined, ...[...now.values()].map((kv) => kv.lease)]);
   for (const lease of new Set([...before.values()].map((kv) => kv.lease)))
     if (!alive.has(lease) && (await call('lease/timetolive', { ID: lease }, signal)).grantedTTL) alive.add(lease);
 
   /** @param {Bytes} key @param {Api.KeyValue | undefined} wanted @param {Api.KeyValue | undefined} current @returns {Action} */
   function actionOf(key, wanted, current) {
-    if (deletedAgain.has(key) || current?.mod_revision !== (changed.get(key) ? undefined : undone)) return 'conflict';
+    if (deletedAgain.found.has(key) || current?.mod_revision !== (changed.get(key) ? undefined : undone)) return 'conflict';
     if (!alive.has(wanted?.lease)) return 'lease_ended';
     const isLock = wanted?.lease && key.endsWith(`/${big(wanted.lease).toString(16)}`);
     if (!includeLeased && (current?.lease || isLock)) return 'live_lease';
@@ -151,21 +153,53 @@ async function writeBatch(steps) {
   return { revision: header.revision, refused: steps.filter((_, index) => !results[index].response_txn.succeeded) };
 }
 
-/** Reports the outcome so far after each transaction, because a later one may fail. @param {Plan} plan @param {(outcome: Outcome) => void} report */
-export async function writePlan(plan, report) {
+/** A key that exceeds a batch is alone in its transaction. @param {Step[]} steps @param {Outcome} outcome */
+async function writeOrSkip(steps, outcome) {
+  /** @param {Step[]} skipped @param {Action} action */
+  const skip = (skipped, action) => outcome.skipped.push(...skipped.map((step) => ({ ...step, action })));
+  try {
+    const { revision, refused } = await writeBatch(steps);
+    // An earlier attempt without a response, or another client, may have made the same change.
+    const now = await readKeys(
+      refused.map(({ key }) => key),
+      '0',
+    );
+    const conflicts = refused.filter(({ key, wanted }) => !sameContent(wanted, now.get(key)));
+    outcome.written += steps.length - conflicts.length;
+    if (refused.length < steps.length) outcome.revisions.push(revision);
+    skip(conflicts, 'conflict');
+  } catch (error) {
+    if (steps.length > 1 || !(error instanceof CallError && /too large|larger than/.test(error.message))) throw error;
+    skip(steps, 'too_large');
+  }
+}
+
+/**
+ * Reports the outcome so far before each transaction and at the end, because any of them may fail.
+ * @param {Plan} plan @param {Outcome | undefined} earlier of an attempt that has failed @param {(outcome: Outcome) => void} report
+ */
+export async function writePlan(plan, earlier, report) {
   /** @type {Outcome} */
-  const outcome = { written: 0, revisions: [], skipped: [] };
-  for (const batch of batchesOf(plan)) {
+  const outcome = {
+    batches: 0,
+    written: 0,
+    revisions: [],
+    skipped: plan.steps.filter((step) => !writes(step)),
+    ...structuredClone(earlier),
+  };
+  report(structuredClone(outcome));
+  for (const batch of batchesOf(plan).slice(outcome.batches)) {
     // A guard holds for a key that was created and deleted again since the plan.
-    const deleted = await deletedAfter(
+    const { found, complete } = await deletedAfter(
       batch.filter(({ action }) => action === 'restore').map(({ key }) => key),
       plan.revision,
     );
-    const steps = batch.filter(({ key }) => !deleted.has(key));
-    const { revision, refused } = steps.length > 0 ? await writeBatch(steps) : { revision: '', refused: [] };
-    outcome.written += steps.length - refused.length;
-    if (refused.length < steps.length) outcome.revisions.push(revision);
-    for (const step of [...batch.filter(({ key }) => deleted.has(key)), ...refused]) outcome.skipped.push({ ...step, action: 'conflict' });
-    report({ ...outcome });
+    // After a compaction, the plan may have the only copy of the earlier values, so it continues.
+    outcome.unchecked ||= !complete;
+    for (const step of batch) if (found.has(step.key)) outcome.skipped.push({ ...step, action: 'conflict' });
+    const steps = batch.filter(({ key }) => !found.has(key));
+    if (steps.length > 0) await writeOrSkip(steps, outcome);
+    outcome.batches++;
+    report(structuredClone(outcome));
   }
 }

@@ -66,8 +66,9 @@ export function ImportDialog({ prefix, onClose }) {
   const target = unescaped(text);
   async function plan(/** @type {AbortSignal} */ signal) {
     if (!file) return null;
-    if (file.prefix.endsWith('/') && target && !target.endsWith('/'))
-      throw new Error('The destination must end with a slash, like the prefix of the file.');
+    if (file.prefix && target && file.prefix.endsWith('/') !== target.endsWith('/'))
+      throw new Error(`The destination must ${target.endsWith('/') ? 'not end' : 'end'} with a slash, like the prefix of the file.`);
+    if (prune && !target) throw new Error('With an empty destination, keys in the whole cluster would be deleted.');
     const entries = file.entries.map((entry) => ({ ...entry, key: target + entry.key.slice(file.prefix.length) }));
     return planImport({ entries, prefix: target, prune, mayWrite: (key) => mayWrite(session, key) }, signal);
   }

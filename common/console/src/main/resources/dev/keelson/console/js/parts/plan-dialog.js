@@ -27,6 +27,7 @@ const ACTIONS = [
   ['live_lease', 'Skip', 'quiet', 'of a live lease, such as a lock'],
   ['leased', 'Skip', 'quiet', 'with a lease'],
   ['denied', 'Skip', 'quiet', 'that you may not write'],
+  ['too_large', 'Skip', 'quiet', 'above the request limit of the members'],
 ];
 
 /** @param {import('../core/plans.js').Step[]} steps */
@@ -68,12 +69,12 @@ function preview(plan) {
 }
 
 /** @param {Outcome} outcome @param {string} state @param {import('./controls.js').Tone} tone */
-const result = ({ written, revisions, skipped }, state, tone) => html`
+const result = ({ written, revisions, skipped, unchecked }, state, tone) => html`
   <div role="status">
     <${Notice} tone=${skipped.length > 0 ? 'warn' : tone}>
-      <b>${state}: ${plural(written, 'key')} written.</b>
+      <b>${state}: ${plural(written, 'key')} changed${skipped.length > 0 && `, ${count(skipped.length)} skipped`}.</b>
       ${revisions.map((revision) => html` <a href=${link('changes', { undo: revision })}>Revision ${revision}</a>`)}
-      ${skipped.length > 0 && ' Other clients have changed these keys since the plan:'}
+      ${unchecked && ' The store was compacted after the plan, so a key was restored even if it was deleted again in that time.'}
     <//>
   </div>
   ${stepList(skipped)}`;
@@ -89,31 +90,28 @@ const result = ({ written, revisions, skipped }, state, tone) => html`
  * @param {(failed: boolean) => Children} [props.alternative] what to do outside the page
  */
 export function PlanDialog({ title, verb, plan, inputs, onClose, children, alternative }) {
-  const [attempt, setAttempt] = useState(0);
   const [outcome, setOutcome] = useState(/** @type {Outcome | undefined} */ (undefined));
   const [done, setDone] = useState(false);
-  const { data, error } = useLoad(plan, [...inputs, attempt], 0);
+
+  const { data, error } = useLoad(plan, inputs, 0);
   const action = useAction();
   const run = () =>
     action.run(async () => {
       if (!data) return;
-      try {
-        await writePlan(data, setOutcome);
-        setDone(true);
-      } catch (thrown) {
-        // The new plan shows what is left to write.
-        setAttempt(attempt + 1);
-        throw thrown;
-      }
+      // A retry keeps the plan, because the store may have compacted its values by then.
+      await writePlan(data, outcome, setOutcome);
+      setDone(true);
     });
   if (done && outcome)
     return html`<${Dialog} title=${title} onClose=${onClose}>${result(outcome, 'Done', 'good')}<footer class="row"><button type="button" class="primary" onClick=${onClose}>Done</button></footer><//>`;
-  const submit = { label: verb, run, disabled: !data?.steps.some(writes) };
+
+  const submit = { label: outcome ? 'Retry' : verb, run, disabled: !data?.steps.some(writes) };
   return html`
     <${Dialog} title=${title} onClose=${action.busy ? undefined : onClose} action=${action} submit=${submit}>
-      ${!action.busy && children}
+      ${!outcome && children}
       ${outcome && result(outcome, action.busy ? 'In progress' : 'Stopped', action.busy ? 'accent' : 'warn')}
-      ${error ? failure(error) : data === undefined ? skeleton(2) : data && preview(data)}
+      ${error ? failure(error) : data === undefined ? skeleton(2) : data && !outcome && preview(data)}
+      
       ${alternative?.(Boolean(error))}
     <//>`;
 }

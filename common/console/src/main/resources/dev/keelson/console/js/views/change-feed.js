@@ -14,7 +14,7 @@ import { changes } from '../core/inspect.js';
 // A quiet prefix in a busy store needs many calls. The next load continues where this one stopped.
 const CALLS_PER_LOAD = 10;
 
-/** @param {object} request @param {number} wanted @param {AbortSignal} signal @returns {Promise<Feed>} */
+/** @param {Record<string, any>} request @param {number} wanted @param {AbortSignal} signal @returns {Promise<Feed>} */
 export async function readChanges(request, wanted, signal) {
   /** @type {Api.RevisionChanges[]} */
   const rows = [];
@@ -22,6 +22,8 @@ export async function readChanges(request, wanted, signal) {
   let cursor;
   for (let calls = 1; ; calls++) {
     const page = await changes({ ...request, limit: wanted, cursor }, signal);
+    if (!page.filtered && (request.client || request.key_text || request.kinds?.length))
+      throw new Error('The member runs an older release, which cannot filter changes by client, kind or text.');
     newest ??= big(page.header.revision);
     for (const row of page.revisions ?? []) {
       const last = rows.at(-1);

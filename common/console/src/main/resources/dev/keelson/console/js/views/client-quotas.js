@@ -55,8 +55,8 @@ function parseRule(client, blocked, writes, reads) {
 /** A quota is replaced as a whole, so fields that you do not edit show the stored one. @param {{client: Api.ClientSelector, onClose: () => void}} props */
 function LimitDialog({ client: { name, address }, onClose }) {
   const [scope, setScope] = useState(name ? 'name' : 'address');
-  const [edited, setEdited] = useState(/** @type {{mode?: string, writes?: string, reads?: string}} */ ({}));
-  const [period, setPeriod] = useState('3600');
+  const [edited, setEdited] = useState(/** @type {{mode?: string, writes?: string, reads?: string, period?: string}} */ ({}));
+
   const [attempt, setAttempt] = useState(0);
   const list = useLoad(listQuotas, [attempt], 0);
   const action = useAction();
@@ -64,6 +64,7 @@ function LimitDialog({ client: { name, address }, onClose }) {
   const stored = ruleOf(list.data, client);
   const {
     mode = stored?.blocked ? 'block' : 'limit',
+    period = stored ? 'kept' : '3600',
     writes = stored ? limitText(stored.writes_per_second) : '1',
     reads = limitText(stored?.read_bytes_per_second, true),
   } = edited;
@@ -75,12 +76,16 @@ function LimitDialog({ client: { name, address }, onClose }) {
         setAttempt(attempt + 1);
         throw new Error('Nothing was saved, because the quota has changed. Check the new limits and try again.');
       }
-      await call('keelson/quota/set', { rule, ttl_seconds: period });
+      await call(
+        'keelson/quota/set',
+        period === 'kept' ? { rule: { ...rule, expires_millis: stored?.expires_millis } } : { rule, ttl_seconds: period },
+      );
       toast(mode === 'block' ? 'Client blocked' : 'Client limited');
       onClose();
     });
   const preview = () => html`
-    ${stored && html`<${Notice} tone="warn">This replaces the current quota: ${limitsOf(stored)}.<//>`}
+    ${stored && html`<${Notice} tone="warn">This replaces the current quota: ${limitsOf(stored)}, ${stored.expires_millis ? `until ${clock(stored.expires_millis)}` : 'without expiry'}.<//>`}
+    ${!client.name && html`<${Notice} tone="warn">This includes every program at that address, and this page if it connects from there.<//>`}
     <p role="status" class=${error && 'bad toned'}>
       ${error?.message ?? (rule ? html`${limitsOf(rule)} for ${whom(client)}${rule.blocked ? '' : ', on each member'}. Lease renewals, logins and changes of quotas still pass.` : 'Enter at least one rate.')}
     </p>`;
@@ -101,7 +106,7 @@ function LimitDialog({ client: { name, address }, onClose }) {
           <${Input} label=${READS.label} placeholder="No limit, or such as 1MiB" value=${reads} onChange=${edit('reads')} />
         </div>`
       }
-      <div class="row"><span class="dim">Expires after</span><${Choice} label="Expires after" options=${PERIODS} value=${period} onChange=${setPeriod} /></div>
+      <div class="row wrapped"><span class="dim">Expires after</span><${Choice} label="Expires after" options=${stored ? [['kept', 'Unchanged'], ...PERIODS] : PERIODS} value=${period} onChange=${edit('period')} /></div>
       ${whenLoaded(list, preview, 1)}
     <//>`;
 }
@@ -130,7 +135,7 @@ export function ClientQuotas({ of }) {
     .map(({ rule = {}, expired }) => ({ rule, client: rule.client ?? {}, expired }))
     .filter(({ client }) => applies(client));
   const rows = table(quotas, [
-    ['Client', ({ client }) => html`<span title=${selectorText(client)}>${whom(client)}</span>`, 'wide'],
+    ['Client', ({ client }) => html`<span class="wrapped" title=${selectorText(client)}>${whom(client)}</span>`, 'wide'],
     ['Limits', ({ rule, expired }) => tag(limitsOf(rule), expired ? 'quiet' : rule.blocked ? 'bad' : 'warn')],
     ['Expires', ({ rule, expired }) => (expired ? 'Expired' : rule.expires_millis ? clock(rule.expires_millis) : 'Never'), 'dim optional'],
     [
