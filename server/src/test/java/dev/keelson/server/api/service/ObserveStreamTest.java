@@ -43,6 +43,7 @@ class ObserveStreamTest {
   private final ObserveStream observer =
       new ObserveStream(
           sink,
+          sink::send,
           watch,
           TestAccess.OFF,
           new LinearizableReads(replica, TestAccess.OFF),
