@@ -57,7 +57,7 @@ export function TopBar({ disconnected }) {
   return html`
     <header class="top">
       <p class="row cluster-name">
-        <b class="clip">${session.cluster_name ? safe(session.cluster_name) : 'Cluster'}</b>
+        <b class="clip ${!session.cluster_name && 'wordy'}">${session.cluster_name ? safe(session.cluster_name) : 'Cluster'}</b>
         <span class="key dim clip ${session.cluster_name && 'wordy'}">${hexId(session.header.cluster_id)}</span>
         ${session.read_only && tag('Read-only', 'warn')}
       </p>

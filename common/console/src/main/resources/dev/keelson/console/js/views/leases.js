@@ -51,7 +51,7 @@ function queueCard({ name, election, entries = [], length = 0 }) {
     <li class="row">
       ${index ? tag(`Waiting ${index}`) : tag(election ? 'Leader' : 'Holder', 'accent')}
       <span class="clip">${value && html`${keyText(fromBase64(value))} `}${address && clientName(user, address)}</span>
-      ${since_millis && html`<span class="dim small n" title="When it joined the queue">${ago(since_millis)}</span>`}
+      ${since_millis && html`<span class="dim small n optional" title="When it joined the queue">${ago(since_millis)}</span>`}
       <span class="push">${leaseLink(lease)}</span>
     </li>`;
   return html`
