@@ -166,7 +166,9 @@ class DoctorScenarioTest {
       fresh.restore(1, "snapshot restore", snapshot);
       fresh.start(1);
       soon().untilAsserted(() -> fresh.run("get k"));
-      var first = RunningCommand.start(old.environment(), "migrate", fresh.endpoint(1));
+      var first =
+          RunningCommand.start(
+              old.environment(), "migrate", fresh.endpoint(1), "--snapshot=" + snapshot);
       first.awaitText("behind");
       var _ = first.stop();
       old.run("put later 1");
@@ -174,7 +176,9 @@ class DoctorScenarioTest {
       var paused = fresh.doctor("").about("cluster", "is the standby of a migration");
 
       String resume = paused.command("migrate").replace("OLD_ENDPOINTS", old.endpoint(1));
-      var last = RunningCommand.start(old.environment(), (resume + " --cut-over").split(" ", -1));
+      var last =
+          RunningCommand.start(
+              old.environment(), (resume + " --cut-over --snapshot=" + snapshot).split(" ", -1));
       last.awaitText("waiting until the old cluster is stopped");
       old.stop(1);
       assertThat(last.awaitEnd().exitCode()).as(last.said()).isZero();

@@ -37,7 +37,11 @@ class MigrateEndpointsTest {
   @Test
   void warnsThatWritersStoppedNeedsCutOver() throws Exception {
     try (var only = new ModelMember(folder.resolve("only")).start()) {
-      String migrate = "migrate " + only.endpoint() + " --dry-run --writers-stopped";
+      String migrate =
+          "migrate "
+              + only.endpoint()
+              + " --dry-run --writers-stopped --snapshot="
+              + folder.resolve("migrate.db");
       String warning = "Warning: --writers-stopped has no effect without --cut-over";
 
       assertThat(Run.of(migrate, environment(only)).said()).startsWith(warning);

@@ -229,7 +229,8 @@ class StandbyTest {
     followUntil("k");
     assertThat(migrate("--cut-over", "--old-cluster-stopped").awaitEnd().said())
         .contains("a process still listens at");
-    assertThat(Run.of("migrate " + old.endpoint(), environment(fresh)).said())
+    String reversed = "migrate " + old.endpoint() + " --snapshot=" + folder.resolve("reversed.db");
+    assertThat(Run.of(reversed, environment(fresh)).said())
         .contains("--endpoints names the standby");
     old.stop();
 
