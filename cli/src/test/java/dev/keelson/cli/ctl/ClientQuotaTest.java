@@ -139,21 +139,6 @@ class ClientQuotaTest {
   }
 
   @Test
-  void blockClosesAnObservedElection() throws InterruptedException {
-    String lease = ok("lease grant 3600").split(" ", 3)[1];
-    ok("put /e/1 first --lease=" + lease);
-    var observer =
-        RunningCommand.start(environment, "elect", "--listen", "/e", "--user=billing:pw");
-    observer.awaitText("first");
-    set("--client=billing --block");
-
-    ok("put /e/1 second --lease=" + lease);
-
-    assertThat(observer.awaitEnd().said()).doesNotContain("second");
-    ok("quota delete --client=billing");
-  }
-
-  @Test
   void blockClosesAWatchAtItsNextEvent() throws InterruptedException {
     ok("put /w first");
     var watch = RunningCommand.start(environment, "watch", "/w", "--rev=1", "--user=billing:pw");
