@@ -4,10 +4,11 @@
 
   <groupId>dev.keelson</groupId>
   <artifactId>keelson-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <!-- Set in .mvn/maven.config. -->
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Keelson</name>
-  <description>A consistent store for cluster state on the JVM, spoken to over the etcd v3 API</description>
+  <description>An etcd-compatible, strongly consistent key-value store</description>
 
   <modules>
     <module>integrations/bom</module>
@@ -67,29 +68,30 @@
     <bcrypt.version>0.10.2</bcrypt.version>
     <checkstyle.version>12.3.1</checkstyle.version>
     <errorprone.version>2.50.0</errorprone.version>
+    <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <google-java-format.version>1.37.0</google-java-format.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <jagged.version>1.0.0</jagged.version>
     <grpc-generator.version>1.83.0</grpc-generator.version>
-    <gson.version>2.14.0</gson.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <gson.version>2.15.0</gson.version>
+    <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <java-diff-utils.version>4.16</java-diff-utils.version>
+    <java-diff-utils.version>4.18</java-diff-utils.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
-    <opentelemetry.version>1.62.0</opentelemetry.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <opentelemetry-proto.version>1.11.0-alpha</opentelemetry-proto.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <snakeyaml.version>2.5</snakeyaml.version>
+    <snakeyaml.version>2.7</snakeyaml.version>
     <testcontainers.version>2.0.5</testcontainers.version>
   </properties>
 
@@ -306,7 +308,7 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>${errorprone.version}</version>
+        <version>${errorprone-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>
@@ -534,6 +536,25 @@
                 </manifestEntries>
               </archive>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Resolves the version in the POMs that are installed. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.8.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <updatePomFile>true</updatePomFile>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
@@ -779,6 +800,10 @@
             <configuration>
               <!-- The compiler checks it where users read it. -->
               <doclint>none</doclint>
+              <!-- The class path, because the jars are only automatic modules. -->
+              <legacyMode>true</legacyMode>
+              <bottom>Keelson ${project.version}</bottom>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
             </configuration>

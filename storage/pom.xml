@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.keelson</groupId>
     <artifactId>keelson-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>keelson-storage</artifactId>
   <name>Keelson storage</name>

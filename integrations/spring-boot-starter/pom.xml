@@ -4,7 +4,7 @@
   <parent>
     <groupId>dev.keelson</groupId>
     <artifactId>keelson-parent</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>keelson-spring-boot-starter</artifactId>
@@ -16,11 +16,8 @@
     <test.forks>3</test.forks>
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Boot's BOM is not imported, because Maven would download it for every build of the product. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <shedlock.version>7.10.1</shedlock.version>
-    <!-- Boot needs newer versions than the server uses. -->
-    <micrometer.version>1.18.0</micrometer.version>
-    <snakeyaml.version>2.7</snakeyaml.version>
   </properties>
 
   <dependencies>

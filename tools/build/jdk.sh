@@ -169,3 +169,19 @@ Set XDG_CACHE_HOME to a writable directory"
   done <<<"$(pinned_jdks)"
   fail "cannot download a JDK 25. Try again, set KEELSON_JDK_MIRROR to a mirror, or install a JDK 25 and set JAVA_HOME"
 )
+
+# trust_local_cas JDK: imports the CA certificates that an administrator has added to a Debian system.
+# Debian converts them for Java only if one of its own Java packages is installed.
+trust_local_cas() {
+  local certificate name
+  for certificate in /usr/local/share/ca-certificates/{,*/}*.crt; do
+    [ -r "$certificate" ] || continue
+    name=local-ca-$(sha256_of "$certificate" | cut -c1-16)
+    [ ! -e "$1/$name" ] || continue
+    if "$1/bin/keytool" -importcert -noprompt -cacerts -storepass changeit -alias "$name" -file "$certificate" >/dev/null 2>&1; then
+      touch "$1/$name"
+    else
+      printf 'Cannot add the CA certificate %s to the JDK in %s\n' "$certificate" "$1" >&2
+    fi
+  done
+}

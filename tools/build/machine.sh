@@ -20,7 +20,7 @@ lock() {
 package_of() {
   case $1 in
     jdk) echo openjdk-25-jdk-headless ;;
-    mvn) echo maven ;;
+    mvn) echo 'unzip curl ca-certificates' ;; # for the Maven wrapper
     cc) echo 'gcc libc6-dev' ;;
     zlib) echo zlib1g-dev ;;
     etcd) echo etcd-server ;;
@@ -30,9 +30,33 @@ package_of() {
   esac
 }
 
+# Prints the version that .mvn/maven.config sets.
+product_version() {
+  sed -n 's/^-Drevision=//p' "$build_tools/../../.mvn/maven.config"
+}
+
+# An installed Maven 3.8.7 or later is preferred, because its settings may name the only reachable mirror.
+has_installed_maven() {
+  local supported='Maven (3\.8\.[7-9]|3\.9|3\.[1-9][0-9])'
+  [[ $(JAVA_HOME=$(find_jdk25) MAVEN_OPTS=-XX:TieredStopAtLevel=1 mvn -B -v 2>/dev/null) =~ $supported ]]
+}
+
+# Reads $install of require. Without unzip, the wrapper downloads another archive than the pinned one.
+can_use_wrapper() {
+  if [ "${install:-yes}" = yes ] && is_there unzip; then return 0; fi
+  local properties=$build_tools/../../.mvn/wrapper/maven-wrapper.properties name='(apache-maven-[0-9.]+)-bin'
+  [[ -r $properties && $(<"$properties") =~ $name ]] &&
+    compgen -G "${MAVEN_USER_HOME:-${HOME:-}/.m2}/wrapper/dists/${BASH_REMATCH[1]}/*/bin/mvn" >/dev/null
+}
+
+maven_program() {
+  if has_installed_maven; then command -v mvn; else echo "$build_tools/../../mvnw"; fi
+}
+
 is_there() {
   case $1 in
     jdk) is_jdk25 "$(find_jdk25)" ;;
+    mvn) can_use_wrapper || has_installed_maven ;;
     zlib) [ -e /usr/include/zlib.h ] ;;
     default-jre-headless) [ -x /usr/lib/jvm/default-java/bin/java ] ;;
     python3-etcd3) [ -d /usr/lib/python3/dist-packages/etcd3 ] ;;
@@ -83,7 +107,10 @@ can_download_jdk() {
 
 # remedy THING INSTALL: prints how to get a missing tool.
 remedy() {
-  if [ "$1" != jdk ]; then
+  if [ "$1" = mvn ]; then
+    echo '  mvn: apt-get install maven'
+    echo '    Without --no-install, Maven is downloaded if unzip is present: apt-get install unzip'
+  elif [ "$1" != jdk ]; then
     printf '  %s: apt-get install %s\n' "$1" "$(package_of "$1")"
   elif [ -n "${KEELSON_JAVA_HOME:-}" ]; then
     printf '  a JDK 25: KEELSON_JAVA_HOME=%s has no compiler. Unset it, or set it to a JDK\n' "$KEELSON_JAVA_HOME"
@@ -172,9 +199,10 @@ maven() {
     for store in /etc/ssl/certs/java/cacerts /etc/pki/java/cacerts; do
       [ ! -r "$store" ] || options="$options -Djavax.net.ssl.trustStore=$store"
     done
+    [[ $options == *trustStore* ]] || trust_local_cas "$jdk"
   fi
   # With the default code cache and metaspace, a build spends a tenth of its time in full collections.
   local tuning='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m'
   JAVA_HOME=$jdk JAVA25_HOME=$jdk MAVEN_OPTS="$options ${MAVEN_OPTS:-$tuning}" \
-    mvn -B -ntp "$@"
+    "$(maven_program)" -B -ntp "$@"
 }

@@ -7,7 +7,7 @@
   <packaging>pom</packaging>
 
   <!-- Each module resolves the client's class path under one framework's BOM, without keelson-bom.
-       When you change a version, update the table in docs/start/java-client.md. -->
+       When you change a version, update docs/start/java-client.md. -->
   <modules>
     <module>spring-boot-3</module>
     <module>spring-boot-4</module>
@@ -18,7 +18,7 @@
     <dependency>
       <groupId>dev.keelson</groupId>
       <artifactId>keelson-client</artifactId>
-      <version>0.1.0-SNAPSHOT</version>
+      <version>0.2.0</version>
     </dependency>
   </dependencies>
 </project>

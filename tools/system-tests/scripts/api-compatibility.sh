@@ -31,7 +31,7 @@ libraries=
 while read -r name; do
   newest=
   # A -Dquick build has its own directory. The newer jar wins.
-  for jar in {.,common,integrations}/"$name"/target/{,quick/}keelson-"$name"-*-SNAPSHOT.jar; do
+  for jar in {.,common,integrations}/"$name"/target/{,quick/}keelson-"$name"-"$(product_version)".jar; do
     [ ! "$jar" -nt "$newest" ] || newest=$jar
   done
   [ -n "$newest" ] || fail "the jar of keelson-$name is missing; run mvn package"

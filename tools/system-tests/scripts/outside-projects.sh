@@ -3,30 +3,35 @@
 # compiled against a release with this build's libraries. Also runs the client on the class paths of
 # Spring Boot and Quarkus. Checks whose tools are missing are skipped.
 #
-#   tools/system-tests/scripts/outside-projects.sh [--all] [--built | GIT_URL]
+#   tools/system-tests/scripts/outside-projects.sh [--all] [--built | --repository=DIR | GIT_URL]
 #
 #   --all     adds the older releases, Gradle, the client on Java 25, Spring Boot 3.5, the outage test,
 #             and the test kit on Java 17 and 21
 #   --built   uses the jars that were built in this tree, instead of the manual's install command
+#   --repository=DIR  uses the Maven repository of a release
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
 #
 # Exit codes: 0 success, 1 a check failed, 2 wrong usage or the libraries could not be installed.
 set -uo pipefail
 
-all=false built=false url=
+all=false built=false origin='' packaged=''
 for argument; do
   case $argument in
     --all) all=true ;;
     --built) built=true ;;
+    --repository=*) packaged=${argument#*=} ;;
     -*)
       echo "outside-projects.sh: unknown option $argument" >&2
       exit 2
       ;;
-    *) url=$argument ;;
+    *) origin=$argument ;;
   esac
 done
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
+# shellcheck source=tools/build/machine.sh
+. "$root/tools/build/machine.sh"
+mvn=$(maven_program)
 work=$(mktemp -d)
 repository=$work/repository
 passed=0 failed=0 skipped=0
@@ -77,7 +82,7 @@ expect() {
 }
 
 maven() {
-  mvn -B -q -ntp -Dstyle.color=never "-Dmaven.repo.local=$repository" "$@"
+  "$mvn" -B -q -ntp -Dstyle.color=never "-Dmaven.repo.local=$repository" "$@"
 }
 
 # No daemon: nothing of this is to be left.
@@ -122,11 +127,11 @@ try_released() {
 # Does what `mvn install` does with the pom and the jar of each module.
 install_built() {
   local version pom artifact target jar
-  version=$(sed -n 's,^  <version>\(.*\)</version>,\1,p' "$root/pom.xml")
+  version=$(product_version)
   for pom in "$root"/pom.xml "$root"/*/pom.xml "$root"/{common,integrations}/*/pom.xml; do
     artifact=$(sed -n 's,^  <artifactId>\(.*\)</artifactId>,\1,p' "$pom")
     target=$repository/dev/keelson/$artifact/$version/$artifact-$version
-    install -D -m 644 "$pom" "$target.pom" || return
+    install -D -m 644 "$pom" "$target.pom" && sed -i "s/\${revision}/$version/" "$target.pom" || return
     # A -Dquick build has its own directory. The newer jar wins.
     for jar in "${pom%pom.xml}"target/{,quick/}"$artifact-$version.jar"; do
       [ ! "$jar" -nt "$target.jar" ] || cp -p "$jar" "$target.jar" || return
@@ -146,13 +151,17 @@ install_libraries() {
       cp -a "$HOME/.m2/repository/." "$repository"
     rm -rf "$repository/dev/keelson"
   fi
+  if [ -n "$packaged" ]; then
+    cp -R "$packaged/." "$repository"
+    return
+  fi
   if $built; then
     install_built
     return
   fi
-  if [ -n "$url" ]; then
+  if [ -n "$origin" ]; then
     source=$work/keelson
-    git clone -q "$url" "$source" || return
+    git clone -q "$origin" "$source" || return
   fi
   (cd "$source" && JAVA_HOME=$jdk25 \
     maven install -Dquick -Dproduct -am \
@@ -199,7 +208,7 @@ try_older_java() {
       skip "test kit, Java $version" 'no such JDK is installed'
     else
       expect "test kit, Maven, Java $version" '' "$home" older-java env "KEELSON_JAVA_HOME=$jdk25" \
-        mvn -B -q -ntp "-Dmaven.repo.local=$repository" test
+        "$mvn" -B -q -ntp "-Dmaven.repo.local=$repository" test
     fi
   done
 }
@@ -217,7 +226,7 @@ try_spring_guide() {
   local service port status=0 end=$((SECONDS + 600))
   SERVER_ADDRESS=127.0.0.1 SERVER_PORT=0 KEELSON_ENDPOINTS=${endpoints// /,} KEELSON_NAMESPACE=${PWD##*/}/ \
     MANAGEMENT_ENDPOINT_HEALTH_SHOWCOMPONENTS=always \
-    mvn -B -q -ntp "-Dmaven.repo.local=$repository" spring-boot:run >service.log 2>&1 &
+    "$mvn" -B -q -ntp "-Dmaven.repo.local=$repository" spring-boot:run >service.log 2>&1 &
   service=$!
   until grep -qs 'Started Shop' service.log || [ $SECONDS -ge $end ] || ! kill -0 "$service"; do
     sleep 0.2
@@ -287,9 +296,9 @@ if $all; then
     cp -R "$root/examples/outside/$project" "$work/$project-3"
     sed -i 's,<version>4[.0-9]*<,<version>3.5.16<,; s,-webmvc<,-web<,' "$work/$project-3/pom.xml"
   done
-  expect 'Spring Boot 3.5 guide, test' '' "$jdk25" spring-boot-3 maven test -Dnetty.version=4.2.21.Final
+  expect 'Spring Boot 3.5 guide, test' '' "$jdk25" spring-boot-3 maven test -Dnetty.version=4.2.22.Final
   expect 'Spring Boot 4 service through outages' '' "$jdk25" spring-service maven verify
-  expect 'Spring Boot 3.5 service through outages' '' "$jdk25" spring-service-3 maven verify -Dnetty.version=4.2.21.Final
+  expect 'Spring Boot 3.5 service through outages' '' "$jdk25" spring-service-3 maven verify -Dnetty.version=4.2.22.Final
 fi
 
 if start_cluster; then

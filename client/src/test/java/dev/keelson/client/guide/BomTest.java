@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Test;
 class BomTest {
   private static final Path ROOT = Path.of(System.getProperty("keelson.root"));
   private static final Pattern VERSION = Pattern.compile("<([\\w-]+\\.version)>([^<]+)</\\1>");
-  private static final Pattern OURS =
-      Pattern.compile("keelson-(?:bom|client)(?::|</artifactId>\\s*<version>)([\\w.-]+)");
 
   @Test
   void theBomHasTheVersionsThatTheBuildUses() throws IOException {
@@ -23,21 +21,6 @@ class BomTest {
 
     assertThat(told).containsOnlyKeys("grpc.version", "netty.version", "protobuf.version");
     assertThat(versions("pom.xml")).containsAllEntriesOf(told);
-  }
-
-  @Test
-  void theProjectsOfTheGuidesAskForTheVersionThatIsBuilt() throws IOException {
-    String built = first(OURS, Files.readString(ROOT.resolve("integrations/bom/pom.xml")));
-    for (String project : new String[] {"service", "cluster"}) {
-      for (String build : new String[] {"pom.xml", "build.gradle"}) {
-        Path file = ROOT.resolve(Path.of("examples", "outside", project, build));
-        assertThat(first(OURS, Files.readString(file))).as("%s", file).isEqualTo(built);
-      }
-    }
-  }
-
-  private static String first(Pattern pattern, String text) {
-    return pattern.matcher(text).results().map(found -> found.group(1)).findFirst().orElseThrow();
   }
 
   private static Map<String, String> versions(String pom) throws IOException {

@@ -16,6 +16,9 @@ import org.junit.jupiter.api.Test;
 class LayoutTest {
   private static final int MAX_VISIBLE_ENTRIES = 20;
 
+  /** Tools and readers look for these files at the top level of any project. */
+  private static final List<String> CONVENTIONAL = List.of("CHANGELOG.md", "SECURITY.md", "mvnw");
+
   @Test
   void topLevelHasAtMostTwentyVisibleEntries() throws IOException, InterruptedException {
     assumeTrue(Files.exists(Repository.ROOT.resolve(".git")), "needs a Git checkout");
@@ -23,7 +26,7 @@ class LayoutTest {
     List<String> visible =
         trackedFiles()
             .map(file -> file.replaceFirst("/.*", ""))
-            .filter(entry -> !entry.startsWith("."))
+            .filter(entry -> !entry.startsWith(".") && !CONVENTIONAL.contains(entry))
             .distinct()
             .toList();
 
