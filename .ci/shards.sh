@@ -122,8 +122,16 @@ await_background() {
 linters() {
   step 'Java format and Checkstyle' maven -q -N validate
   step 'shell scripts' lint_scripts
+  step 'hosted workflow' lint_workflows
   step 'console: lint and types' common/console/check.sh
   step 'Go: format and vet' lint_go tools/bench/src/main/go/stall
+}
+
+lint_workflows() {
+  local PATH=$PWD/.keelson/actionlint/bin:$PATH
+  command -v actionlint >/dev/null ||
+    micromamba create -y -q -p "$PWD/.keelson/actionlint" --override-channels -c conda-forge actionlint || return
+  actionlint
 }
 
 lint_go() {
@@ -146,7 +154,7 @@ require_build() {
 }
 
 lint_scripts() {
-  git ls-files -z ':!*.java' | xargs -0 awk 'FNR == 1 && /^#!.*sh$|^# shellcheck shell/ { print FILENAME }' |
+  git ls-files -z ':!*.java' ':!mvnw' | xargs -0 awk 'FNR == 1 && /^#!.*sh$|^# shellcheck shell/ { print FILENAME }' |
     xargs shellcheck -x
 }
 
@@ -201,18 +209,18 @@ with_docker() {
   return "$result"
 }
 
-# Builds the program once for all shards that test the same files.
+# Builds the program once for all shards that test the same product code, and for its release.
 require_native_program() {
-  local stamp=target/package/native-tree
+  local stamp=target/package/keelson-native-product
   [ "$(uname -m)" = x86_64 ] || { echo 'skipped: the native program needs x86_64' && return 77; }
-  [ -z "${results:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$results" ] || return 0
+  [ -z "${product:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$product" ] || return 0
   rm -f "$stamp"
   (require cc zlib unzip) || return
   local result=0
   with_docker ./dev package --native built || result=$?
   # Without Docker, the package has no image.
   if [ "$result" -eq 77 ]; then ./dev package --native built || return; elif [ "$result" -ne 0 ]; then return "$result"; fi
-  echo "${results:-}" >"$stamp"
+  echo "${product:-}" >"$stamp"
 }
 
 native_tests() {

@@ -54,6 +54,7 @@ link_programs() {
 add_documents() {
   mkdir "$home/share"
   deploy/package/write-documents "$home/bin/keelson" "$(date -u -d "@$committed" +%F)" "$home/share"
+  deploy/package/write-notices "$home"
   cp deploy/package/keelson.{service,yml,default} "$home/share"
   find "$home" -newermt "@$committed" -exec touch -h -d "@$committed" {} +
 }
@@ -92,8 +93,8 @@ image() {
   if [ -z "${KEELSON_RUN_IMAGE:-}" ] && docker image inspect keelson-base:local >/dev/null 2>&1; then
     base=keelson-base:local
   fi
-  tar -c --transform "s,^$name,keelson,S" -C "$out" "$name" -C "$root/deploy/image" health native.Dockerfile |
-    docker build -q -f native.Dockerfile --build-arg "RUN_IMAGE=$base" -t keelson:native - >/dev/null ||
+  tar -c --transform "s,^$name,keelson,S" -C "$out" "$name" -C "$root/deploy/image" health package.Dockerfile |
+    docker build -q -f package.Dockerfile --build-arg "RUN_IMAGE=$base" -t keelson:native - >/dev/null ||
     fail "cannot build the image from $base; KEELSON_RUN_IMAGE selects another base image. The tarball is complete"
   docker run --rm --network none keelson:native version >/dev/null ||
     fail "the program does not run in $base; set KEELSON_RUN_IMAGE to an image with this machine's glibc or a newer one"
@@ -120,6 +121,7 @@ deb() {
   install -m 644 deploy/package/keelson.service "$tree/usr/lib/systemd/system/keelson.service"
   install -D -m 644 "$home/share/keelson.bash" \
     "$tree/usr/share/bash-completion/completions/keelson"
+  install -D -m 644 -t "$tree/usr/share/doc/keelson" "$home"/share/{sbom.cdx.json,THIRD-PARTY-NOTICES.txt}
   install -d "$tree/usr/share/man/man1"
   gzip -n -9 <"$home/share/keelson.1" >"$tree/usr/share/man/man1/keelson.1.gz"
   install -m 755 deploy/package/debian/{postinst,prerm,postrm} "$tree/DEBIAN"
@@ -158,7 +160,7 @@ done
 [ -z "$quick" ] || [ -n "$native" ] || fail '--quick needs --native'
 dist=$root/cli/target/dist
 [ -z "$native" ] || tools/native/build --check
-require jdk
+require jdk jq unzip
 jdk=$(find_jdk25)
 if [ -z "$built" ]; then
   say 'building'

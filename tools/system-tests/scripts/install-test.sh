@@ -9,6 +9,7 @@ usage() {
 tools/system-tests/scripts/install-test.sh [suite ...]     default: bookworm trixie
 tools/system-tests/scripts/install-test.sh able            only check whether this machine can run the test
 
+PACKAGES names the directory of the packages, instead of target/package.
 If NATIVE_PROGRAM is set, the native tarball is installed instead of the JVM packages.
 Exits with 0 on success, 1 on failure, and 77 if this machine cannot run the test.
 The Debian systems are kept in .keelson/trees for the next run.
@@ -30,7 +31,7 @@ skip() {
 # shellcheck source=tools/build/trees.sh
 . "$root/tools/build/trees.sh"
 
-packages=$root/target/package
+packages=${PACKAGES:-$root/target/package}
 # Of the second generation; beside the first one where the machine has both.
 groups=$(awk '$3 == "cgroup2" { print $2; exit }' /proc/mounts)
 group=$groups/keelson-install-test.$$

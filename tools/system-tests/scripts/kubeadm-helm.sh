@@ -16,7 +16,7 @@ helm_programs() {
   [ -x "$place/bin/coredns" ] ||
     micromamba create -y -q -p "$place" --override-channels -c conda-forge coredns=1.8.4 >"$place.log" 2>&1 ||
     skip "failed to install CoreDNS with micromamba: $(tail -n 1 "$place.log")"
-  cp -r deploy/helm/keelson tools/system-tests/helm/{pods.yaml,restores.yaml,writer} "$state/"
+  cp -r "${CHART:-deploy/helm/keelson}" tools/system-tests/helm/{pods.yaml,restores.yaml,writer} "$state/"
 }
 
 # certificate NAME EXTENSION: signed by the test's CA.
@@ -170,8 +170,8 @@ restore_chart() {
   verify 3 'rolled back and restarted all pods after the restore'
 }
 
-helm_chart() {
-  local first next acknowledged=0
+install_chart() {
+  acknowledged=0
   { read -r first && read -r next; } < <(tags) || fail "$page does not name two builds of the image"
   helm_programs
   helm_node 6
@@ -179,6 +179,11 @@ helm_chart() {
   quietly helm test store --timeout 10m
   start_writer first
   verify 3 "installed with Helm $helm_version"
+}
+
+helm_chart() {
+  local first next acknowledged
+  install_chart
   scale_chart "$first"
   quietly charts delete pod store-keelson-1
   verify 3 'deleted a pod'

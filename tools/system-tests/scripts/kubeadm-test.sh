@@ -13,6 +13,7 @@ Usage: tools/system-tests/scripts/kubeadm-test.sh [STEP...]     (default: extern
   stacked   install three nodes with one member each: init, join, kill the leader, upgrade, reset
   helm      run the Helm chart on one node: install, scale, delete pods and volumes, upgrade, restore
             (HELM_VERSION=3.19.0 selects Helm 3)
+  chart     only install the Helm chart, and write to it
   restores  restore with the chart after lost volumes, namespaces and rollbacks, and upgrade the released chart
             (CASES selects cases of kubeadm-restores.sh)
 
@@ -20,6 +21,7 @@ The default steps take about 15 minutes, helm about 6, and restores about 20.
 Requires Docker (deploy/compose.sh install daemon) and micromamba.
 Exit codes: 0 passed, 1 failed, 77 skipped because this machine cannot run the test.
 Set KEEP=1 to keep the containers for inspection. The next run removes them.
+Set CHART=DIR/keelson to test an unpacked chart instead of deploy/helm/keelson.
 Set IMAGE=NAME to test an existing image instead of building keelson:local.
 Set IMAGE=source to build the image with Maven inside Docker, as the Helm guide does.
 TXT
@@ -327,7 +329,7 @@ remove_all() {
 releases=("$newest")
 for step in "$@"; do
   case $step in
-    external | helm | restores) ;;
+    external | helm | chart | restores) ;;
     stacked) releases=("$older" "$newest") ;;
     -h | --help | help) usage && exit ;;
     *) usage >&2 && fail "unknown step $step" ;;
@@ -351,6 +353,10 @@ images
 docker network create --internal --subnet "$subnet.0/24" "$name" >/dev/null
 for step in "$@"; do
   remove_machines
-  "${step/#helm/helm_chart}"
+  case $step in
+    helm) helm_chart ;;
+    chart) install_chart ;;
+    *) "$step" ;;
+  esac
 done
 say 'passed'

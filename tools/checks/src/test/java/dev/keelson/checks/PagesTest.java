@@ -73,7 +73,12 @@ class PagesTest {
   }
 
   private static List<Path> pages() throws IOException {
-    var pages = new ArrayList<>(List.of(ROOT.resolve("README.md")));
+    var pages =
+        new ArrayList<>(
+            List.of(
+                ROOT.resolve("README.md"),
+                ROOT.resolve("CHANGELOG.md"),
+                ROOT.resolve("SECURITY.md")));
     try (Stream<Path> all = Files.walk(ROOT.resolve("docs"))) {
       all.filter(page -> page.toString().endsWith(".md")).forEach(pages::add);
     }

@@ -46,7 +46,11 @@ class WordingTest {
 
   @Test
   void pagesUseStandardTerms() throws IOException {
-    assertThat(findings(List.of("README.md", "docs"), ".*\\.md", WordingTest::withoutInlineCode))
+    assertThat(
+            findings(
+                List.of("README.md", "CHANGELOG.md", "SECURITY.md", "docs"),
+                ".*\\.md",
+                WordingTest::withoutInlineCode))
         .isEmpty();
   }
 

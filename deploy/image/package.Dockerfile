@@ -1,4 +1,4 @@
-# The native program in a container; `./dev package --native` builds it from the unpacked package.
+# An unpacked package in a container, for `./dev package --native` and `./dev release`.
 # The base image needs libstdc++, zlib, and a glibc that is at least as new as the build machine's.
 ARG RUN_IMAGE=debian:stable-slim
 

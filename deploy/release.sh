@@ -1,0 +1,146 @@
+#!/usr/bin/env bash
+# Builds every artifact of a release, and installs and runs a copy of each outside the checkout. Publishes nothing.
+set -euo pipefail
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
+cd "$root"
+umask 022
+
+usage() {
+  cat <<'TXT'
+./dev release [--rehearsal]
+
+Writes the tarballs, the Debian package, the images, the Helm chart and a Maven repository to
+target/release, with checksums, SBOMs and third-party notices. The directory appears only after
+each artifact has been installed and run. Needs root on Debian for x86-64, and micromamba.
+
+Every shard of .ci/run --all must have passed on this product code.
+
+  --rehearsal  do not require the shards, and write to target/rehearsal
+TXT
+}
+
+say() { printf 'release: %s\n' "$1" >&2; }
+
+fail() {
+  say "$1"
+  exit "${2:-1}"
+}
+
+# shellcheck source=tools/build/machine.sh
+. tools/build/machine.sh
+# shellcheck source=.ci/results.sh
+. .ci/results.sh
+
+scripts=tools/system-tests/scripts
+version=$(product_version)
+name=keelson-$version
+
+check_release() {
+  local pending
+  [[ $version != *-SNAPSHOT ]] || fail "$version is a snapshot version; set the version in .mvn/maven.config"
+  grep -qE "^## $version( |\$)" CHANGELOG.md || fail "CHANGELOG.md has no section for $version"
+  pending=$(.ci/run --pending)
+  [ -z "$pending" ] || fail "these shards have not passed on this product code: ${pending//$'\n'/ }
+Run .ci/run --all"
+}
+
+prepare_machine() {
+  [ "$(id -u)" -eq 0 ] || fail 'installing the artifacts on test systems needs root'
+  require jdk mvn cc zlib unzip jq debootstrap etcdctl
+  tools/native/build --check
+  "$scripts/install-test.sh" able
+  "$scripts/helm-test.sh" programs
+  without_services deploy/compose.sh install
+  docker info >/dev/null 2>&1 || started_docker=yes
+  deploy/compose.sh daemon base
+}
+
+archive() { tar --sort=name --owner=0 --group=0 --numeric-owner "--mtime=@$(git log -1 --format=%ct)" -c "$@" | gzip -n; }
+
+# Also builds the distribution, so that the packages and the repository contain the same jars.
+build_libraries() {
+  local libraries
+  libraries=$(sed -n 's,^ *<artifactId>\(keelson-.*\)<.*,:\1,p' integrations/bom/pom.xml | paste -sd,)
+  # A deleted resource would remain in the output of an earlier build.
+  maven -q clean -Dquick
+  maven -q verify org.apache.maven.plugins:maven-deploy-plugin:3.2.0:deploy -T 2 -Dquick -Dproduct -Djavadoc -Daot.skip=true \
+    -pl "$libraries,cli,tools/native" -am "-DaltDeploymentRepository=release::file:$work/$name-maven"
+  # No library needs these at run time.
+  rm -r "$work/$name-maven/dev/keelson"/keelson-{cli,native,bench,conformance,test-seeds,*-testing}
+  find "$work/$name-maven" -name '*-tests.jar*' -delete
+  archive -C "$work" "$name-maven" >"$out/$name-maven.tar.gz"
+}
+
+build_packages() {
+  local variant
+  deploy/package.sh built
+  # Reuses the program that the native shards have tested, if this clone has built it.
+  [ "$(cat target/package/keelson-native-product 2>/dev/null)" = "$product" ] || deploy/package.sh --native built
+  for variant in '' -native; do
+    cp "target/package/$name$variant-linux-x64.tar.gz" "$out"
+    cp "target/package/$name$variant-linux-x64/share/sbom.cdx.json" "$out/$name$variant.cdx.json"
+  done
+  cp target/package/keelson_*.deb "target/package/$name-native-linux-x64/share/THIRD-PARTY-NOTICES.txt" "$out"
+}
+
+build_images() {
+  local variant base=${KEELSON_RUN_IMAGE:-keelson-base:local}
+  for variant in '' -native; do
+    tar -c --format=posix --transform "s,^$name$variant-linux-x64,keelson,S" -C target/package "$name$variant-linux-x64" \
+      -C "$root/deploy/image" health package.Dockerfile |
+      docker build -q -f package.Dockerfile --build-arg "RUN_IMAGE=$base" -t "keelson:$version$variant" \
+        --label "org.opencontainers.image.version=$version" - >/dev/null
+    docker save "keelson:$version$variant" | gzip -n >"$out/$name$variant-image.tar.gz"
+    # The test must load the archive.
+    docker rmi "keelson:$version$variant" >/dev/null
+  done
+}
+
+build_chart() {
+  local helms=(.keelson/helm-*/bin/helm)
+  cp -rL deploy/helm/keelson "$work"
+  # In the checkout, the chart uses the image that is built from source.
+  sed -i "s/^  tag: local\$/  tag: \"$version\"/" "$work/keelson/values.yaml"
+  "${helms[-1]}" package "$work/keelson" --version "$version" --app-version "$version" --destination "$out" >/dev/null
+}
+
+write_checksums() {
+  cp CHANGELOG.md "$out"
+  { git log -1 --format='commit %H' && .ci/run --list; } >"$out/TESTS.txt"
+  (cd "$out" && sha256sum -- * >"$work/SHA256SUMS")
+  mv "$work/SHA256SUMS" "$out"
+}
+
+test_artifacts() { "$scripts/release-test.sh" "$out" "$version"; }
+
+clean_up() {
+  [ -z "$stage" ] || say "failed to ${stage//_/ }; ${destination#"$root"/} was not written"
+  [ -z "$started_docker" ] || deploy/compose.sh stop
+  rm -rf "$work"
+}
+
+case $#:${1:-} in
+  0:) destination=$root/target/release ;;
+  1:--rehearsal) destination=$root/target/rehearsal ;;
+  1:-h | 1:--help) usage && exit ;;
+  *) fail "unknown arguments '$*'; see ./dev release --help" 2 ;;
+esac
+[ -e .git ] || fail 'a release needs a git clone'
+[ -z "$(git status --porcelain)" ] || fail "commit or remove these changes first:"$'\n'"$(git status --short)"
+[ $# -gt 0 ] || check_release
+
+export DOCKER_BUILDKIT=0
+started_docker='' stage='' out=$destination.incomplete work=$(mktemp -d)
+trap clean_up EXIT
+rm -rf "$out"
+mkdir -p "$out"
+for stage in prepare_machine build_libraries build_packages build_images build_chart write_checksums test_artifacts; do
+  say "${stage//_/ } (after $SECONDS s)"
+  "$stage"
+done
+stage=
+[ "$(product_hash)" = "$product" ] || fail 'the files changed during the build'
+rm -rf "$destination"
+mv "$out" "$destination"
+ls -lh "$destination"
+say "built and tested $version in $SECONDS s: $destination"

@@ -1,0 +1,123 @@
+package dev.keelson.checks;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.testing.Seeds;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A release requires that the last run of every shard on the same product code has passed. */
+@Tag("full")
+@Tag("safety")
+class ReleaseGateTest {
+  private static final List<String> SHARDS = List.of("one", "two");
+  private static final List<String> PRODUCT =
+      List.of("pom.xml", "raft/src/main/A.java", "deploy/helm/values.yaml", "tools/native/options");
+  private static final List<String> OTHER =
+      List.of("README.md", "docs/results/runs.jsonl", "raft/src/test/A.java");
+
+  @TempDir private Path clone;
+
+  /** The real scripts, with shards that run $ACTION, and a build that stops at its first step. */
+  @BeforeEach
+  void createRepository() throws Exception {
+    run(
+        """
+        git init -q && git config user.name test && git config user.email test@localhost
+        git config commit.gpgsign false
+        tar -c -C "$ROOT" .ci .gitignore .mvn deploy/release.sh tools/build | tar -x
+        echo -Drevision=1.0.0 >.mvn/maven.config && echo '## 1.0.0' >CHANGELOG.md
+        echo 'all_shards=(one two); install_programs() { :; }; shard() { eval "$ACTION"; }' >>.ci/shards.sh
+        echo 'require() { exit 1; }' >>tools/build/machine.sh
+        git add -A && git commit -qm first
+        """);
+  }
+
+  static LongStream seeds() {
+    return Seeds.of(ReleaseGateTest.class, 1);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void pendingShardsMatchAModel(long seed) throws Exception {
+    var random = new Random(seed);
+    Map<String, Boolean> passed = new HashMap<>();
+    Map<String, Boolean> saved = new HashMap<>();
+    for (int step = 0; step < 40; step++) {
+      String shard = pick(random, SHARDS);
+      switch (random.nextInt(8)) {
+        case 0 -> {
+          change(pick(random, PRODUCT));
+          passed.clear();
+          saved.clear();
+        }
+        case 1 -> change(pick(random, OTHER));
+        case 2 -> {
+          run(".ci/run --save && git add -A && git commit -qm results --allow-empty");
+          saved = new HashMap<>(passed);
+        }
+        case 3 -> {
+          run("git clean -qfdx");
+          passed = new HashMap<>(saved);
+        }
+        case 4 -> run("ACTION='touch edited' .ci/run --shard " + shard + " && rm edited");
+        default -> {
+          String exit = pick(random, List.of("0", "0", "0", "1", "77"));
+          run(
+              "ACTION='step test sh -c \"exit %s\"' .ci/run --shard %s || :"
+                  .formatted(exit, shard));
+          passed.put(shard, exit.equals("0"));
+        }
+      }
+      var model = passed;
+      assertThat(run(".ci/run --pending").lines())
+          .as("after step %d", step)
+          .isEqualTo(SHARDS.stream().filter(name -> !model.getOrDefault(name, false)).toList());
+    }
+  }
+
+  @Test
+  void releaseStartsOnlyAfterEveryShardHasPassed() throws Exception {
+    run("ACTION=: .ci/run --shard one");
+    assertThat(run("! deploy/release.sh")).contains("have not passed on this product code: two\n");
+
+    run("ACTION=: .ci/run --all");
+    assertThat(run("! deploy/release.sh")).contains("failed to prepare machine");
+    assertThat(clone.resolve("target/release")).doesNotExist();
+
+    assertThat(run("touch edited && ! deploy/release.sh")).contains("commit or remove", "edited");
+  }
+
+  private static String pick(Random random, List<String> choices) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+
+  private void change(String file) throws IOException, InterruptedException {
+    Files.createDirectories(clone.resolve(file).getParent());
+    run("echo change >>" + file + " && git add -A && git commit -qm change");
+  }
+
+  private String run(String script) throws IOException, InterruptedException {
+    var builder = new ProcessBuilder("bash", "-ec", script).directory(clone.toFile());
+    // In a git hook, these variables name the real repository.
+    builder.environment().keySet().removeIf(name -> name.startsWith("GIT_"));
+    builder.environment().put("ROOT", Repository.ROOT.toString());
+    Process process = builder.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as("%s: %s", script, output).isZero();
+    return output;
+  }
+}

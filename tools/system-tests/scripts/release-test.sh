@@ -1,0 +1,89 @@
+#!/usr/bin/env bash
+# release-test.sh DIRECTORY VERSION: installs and runs a copy of each artifact that ./dev release has built.
+# Needs root and a running Docker daemon. A check that cannot run counts as a failure.
+set -euo pipefail
+scripts=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd -P)
+version=${2:?usage: release-test.sh DIRECTORY VERSION}
+name=keelson-$version
+
+say() { printf 'release-test: %s\n' "$1" >&2; }
+
+fail() {
+  say "$1"
+  exit 1
+}
+
+# expect_version COMMAND...
+expect_version() {
+  local printed
+  printed=$("$@")
+  [ "${printed%%$'\n'*}" = "keelson $version" ] || fail "$* printed: $printed"
+}
+
+checksums() { sha256sum --check --quiet SHA256SUMS; }
+
+packages() {
+  local variant
+  for variant in '' -native; do
+    tar -xf "$name$variant-linux-x64.tar.gz"
+    expect_version "$name$variant-linux-x64/bin/keelson" version
+    cmp "$name$variant.cdx.json" "$name$variant-linux-x64/share/sbom.cdx.json"
+  done
+  PACKAGES=$PWD NATIVE_PROGRAM='' "$scripts/install-test.sh" "$suite"
+  PACKAGES=$PWD NATIVE_PROGRAM=yes "$scripts/install-test.sh" "$suite"
+}
+
+await_health() {
+  local end=$((SECONDS + 120))
+  until docker exec "$container" health >/dev/null 2>&1; do
+    ((SECONDS < end)) || fail "the member is not healthy: $(docker logs "$container" 2>&1 | tail)"
+    sleep 0.2
+  done
+}
+
+images() {
+  local variant
+  for variant in '' -native; do
+    docker load -q -i "$name$variant-image.tar.gz"
+    container=$(docker run -d --network none --read-only --memory 512m "keelson:$version$variant")
+    await_health
+    expect_version docker exec "$container" keelson version
+    [ -n "$variant" ] || docker exec -e KEELSON_JAVA_OPTS=-XX:AOTMode=on "$container" keelson server --version >/dev/null ||
+      fail 'the AOT cache is not valid in the image'
+    docker exec "$container" etcdctl put greeting hello >/dev/null
+    docker restart -t 0 "$container" >/dev/null
+    await_health
+    [ "$(docker exec "$container" etcdctl get greeting --print-value-only)" = hello ] || fail 'a restart lost a write'
+    docker rm -fv "$container" >/dev/null
+    container=
+  done
+}
+
+chart() {
+  tar -xf "$name.tgz"
+  grep -qxF "  tag: \"$version\"" keelson/values.yaml || fail "the chart's default image is not keelson:$version"
+  CHART=$PWD/keelson IMAGE=keelson:$version-native "$scripts/kubeadm-test.sh" chart
+}
+
+libraries() {
+  local jar
+  tar -xf "$name-maven.tar.gz"
+  for jar in "$name-maven"/dev/keelson/*/*/*-"$version".jar; do
+    [ -s "${jar%.jar}-sources.jar" ] || fail "${jar##*/} lacks its sources"
+    [[ -s ${jar%.jar}-javadoc.jar || $(unzip -Z1 "$jar") != *.class* ]] || fail "${jar##*/} lacks its Javadoc"
+  done
+  "$scripts/outside-projects.sh" "--repository=$PWD/$name-maven"
+}
+
+# The native program needs the build machine's glibc or a newer one.
+suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
+container='' copy=$(mktemp -d)
+trap '[ -z "$container" ] || docker rm -fv "$container" >/dev/null; rm -rf "$copy"' EXIT
+chmod 755 "$copy"
+cp "$1"/* "$copy"
+cd "$copy"
+for check in checksums packages images chart libraries; do
+  say "$check"
+  "$check"
+done
+say passed
