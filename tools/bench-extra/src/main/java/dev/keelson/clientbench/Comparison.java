@@ -20,7 +20,7 @@ import org.openjdk.jmh.runner.options.VerboseMode;
  * @param benchmark a regular expression of the benchmarks to run
  * @param processes 1, or 0 to measure in this JVM, which is only good for a test
  */
-public record Comparison(
+record Comparison(
     List<String> endpoints,
     int warmupCalls,
     Duration warmup,
@@ -33,7 +33,7 @@ public record Comparison(
       List.of(ClientBenchmarks.KEELSON, ClientBenchmarks.JETCD);
 
   /** The result of one client in one round. */
-  public record Measured(
+  record Measured(
       String benchmark, String client, double score, String unit, double cpuMicros, long threads) {}
 
   /** Runs the rounds; the clients take turns in going first. */
@@ -49,7 +49,7 @@ public record Comparison(
   }
 
   /** Measures the client {@code keelson} or {@code jetcd} once. */
-  public List<Measured> measure(String client) {
+  List<Measured> measure(String client) {
     var options =
         new OptionsBuilder()
             .include(ClientBenchmarks.class.getName() + ".*" + benchmark)

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
  * Measures the start of an API server on a store with many objects. The API server writes one
  * object of each kind, and copies of those are written directly to the store.
  */
-public final class ApiServerStart {
+final class ApiServerStart {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int PER_TXN = 100;
   private static final String FIRST = "000000";
@@ -71,8 +71,7 @@ public final class ApiServerStart {
   private ApiServerStart() {}
 
   /** Returns the figures by their titles. */
-  public static Map<String, Double> run(Programs programs, Members members, int objects)
-      throws Exception {
+  static Map<String, Double> run(Programs programs, Members members, int objects) throws Exception {
     createOriginals(programs, members);
     for (var kind : KINDS) {
       copy(members.gateway(0), kind, objects * kind.percent() / 100);

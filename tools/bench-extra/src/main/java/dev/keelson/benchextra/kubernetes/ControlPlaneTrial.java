@@ -18,7 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 
 /** One measurement of a new control plane on new members: a deployment, then every fault. */
-public final class ControlPlaneTrial {
+final class ControlPlaneTrial {
   /** With their defaults the controllers would create 20 pods a second, whatever the store is. */
   private static final List<String> UNTHROTTLED =
       List.of("--kube-api-qps=100", "--kube-api-burst=100");
@@ -34,7 +34,7 @@ public final class ControlPlaneTrial {
   private ControlPlaneTrial() {}
 
   /** Returns the figures by their titles. */
-  public static Map<String, Double> run(Programs programs, Members members, int nodes, int pods)
+  static Map<String, Double> run(Programs programs, Members members, int nodes, int pods)
       throws Exception {
     var figures = new LinkedHashMap<String, Double>();
     try (var scratch = Scratch.create();

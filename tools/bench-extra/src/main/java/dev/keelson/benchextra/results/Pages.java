@@ -4,58 +4,40 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** Writes the results page, its plots and raw data, and the figures in the README. */
+/** Writes the results page, its raw data, and the table in the README. */
 final class Pages {
-  private static final String END = "<!-- end -->";
+  private static final Pattern TABLE =
+      Pattern.compile("(?s)(?<=<!-- results -->\n).*?(?=<!-- end -->)");
 
   private final Path out;
   private final Path readme;
-  private final Causes causes;
+  private final List<Loss> losses;
 
   /** Reads its input immediately: after a measurement, it would be too late to fail. */
   Pages(Path root, Path out) throws IOException {
     this.out = out;
     this.readme = root.resolve("README.md");
-    this.causes = Causes.read(root.resolve("docs/results/causes.txt"));
-    withFigures(Files.readString(readme), new Figures(List.of()));
+    this.losses = Loss.read(root.resolve("docs/results/causes.txt"));
+    if (!TABLE.matcher(Files.readString(readme)).find()) {
+      throw new IOException("README.md must contain <!-- results -->, followed by <!-- end -->");
+    }
   }
 
   /** Returns the page. */
   Path write(Figures figures) throws IOException {
-    var page = new ResultsMarkdown(figures, causes);
-    Path plots = Files.createDirectories(out.resolve("docs/results"));
-    try (var outdated = Files.newDirectoryStream(plots, "*.svg")) {
-      for (Path plot : outdated) {
-        Files.delete(plot);
-      }
+    if (Stream.of(Metric.values()).noneMatch(figures::has)) {
+      throw new IOException("cannot write the page: no figure has three rounds on every store");
     }
-    for (var plot : page.plots().entrySet()) {
-      Files.writeString(plots.resolve(plot.getKey()), plot.getValue());
-    }
-    Files.writeString(plots.resolve("runs.jsonl"), RawData.lines(figures.runs()));
-    Files.writeString(out.resolve("README.md"), withFigures(Files.readString(readme), figures));
+    var page = new ResultsMarkdown(figures, losses);
+    Path raw = Files.createDirectories(out.resolve("docs/results")).resolve("runs.jsonl");
+    Files.writeString(raw, RawData.lines(figures.runs()));
+    String table = Matcher.quoteReplacement(page.headlines());
+    Files.writeString(
+        out.resolve("README.md"), TABLE.matcher(Files.readString(readme)).replaceFirst(table));
     return Files.writeString(out.resolve("docs/results.md"), page.text());
-  }
-
-  /** Replaces the text between each marker and the next end marker. */
-  static String withFigures(String readme, Figures figures) throws IOException {
-    var say = new Sentences(figures);
-    var parts =
-        Map.of(
-            "<!-- results: speed -->", say.peak() + say.lightCpu() + say.crash(),
-            "<!-- results: costs -->", say.memory() + say.firstSeconds());
-    String text = readme;
-    for (var part : parts.entrySet()) {
-      int marker = text.indexOf(part.getKey());
-      int end = text.indexOf(END, Math.max(0, marker));
-      if (marker < 0 || end < 0) {
-        throw new IOException("README.md must contain " + part.getKey() + ", followed by " + END);
-      }
-      String sentences = ("\n" + part.getValue()).stripTrailing().replace("\n", "\n  ");
-      text = text.substring(0, marker) + part.getKey() + sentences + text.substring(end);
-    }
-    return text;
   }
 }

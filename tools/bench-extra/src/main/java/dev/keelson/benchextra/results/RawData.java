@@ -50,13 +50,14 @@ record RawData(Path file) {
     var origin = run.origin();
     Stream.of(run.step(), run.store(), run.command(), run.startedAt(), run.failure())
         .forEach(Objects::requireNonNull);
-    Stream.of(origin.commit(), origin.etcd(), origin.build(), origin.machine(), origin.invocation())
+    Stream.of(origin.commit(), origin.etcd(), origin.build(), origin.machine())
         .forEach(Objects::requireNonNull);
     Stream.of(run.found().figures(), run.found().notes()).forEach(Objects::requireNonNull);
     return run;
   }
 
   void add(Run run) throws IOException {
+    Files.createDirectories(file.toAbsolutePath().getParent());
     String before = text();
     String separator = before.isEmpty() || before.endsWith("\n") ? "" : "\n";
     Files.writeString(file, separator + lines(List.of(run)), CREATE, APPEND, DSYNC);

@@ -33,11 +33,11 @@ record Recorder(RawData data, Run.Origin origin, PrintWriter log, BooleanSupplie
     }
   }
 
-  /** Returns whether the run has succeeded, now or earlier. A failure is recorded, too. */
+  /** A failure is recorded, too. */
   @SuppressWarnings("IllegalCatch") // the other runs must continue
-  boolean record(Step step, int round, String store, String command, Work work) throws IOException {
+  void record(Step step, int round, String store, String command, Work work) throws IOException {
     if (figures().of(step).stream().anyMatch(run -> run.is(step, round, store))) {
-      return true;
+      return;
     }
     var began = Instant.now();
     var before = OtherLoad.now();
@@ -68,12 +68,11 @@ record Recorder(RawData data, Run.Origin origin, PrintWriter log, BooleanSupplie
     data.add(run);
     log.printf(
         "%s, round %d, %s: %s after %d s; other processes used %.0f%% of the CPU%n",
-        step.label(),
+        step,
         round,
         store,
         run.succeeded() ? "recorded" : "FAILED (" + failure + ")",
         run.seconds(),
         100 * run.otherLoad());
-    return run.succeeded();
   }
 }

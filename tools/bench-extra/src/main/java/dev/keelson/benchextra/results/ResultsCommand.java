@@ -1,5 +1,6 @@
 package dev.keelson.benchextra.results;
 
+import dev.keelson.bench.SuiteGenerator;
 import dev.keelson.bench.suite.Store;
 import dev.keelson.bench.suite.SuiteException;
 import dev.keelson.bench.suite.SuiteSession;
@@ -21,24 +22,38 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Exits with 1 if a run failed or a fault test found a violation, and 2 for an invalid option. */
+/** Exits with 1 if a run failed, and 2 for an invalid option. */
 @Command(
     name = "./dev results",
     description = {
-      "Measure Keelson and etcd, and write docs/results.md, its plots and the README's figures.",
+      "Measure Keelson and etcd, and write docs/results.md and the README's figures.",
       "Every run is saved when it ends. Repeat the command to resume, or to retry failed runs."
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class ResultsCommand implements Callable<Integer> {
   private static final Path MEMBERS = Path.of("/var/tmp");
-  private static final List<String> PATH_OPTIONS = List.of("--etcd", "--native", "--data", "--out");
+  private static final String STALL_TOOL = ".keelson/stall";
 
   private final Path root;
 
   @Spec private CommandSpec spec = CommandSpec.create();
-  @Mixin private Sizes sizes = new Sizes();
   @Mixin private Subjects subjects = new Subjects();
+
+  @Option(
+      names = "--only",
+      split = ",",
+      paramLabel = "STEP",
+      description = "Measure only these steps: ${COMPLETION-CANDIDATES}.")
+  private List<Step> steps = List.of(Step.values());
+
+  @Option(names = "--rounds", paramLabel = "N", description = "Rounds (default and minimum: 3).")
+  private int rounds = Figures.MIN_ROUNDS;
+
+  @Option(
+      names = "--smoke",
+      description = "Check the setup with one small round, saved in smoke.jsonl; write no page.")
+  private boolean smoke;
 
   @Option(names = "--render", description = "Write the page from the saved runs; measure nothing.")
   private boolean render;
@@ -46,7 +61,7 @@ public final class ResultsCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       paramLabel = "FILE",
-      description = "The saved runs (default: .keelson/results/runs.jsonl). Logs go next to it.")
+      description = "The saved runs (default: .keelson/results/runs.jsonl).")
   private Optional<Path> file = Optional.empty();
 
   @Option(
@@ -66,15 +81,14 @@ public final class ResultsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try {
-      sizes.validate();
-    } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    if (rounds < Figures.MIN_ROUNDS) {
+      throw new ParameterException(
+          spec.commandLine(), "--rounds must be at least " + Figures.MIN_ROUNDS);
     }
     var log = spec.commandLine().getErr();
-    var data =
-        new RawData(file.orElse(root.resolve(".keelson/results/runs.jsonl")).toAbsolutePath());
-    var shell = new Shell(root, data.file().resolveSibling("logs"));
+    Path saved = root.resolve(".keelson/results", smoke ? "smoke.jsonl" : "runs.jsonl");
+    var data = new RawData(file.orElse(saved).toAbsolutePath());
+    var shell = new Shell(root);
     try {
       var pages = new Pages(root, out.orElse(root));
       if (!render) {
@@ -85,10 +99,9 @@ public final class ResultsCommand implements Callable<Integer> {
         throw new IOException("no runs are saved in " + data.file());
       }
       new Versions(shell).requireSame(figures.origins(), data.file().toString());
-      log.println(
-          render || sizes.writesPage()
-              ? "Wrote " + pages.write(figures)
-              : "The runs are saved in " + data.file() + ". Use --render to write the page.");
+      if (!smoke) {
+        log.println("Wrote " + pages.write(figures));
+      }
       var problems = figures.problems();
       problems.forEach(log::println);
       return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
@@ -101,34 +114,49 @@ public final class ResultsCommand implements Callable<Integer> {
 
   private void measure(RawData data, Shell shell, PrintWriter log)
       throws IOException, InterruptedException, SuiteException {
-    String machine = SuiteSession.machine(MEMBERS);
-    String commit = subjects.findKeelson(shell);
-    boolean compares = sizes.steps().stream().anyMatch(step -> step.stores != Step.Stores.NONE);
-    if (compares) {
-      subjects.findOthers(shell, commit, log);
-    }
-    var origin = subjects.origin(commit, machine, invocation());
+    var origin = subjects.find(shell, SuiteSession.machine(MEMBERS), log);
     var origins = new ArrayList<>(new Figures(data.runs()).origins());
-    if (!sizes.steps().equals(List.of(Step.RETEST))) {
-      origins.add(origin);
-    }
+    origins.add(origin);
     new Versions(shell).requireSame(origins, data.file().toString());
     var stopping = new AtomicBoolean();
     try (var workspace = Workspace.under(MEMBERS)) {
       Runtime.getRuntime()
           .addShutdownHook(new Thread(() -> stop(stopping, workspace, log), "stop-results"));
       var recorder = new Recorder(data, origin, log, stopping::get);
-      var measuring = new Measuring(sizes, subjects, shell, workspace, recorder, log);
-      measuring.check();
-      log.printf(
-          "Measuring commit %s on %s: %s%n",
-          commit, machine, String.join(", ", subjects.stores().stream().map(Store::name).toList()));
-      if (compares) {
-        // Without their AOT caches, members take twice as long to start as installed ones.
-        shell.output("./keelson prepare");
+      for (var step : steps) {
+        recorder.requireSizes(step, step.command(smoke));
       }
-      for (var step : sizes.steps()) {
-        measuring.run(step);
+      if (steps.contains(Step.STALLS)) {
+        shell.output(
+            "CGO_ENABLED=0 go build -C tools/bench/src/main/go/stall -o \"$PWD\"/" + STALL_TOOL);
+      }
+      // Without their AOT caches, members take twice as long to start as installed ones.
+      shell.output("./keelson prepare");
+      log.printf(
+          "Measuring commit %s and etcd %s on %s%n",
+          origin.commit(), origin.etcd(), origin.machine());
+      var suite = new SuiteSession(new SuiteGenerator(), workspace, log);
+      for (int round = 1; round <= (smoke ? 1 : rounds); round++) {
+        for (var step : steps) {
+          measure(step, round, suite, recorder);
+        }
+      }
+    }
+  }
+
+  private void measure(Step step, int round, SuiteSession suite, Recorder recorder)
+      throws IOException {
+    var request =
+        step.request(
+            smoke,
+            "--etcdctl=" + subjects.etcd("etcdctl"),
+            "--etcdutl=" + subjects.etcd("etcdutl"),
+            "--stall-tool=" + root.resolve(STALL_TOOL));
+    for (var store : Store.order(subjects.stores(), round)) {
+      if (step.stores().contains(store.name())) {
+        Recorder.Work work =
+            found -> found.notes().addAll(suite.run(request, store, round, found::add));
+        recorder.record(step, round, store.name(), step.command(smoke), work);
       }
     }
   }
@@ -141,19 +169,5 @@ public final class ResultsCommand implements Callable<Integer> {
     } catch (SuiteException e) {
       log.println("dev results: " + e.getMessage());
     }
-  }
-
-  /** The command line without paths, which mean nothing on another machine. */
-  private String invocation() {
-    var words = new ArrayList<>(List.of("./dev results"));
-    for (var option : spec.commandLine().getParseResult().matchedOptionsSet()) {
-      String name = option.longestName();
-      if (option.arity().max() == 0) {
-        words.add(name);
-      } else if (!PATH_OPTIONS.contains(name)) {
-        words.add(name + "=" + Store.quoted(String.join(",", option.originalStringValues())));
-      }
-    }
-    return String.join(" ", words);
   }
 }

@@ -1,5 +1,6 @@
 package dev.keelson.benchextra.results;
 
+import dev.keelson.bench.report.Spread;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,12 +28,10 @@ record Run(
   /**
    * What was measured, and where.
    *
-   * @param etcd its version; empty if the run did not need etcd
+   * @param etcd its version
    * @param build the version lines of the Keelson programs, by store
-   * @param invocation the command {@code ./dev results}, without paths
    */
-  record Origin(
-      String commit, String etcd, Map<String, String> build, String machine, String invocation) {}
+  record Origin(String commit, String etcd, Map<String, String> build, String machine) {}
 
   /** Figures by their titles, which end in their units, and warnings about them. */
   record Found(Map<String, List<Double>> figures, List<String> notes) {
@@ -53,8 +52,14 @@ record Run(
     return failure.isEmpty();
   }
 
-  List<Double> values(String title) {
-    return found.figures.getOrDefault(title, List.of());
+  /** The median of the figure whose title ends in this way; not a number if there is none. */
+  double value(String titleEnd) {
+    return Spread.of(
+            found.figures.entrySet().stream()
+                .filter(figure -> figure.getKey().endsWith(titleEnd))
+                .flatMap(figure -> figure.getValue().stream())
+                .mapToDouble(Double::doubleValue))
+        .median();
   }
 
   boolean is(Step otherStep, int otherRound, String otherStore) {

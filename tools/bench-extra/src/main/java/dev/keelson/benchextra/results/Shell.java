@@ -6,15 +6,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/** Runs shell commands in the source tree. Their output goes to files in {@code logs}. */
-record Shell(Path root, Path logs) {
+/** Runs shell commands in the source tree. */
+record Shell(Path root) {
   private static final int TIMEOUT_HOURS = 2;
 
-  /** The end of a command. */
-  record Exit(int code, String output) {}
-
-  Exit run(String name, String command) throws IOException, InterruptedException {
-    Path log = Files.createDirectories(logs).resolve(name + ".log");
+  /** The output of a command that must succeed. */
+  String output(String command) throws IOException, InterruptedException {
+    Path log = Files.createTempFile("keelson-results-", ".log");
+    log.toFile().deleteOnExit();
     var process =
         new ProcessBuilder("sh", "-c", command)
             .directory(root.toFile())
@@ -27,18 +26,10 @@ record Shell(Path root, Path logs) {
       process.destroyForcibly();
       throw new IOException("'%s' timed out after %d hours".formatted(command, TIMEOUT_HOURS));
     }
-    return new Exit(
-        process.exitValue(), new String(Files.readAllBytes(log), StandardCharsets.UTF_8));
-  }
-
-  /** The output of a command that must succeed. */
-  String output(String command) throws IOException, InterruptedException {
-    String name = "command-" + ProcessHandle.current().pid();
-    var exit = run(name, command);
-    Files.delete(logs.resolve(name + ".log"));
-    if (exit.code != 0) {
-      throw new IOException("'%s' failed: %s".formatted(command, exit.output.strip()));
+    String output = new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+    if (process.exitValue() != 0) {
+      throw new IOException("'%s' failed: %s".formatted(command, output.strip()));
     }
-    return exit.output;
+    return output;
   }
 }

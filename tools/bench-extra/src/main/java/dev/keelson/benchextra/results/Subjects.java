@@ -42,15 +42,15 @@ final class Subjects {
   @Option(
       names = "--native",
       paramLabel = "PROGRAM",
-      description = "The native program (default: that of ./dev package --native, if it exists).")
+      description = "The native program (default: that of ./dev package --native).")
   private Optional<Path> nativeProgram = Optional.empty();
 
   private final List<Store> stores = new ArrayList<>();
   private final Map<String, String> builds = new LinkedHashMap<>();
-  private String etcdVersion = "";
 
-  /** Finds the JVM distribution, and returns its commit. */
-  String findKeelson(Shell shell) throws IOException, InterruptedException {
+  /** Finds the three stores. Both Keelson programs must have the code of the source tree. */
+  Run.Origin find(Shell shell, String machine, PrintWriter log)
+      throws IOException, InterruptedException {
     String launcher =
         "KEELSON_JAVA_HOME=%s %s"
             .formatted(
@@ -58,18 +58,19 @@ final class Subjects {
                 quoted(shell.root().resolve("cli/target/dist/bin/keelson").toString()));
     String commit = add(Store.keelson(launcher + " server"), shell.output(launcher + " version"));
     new Versions(shell).requireCurrent(commit);
-    return commit;
+    Path program =
+        (nativeProgram.isPresent() ? nativeProgram : packaged(shell.root()))
+            .orElseThrow(
+                () ->
+                    new IOException("cannot find the native program; run ./dev package --native"));
+    String version = shell.output(quoted(program.toAbsolutePath().toString()) + " version");
+    String built = add(Store.nativeKeelson(program), version);
+    new Versions(shell).requireSameCode("the native program", built, commit);
+    return new Run.Origin(commit, findEtcd(shell, log), builds, machine);
   }
 
-  /** Finds etcd and the native program, which must have the code of this commit. */
-  void findOthers(Shell shell, String commit, PrintWriter log)
-      throws IOException, InterruptedException {
-    var program = nativeProgram.isPresent() ? nativeProgram : packaged(shell.root());
-    if (program.isPresent()) {
-      String version = shell.output(quoted(program.get().toAbsolutePath().toString()) + " version");
-      String built = add(Store.nativeKeelson(program.get()), version);
-      new Versions(shell).requireSameCode("the native program", built, commit);
-    }
+  /** Returns its version. */
+  private String findEtcd(Shell shell, PrintWriter log) throws IOException, InterruptedException {
     if (etcd.isEmpty()) {
       etcd = Optional.of(shell.root().resolve(".keelson/etcd/bin"));
       if (Files.notExists(etcd.get().resolve(ETCD))) {
@@ -77,7 +78,7 @@ final class Subjects {
         shell.output(BUILD_ETCD);
       }
     }
-    etcdVersion = lastWord(shell.output(etcd(ETCD) + " --version"));
+    String etcdVersion = lastWord(shell.output(etcd(ETCD) + " --version"));
     for (String tool : List.of("etcdctl", "etcdutl")) {
       String version = lastWord(shell.output(etcd(tool) + " version"));
       if (!version.equals(etcdVersion)) {
@@ -87,6 +88,7 @@ final class Subjects {
       }
     }
     stores.addFirst(new Store(ETCD, etcd(ETCD)));
+    return etcdVersion;
   }
 
   private static Optional<Path> packaged(Path root) throws IOException {
@@ -126,9 +128,5 @@ final class Subjects {
   /** etcd is the first one, and Keelson on the JVM the last one. */
   List<Store> stores() {
     return List.copyOf(stores);
-  }
-
-  Run.Origin origin(String commit, String machine, String invocation) {
-    return new Run.Origin(commit, etcdVersion, builds, machine, invocation);
   }
 }

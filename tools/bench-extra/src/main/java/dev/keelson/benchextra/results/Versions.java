@@ -8,9 +8,10 @@ import java.util.regex.Pattern;
 record Versions(Shell shell) {
   private static final Pattern COMMIT = Pattern.compile("commit ([0-9a-f]{12})");
 
-  /** Commits that differ only in documentation, tests and tools build the same program. */
+  /** Commits that differ only in documentation, tests and benchmarks build the same program. */
   private static final String PRODUCT =
-      " -- raft storage lease server client cli common ':!*/src/test/*' ':!*.md'";
+      " -- raft storage lease server client cli common pom.xml tools/native"
+          + " ':!*/src/test/*' ':!*.md'";
 
   /** The commit in the output of {@code keelson version}. */
   static String commit(String version) throws IOException {
@@ -54,8 +55,7 @@ record Versions(Shell shell) {
         throw new IOException(e.getMessage() + remedy, e);
       }
     }
-    var etcds =
-        origins.stream().map(Run.Origin::etcd).filter(one -> !one.isEmpty()).distinct().toList();
+    var etcds = origins.stream().map(Run.Origin::etcd).distinct().toList();
     if (etcds.size() > 1) {
       throw new IOException("cannot mix etcd versions %s in %s%s".formatted(etcds, file, remedy));
     }

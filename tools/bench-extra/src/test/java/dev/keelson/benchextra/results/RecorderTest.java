@@ -26,25 +26,23 @@ class RecorderTest {
     return new Recorder(data, Runs.ORIGIN, new PrintWriter(Writer.nullWriter()), () -> stopping);
   }
 
-  private boolean record(Recorder.Work work) throws IOException {
-    return recorder(false).record(Step.PEAK, 1, "etcd", "bench --seconds=2", work);
+  private void record(Recorder.Work work) throws IOException {
+    recorder(false).record(Step.PEAK, 1, "etcd", "bench --seconds=2", work);
   }
 
   @Test
   void failedRunIsRetriedAndASuccessfulOneIsNot() throws IOException {
-    assertThat(
-            record(
-                found -> {
-                  found.add("half", 1);
-                  throw new IOException("no leader");
-                }))
-        .isFalse();
+    record(
+        found -> {
+          found.add("half", 1);
+          throw new IOException("no leader");
+        });
     assertThat(recorder(false).figures().problems()).singleElement().asString().contains("leader");
 
-    assertThat(record(found -> found.add("puts", 2))).isTrue();
-    assertThat(record(found -> found.add("puts", 3))).isTrue();
+    record(found -> found.add("puts", 2));
+    record(found -> found.add("puts", 3));
 
-    assertThat(data.runs()).extracting(run -> run.values("puts")).containsExactly(List.of(2.0));
+    assertThat(data.runs()).extracting(run -> run.value("puts")).containsExactly(2.0);
     assertThat(recorder(false).figures().problems()).isEmpty();
   }
 

@@ -12,8 +12,11 @@ final class Runs {
   private Runs() {}
 
   static Run.Origin origin(String commit, String etcd) {
+    String build = "keelson 0.2.0, commit " + commit + " of 2026-01-02T03:04:05Z, java 25";
+    String compiler = ", native program built by GraalVM 25, assembled from its Maven artifacts";
+    String machine = "2 cores of Intel(R) Xeon(R) Processor @ 2.60GHz, 24 GiB, Linux 7.3.0, ext4";
     return new Run.Origin(
-        commit, etcd, Map.of(Store.KEELSON, "keelson 0.1.0"), "2 cores", "./dev results");
+        commit, etcd, Map.of(Store.KEELSON, build, Store.NATIVE, build + compiler), machine);
   }
 
   static Run of(Step step, int round, String store, String title, double value) {

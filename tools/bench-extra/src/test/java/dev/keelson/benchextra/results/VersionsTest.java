@@ -22,11 +22,11 @@ class VersionsTest {
 
   @Test
   void onlyCommitsWithTheSameProductCodeAndOneEtcdAreMixed(@TempDir Path root) throws Exception {
-    var shell = new Shell(root, root.resolve("logs"));
+    var shell = new Shell(root);
     var versions = new Versions(shell);
     var first = Runs.origin(commit(shell, "server/src/main/A.java"), "3.7.5");
     commit(shell, "docs/results.md");
-    var sameCode = Runs.origin(commit(shell, "server/src/test/ATest.java"), "");
+    var sameCode = Runs.origin(commit(shell, "server/src/test/ATest.java"), "3.7.5");
 
     versions.requireCurrent(first.commit());
     versions.requireSame(List.of(first, sameCode), "runs");
@@ -38,7 +38,7 @@ class VersionsTest {
     assertThatIOException()
         .isThrownBy(() -> versions.requireCurrent(first.commit()))
         .withMessageContaining("./dev build");
-    var unfetched = Runs.origin("ffffffffffff", "");
+    var unfetched = Runs.origin("ffffffffffff", "3.7.5");
     assertThatIOException()
         .isThrownBy(() -> versions.requireSame(List.of(first, unfetched), "runs"))
         .withMessageContaining("cannot find commit ffffffffffff of runs");

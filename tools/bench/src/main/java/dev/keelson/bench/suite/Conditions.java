@@ -63,9 +63,7 @@ final class Conditions {
   @Option(
       names = "--stall-tool",
       paramLabel = "PROGRAM",
-      description =
-          "The program built from tools/bench/src/main/go/stall. The load stalls requires it, and"
-              + " it adds a slow disk to disruptions.")
+      description = "The program built from tools/bench/src/main/go/stall, for the load stalls.")
   Optional<Path> stallTool = Optional.empty();
 
   /** Throws an {@link IllegalArgumentException} that names an invalid option and its limits. */

@@ -3,25 +3,20 @@ package dev.keelson.bench.suite;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /** The latency of one steady writer over time, through a fixed sequence of disruptions. */
-public final class Disruptions {
-  public static final int INTERVAL_MILLIS = 250;
+final class Disruptions {
+  private static final int INTERVAL_MILLIS = 250;
 
   /** The series with the latency of the slowest put of each interval; 0 if none began. */
-  public static final String SLOWEST = "slowest put of each interval, ms";
+  private static final String SLOWEST = "slowest put of each interval, ms";
 
   /** Followed by its title, the series with the second at which a disruption began. */
-  public static final String BEGIN = "begin of ";
+  private static final String BEGIN = "begin of ";
 
-  /** The title of the last event, which requires {@code --stall-tool}. */
-  public static final String SLOW_DISK = "slow disk";
-
-  private static final int SLOW_MILLIS = 6_000;
   private static final int PAUSE_MILLIS = 5;
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int GIVE_UP_SECONDS = 60;
@@ -36,7 +31,6 @@ public final class Disruptions {
   private final Members members;
   private final List<FloodConnections> connections = new ArrayList<>();
   private final AtomicInteger lost = new AtomicInteger();
-  private Optional<SlowDisk> newDisk = Optional.empty();
 
   private Disruptions(ScenarioRun run, Members members) {
     this.run = run;
@@ -62,27 +56,14 @@ public final class Disruptions {
   }
 
   private List<Event> events() {
-    var events =
-        new ArrayList<>(
-            List.of(
-                new Event("steady load", 5, () -> {}),
-                new Event("rolling restart", 11, () -> Fault.restart(members, 0, 1, 2)),
-                new Event("leader killed", 8, () -> Fault.LEADER_KILLED.cause(members)),
-                new Event("leader paused", 7, () -> Fault.LEADER_PAUSED.cause(members)),
-                new Event("disk lost", 8, this::loseDisk),
-                new Event("compaction", 6, this::compact),
-                new Event("flood", 6, this::flood)));
-    if (run.stallTool().isPresent()) {
-      events.add(new Event(SLOW_DISK, 9, () -> newDisk.orElseThrow().slowFor(SLOW_MILLIS)));
-    }
-    return events;
-  }
-
-  /** Only the new disk can be slowed, so that its overhead is absent from the earlier events. */
-  private void loseDisk() throws SuiteException {
-    int leader = members.leader();
-    newDisk = run.stallTool().map(tool -> members.useSlowDisk(leader, tool));
-    new Outages(run).replaceDisk(members, leader);
+    return List.of(
+        new Event("steady load", 5, () -> {}),
+        new Event("rolling restart", 11, () -> Fault.restart(members, 0, 1, 2)),
+        new Event("leader killed", 8, () -> Fault.LEADER_KILLED.cause(members)),
+        new Event("leader paused", 7, () -> Fault.LEADER_PAUSED.cause(members)),
+        new Event("disk lost", 8, () -> new Outages(run).replaceDisk(members, members.leader())),
+        new Event("compaction", 6, this::compact),
+        new Event("flood", 6, this::flood));
   }
 
   private void record() throws SuiteException {

@@ -37,10 +37,10 @@ import java.util.stream.StreamSupport;
  * responses, and throws an unchecked exception if one is wrong or a call fails.
  */
 final class Pods {
-  static final int NAMESPACES = 300;
   static final int PUTS_PER_TXN = 50;
 
   private static final String PREFIX = "/registry/pods/";
+  private static final int NAMESPACES = 300;
   private static final int DISTINCT_VALUES = 1_024;
   private static final int TIMEOUT_MINUTES = 10;
 
@@ -205,14 +205,6 @@ final class Pods {
     return StreamSupport.stream(messages, false)
         .map(RangeStreamResponse::getRangeResponse)
         .iterator();
-  }
-
-  void listNamespace(int number) {
-    int pods = Math.ceilDiv(revisions.length() - number, NAMESPACES);
-    expect(
-        "pods of a namespace",
-        kv(number).range(under(namespace(number)).build()).getKvsCount(),
-        pods);
   }
 
   void listKeys(int server) {

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * every member, and more data than fits in the caches.
  */
 final class ProductionLoad {
+  private static final int MAX_KEYS = 45_000;
+  private static final int VALUE_KIB = 10;
   private static final int PEAK_UPDATES = 20_000;
   private static final int STEADY_UPDATES = 3_000;
   private static final int STEADY_PER_SECOND = 300;
@@ -41,13 +43,13 @@ final class ProductionLoad {
     this.pods = pods;
   }
 
-  static void measure(ScenarioRun run, int maxKeys, int valueKibibytes) throws SuiteException {
-    int keys = Math.min(maxKeys, run.keys());
-    var members = run.replaceMembers(true).startAll();
+  static void measure(ScenarioRun run) throws SuiteException {
+    int keys = Math.min(MAX_KEYS, run.keys());
+    var members = run.newTlsMembers().startAll();
     try (var connections = FloodConnections.toAll(members, 3)) {
       var random = new Random(1);
-      var pods = new Pods(connections.channels(), keys, valueKibibytes << 10, random);
-      String prefix = String.format(Locale.ROOT, "%,d x %d KiB: ", keys, valueKibibytes);
+      var pods = new Pods(connections.channels(), keys, VALUE_KIB << 10, random);
+      String prefix = String.format(Locale.ROOT, "%,d x %d KiB: ", keys, VALUE_KIB);
       var load = new ProductionLoad(run, members, prefix, pods);
       var order = new ArrayList<>(IntStream.range(0, keys).boxed().toList());
       Collections.shuffle(order, random);
@@ -106,7 +108,6 @@ final class ProductionLoad {
     phase("Range, pages of 10,000", 2, 1, n -> pods.list(n, 10_000, false));
     phase("RangeStream, pages of 500", 1, 1, n -> pods.list(n, 500, true));
     phase("RangeStream, everything", 2, 1, n -> pods.list(n, 0, true));
-    phase("one namespace", Pods.NAMESPACES, 3, pods::listNamespace);
     phase("keys only", 6, 1, pods::listKeys);
   }
 

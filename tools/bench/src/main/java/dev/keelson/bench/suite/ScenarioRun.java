@@ -62,9 +62,9 @@ final class ScenarioRun {
   }
 
   /** Removes all processes and files, and returns three members that are not started yet. */
-  Members replaceMembers(boolean tls) throws SuiteException {
+  Members newTlsMembers() throws SuiteException {
     workspace.clear();
-    members = Optional.of(new Members(store, workspace, 3, tls, List.of()));
+    members = Optional.of(new Members(store, workspace, 3, true, List.of()));
     return members.get();
   }
 

@@ -67,8 +67,8 @@ final class Scenarios {
         case UNPAGED_RANGE -> new UnpagedRange(run).measure();
         case FLOODS -> new Floods(run, plan.seconds()).measure();
         case FLOODS_CLUSTER -> new Floods(run, plan.seconds()).measureCluster();
-        case PRODUCTION -> ProductionLoad.measure(run, 150_000, 3);
-        case PRODUCTION_LARGE -> ProductionLoad.measure(run, 45_000, 10);
+        case PRODUCTION -> ProductionLoad.measure(run);
+        case CAPACITY -> new Capacity(run, plan.seconds()).measure();
         case TREE -> new TreeLevels(run).measure();
         case CONSOLE -> new OpenConsole(run, plan.seconds()).measure();
         case QUOTA -> new QuotaCost(run, plan.seconds()).measure();

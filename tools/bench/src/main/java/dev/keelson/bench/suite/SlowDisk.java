@@ -1,6 +1,5 @@
 package dev.keelson.bench.suite;
 
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,17 +24,6 @@ record SlowDisk(Path tool, Path control) {
         "disk",
         control.toString(),
         data.toString());
-  }
-
-  void slowFor(int millis) throws SuiteException {
-    try {
-      Files.writeString(control, SLOW);
-    } catch (IOException e) {
-      throw new SuiteException("cannot slow the disk: " + e);
-    }
-    Members.pause(millis);
-    Workspace.delete(control);
-    requireEffect(SLOW);
   }
 
   /** A hung disk may stop a member at its first write, so that no sync follows. */

@@ -45,15 +45,13 @@ final class Stalls {
       report(fault + "lost with all endpoints", "sessions", log.survived("session") ? 0 : 1);
       report(fault + "lost with one endpoint", "sessions", log.survived("pinned-session") ? 0 : 1);
     }
-    // A paused process accepts connections, so only TLS shows the pause before the first request.
-    getWithPausedMember("paused first endpoint: ", true);
-    getWithPausedMember("paused first endpoint without TLS: ", false);
+    getWithPausedMember();
   }
 
   /** Each fault gets new members, because a member remembers its earlier stalls. */
   private StallLog observe(String role, String delay, String... flags) throws SuiteException {
     Path tool = run.stallTool().orElseThrow(() -> new SuiteException("--stall-tool is missing"));
-    var members = run.replaceMembers(true);
+    var members = run.newTlsMembers();
     var disk = members.useSlowDisk(0, tool);
     members.startAll();
     var arguments = new ArrayList<>(List.of(flags));
@@ -80,8 +78,9 @@ final class Stalls {
     }
   }
 
-  private void getWithPausedMember(String fault, boolean tls) throws SuiteException {
-    var members = run.replaceMembers(tls).startAll();
+  private void getWithPausedMember() throws SuiteException {
+    String fault = "paused first endpoint: ";
+    var members = run.newTlsMembers().startAll();
     int paused = (members.leader() + 1) % 3;
     var urls = IntStream.range(0, 3).mapToObj(i -> members.endpoints().get((paused + i) % 3));
     var get =

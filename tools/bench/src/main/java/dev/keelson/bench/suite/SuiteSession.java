@@ -29,7 +29,6 @@ public final class SuiteSession {
       loads = List.copyOf(loads);
       options = List.copyOf(options);
       loads.forEach(Load::of);
-      Conditions.within("--seconds", seconds, 1, 360);
       conditions(options).validate();
     }
   }
@@ -71,7 +70,6 @@ public final class SuiteSession {
       for (var trial : run.trials()) {
         String title = trial.load().title();
         found.accept(title + ", ops/s", Figure.OPS.of(trial));
-        found.accept(title + ": p50, ms", Figure.P50.of(trial));
         found.accept(title + ": p99, ms", Figure.P99.of(trial));
         found.accept(title + ": CPU time, µs/op", Figure.CPU.of(trial));
         found.accept(title + ": memory, MiB", Figure.MEMORY.of(trial));

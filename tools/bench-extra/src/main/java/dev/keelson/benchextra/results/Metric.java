@@ -1,0 +1,81 @@
+package dev.keelson.benchextra.results;
+
+import static dev.keelson.benchextra.results.Step.FAILOVER;
+import static dev.keelson.benchextra.results.Step.FLOOD;
+import static dev.keelson.benchextra.results.Step.LIGHT;
+import static dev.keelson.benchextra.results.Step.MAINTENANCE;
+import static dev.keelson.benchextra.results.Step.PEAK;
+import static dev.keelson.benchextra.results.Step.PRODUCTION;
+import static dev.keelson.benchextra.results.Step.STALLS;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The figures that the page compares with etcd's, in the order of its tables. */
+enum Metric {
+  UPDATE(PRODUCTION, "Update at full load, CPU ms", "update at full load: CPU time, ms"),
+  STEADY_UPDATE(PRODUCTION, "Update at 300/s, CPU ms", "300 per second: CPU time, ms"),
+  BULK_LOAD(PRODUCTION, "Bulk load, CPU ms per 50 objects", "bulk load: CPU time, ms"),
+  SMALL_PAGES(PRODUCTION, "List by 500, CPU ms", "Range, pages of 500: CPU time, ms"),
+  LARGE_PAGES(PRODUCTION, "List by 10,000, CPU ms", "Range, pages of 10,000: CPU time, ms"),
+  STREAM_PAGES(PRODUCTION, "RangeStream by 500, CPU ms", "Stream, pages of 500: CPU time, ms"),
+  STREAM(PRODUCTION, "Unpaged RangeStream, CPU ms", "everything: CPU time, ms"),
+  STREAM_TIME(PRODUCTION, "Unpaged RangeStream, elapsed ms", "everything: elapsed, ms"),
+  KEYS_ONLY(PRODUCTION, "Keys-only list, CPU ms", "keys only: CPU time, ms"),
+  COUNT(PRODUCTION, "Delete, create and count, CPU ms", "create and count: CPU time, ms"),
+  COMPACTION(PRODUCTION, "Compaction, CPU ms", "compaction: CPU time, ms"),
+  MEMORY(PRODUCTION, "Memory per member, MiB", "resident memory of a member, MiB"),
+
+  SLOW_FOLLOWER(STALLS, "Slow follower disk, p99 ms", "slow follower disk: p99, ms"),
+  SLOW_LEADER(STALLS, "Slow leader disk, p99 ms", "slow leader disk: p99, ms"),
+  HUNG_FOLLOWER(STALLS, "Hung follower disk, failed calls", "hung follower disk: failed, calls"),
+  HUNG_LEADER(STALLS, "Hung leader disk, failed calls", "hung leader disk: failed, calls"),
+  PAUSED_ENDPOINT(STALLS, "`get` command, first endpoint paused, ms", "time of get, ms"),
+
+  FLOODED(FLOOD, "Light transactions, p99 ms", "txn p99 on three members with large ranges, ms"),
+  FLOOD_ERRORS(FLOOD, "Failed light calls", "with large ranges, calls"),
+  FLOOD_RATE(FLOOD, "Large lists/s", "with large ranges, ops/s"),
+
+  CRASH(FAILOVER, "Leader crash, ms", "leader to the next write, ms"),
+  PAUSE(FAILOVER, "Leader paused for 3 s, ms", "leader is paused for 3 s, ms"),
+  LEADER_RESTART(FAILOVER, "Leader restart, ms", "stopped and started, ms"),
+  FOLLOWER_RESTART(FAILOVER, "Follower restarts, ms", "one after the other, ms"),
+  QUORUM_RESTART(FAILOVER, "Two members down for 3 s, ms", "killed for 3 s, ms"),
+
+  START(LIGHT, "Startup, CPU ms", "start three members, ms"),
+  IDLE_CPU(LIGHT, "Idle, CPU ms/s", "idle members, ms per s"),
+  IDLE_MEMORY(LIGHT, "Idle memory per member, MiB", "an idle member, MiB"),
+  FIRST_P99(LIGHT, "First 10 s, p99 ms", "p99 in the first 10 s, ms"),
+  NEXT_P99(LIGHT, "Next 10 s, p99 ms", "p99 in the next 10 s, ms"),
+  NEXT_CPU(LIGHT, "Next 10 s, CPU µs/transaction", "transaction in the next 10 s, µs"),
+  COMMAND(LIGHT, "`get` command, ms", "from exec to exit, ms"),
+
+  GETS(PEAK, "Linearizable gets/s", "gets, linearizable, ops/s"),
+  PUTS(PEAK, "Puts/s", "puts, ops/s"),
+  PUT_P99(PEAK, "Puts, p99 ms", "puts: p99, ms"),
+  PUT_MEMORY(PEAK, "Memory of three members, MiB", "puts: memory, MiB"),
+
+  SAVE(MAINTENANCE, "Snapshot save, ms", ": save, ms"),
+  RESTORE(MAINTENANCE, "Restore and start, ms", "restore to the first read, ms"),
+  DELETE(MAINTENANCE, "Delete all keys, ms", "delete of 100,000 keys, ms");
+
+  final Step step;
+  final String label;
+
+  /** The end of the title under which the suite reports the figure. */
+  final String title;
+
+  Metric(Step step, String label, String title) {
+    this.step = step;
+    this.label = label;
+    this.title = title;
+  }
+
+  static List<Metric> of(Step step) {
+    return Stream.of(values()).filter(metric -> metric.step == step).toList();
+  }
+
+  boolean higherIsBetter() {
+    return title.endsWith("ops/s");
+  }
+}

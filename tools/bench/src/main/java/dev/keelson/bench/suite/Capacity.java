@@ -1,0 +1,44 @@
+package dev.keelson.bench.suite;
+
+import java.io.File;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The resources that one of three members uses for Kubernetes nodes, with mutual TLS. */
+record Capacity(ScenarioRun run, int seconds) {
+  private static final int MIN_NODES = 100;
+  private static final int MAX_NODES = 10_000;
+
+  void measure() throws SuiteException {
+    int most = Math.clamp(run.keys() / 10, MIN_NODES, MAX_NODES);
+    measure(most / 10);
+    measure(most / 2);
+    measure(most);
+  }
+
+  private void measure(int nodes) throws SuiteException {
+    var members = run.newTlsMembers().startAll();
+    String load = "kubernetes --timeout 60000 --nodes " + nodes;
+    var measured = run.load(load, members, Math.ceilDiv(seconds, 3), seconds);
+    long bytes =
+        IntStream.range(0, 3).mapToLong(i -> bytes(members.layout().data(i).toFile())).sum();
+    report(nodes, "rate", "ops/s", measured.opsPerSecond());
+    report(nodes, "failed", "calls", (double) measured.errors());
+    report(nodes, "p99", "ms", measured.p99Micros() / 1e3);
+    report(nodes, "CPU of a member", "cores", measured.cpuMicros() * measured.opsPerSecond() / 3e6);
+    report(nodes, "peak memory of a member", "MiB", members.memoryMiB("VmHWM") / 3);
+    report(nodes, "disk space of a member", "MiB", bytes / 3.0 / (1 << 20));
+  }
+
+  /** Unlike {@code Files.walk}, this tolerates files that the running member deletes. */
+  private static long bytes(File file) {
+    File[] children = file.listFiles();
+    return children == null ? file.length() : Stream.of(children).mapToLong(Capacity::bytes).sum();
+  }
+
+  private void report(int nodes, String figure, String unit, double value) {
+    String description = String.format(Locale.ROOT, "with %,d nodes: %s", nodes, figure);
+    run.report(Reading.of(Reading.Section.KUBERNETES, description, unit), value);
+  }
+}
