@@ -31,10 +31,17 @@ class EngineDifferentialTest {
   private static final int STEPS = 150;
   private static final List<Survival> SURVIVALS = List.of(Survival.values());
 
+  /**
+   * With the small write buffer, RocksDB can flush automatically while a background job still holds
+   * the previous memtables. More writes would then survive a restart than in the other engine.
+   */
+  private static final EngineConfig EXPLICIT_FLUSHES =
+      new EngineConfig(16L << 20, 128L << 20, 128, 2);
+
   @TempDir Path directory;
 
   static LongStream seeds() {
-    return Seeds.of(EngineDifferentialTest.class, 8);
+    return Seeds.of(EngineDifferentialTest.class, 4, 40);
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -112,7 +119,7 @@ class EngineDifferentialTest {
     }
 
     private KvEngine openRocks() {
-      return RocksEngine.open(rocksRoot.resolve("store"), EngineConfig.small());
+      return RocksEngine.open(rocksRoot.resolve("store"), EXPLICIT_FLUSHES);
     }
 
     void step() throws IOException {
