@@ -55,7 +55,9 @@
     <!-- The JVM's first compiler alone, which costs least where tests run for seconds. Modules that
          simulate for minutes set 4, for both. -->
     <test.compilers>1</test.compilers>
-    <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED</test.jvm.args>
+    <!-- Saves CPU time, especially in a virtual machine. Only Linux has this option. -->
+    <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</huge.pages>
+    <test.jvm.args>-Xmx1g ${huge.pages} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.compilers} -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED</test.jvm.args>
     <!-- Higher in modules whose tests mostly wait for elections, leases and processes. -->
     <test.forks>1</test.forks>
     <!-- A JUnit tag expression that selects the test tier; see docs/CONTRIBUTING.md. -->
@@ -660,7 +662,7 @@
               <executable>${jdk.bin}java</executable>
               <includePluginDependencies>true</includePluginDependencies>
               <includeProjectDependencies>false</includeProjectDependencies>
-              <commandlineArgs>-XX:TieredStopAtLevel=1 -XX:+UseParallelGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp %classpath com.google.googlejavaformat.java.Main ${format.mode} @target/java-files</commandlineArgs>
+              <commandlineArgs>${huge.pages} -XX:TieredStopAtLevel=1 -XX:+UseParallelGC --add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED --add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED -cp %classpath com.google.googlejavaformat.java.Main ${format.mode} @target/java-files</commandlineArgs>
             </configuration>
           </execution>
           <execution>

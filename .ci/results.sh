@@ -21,15 +21,18 @@ last_results() {
     awk -v product="$product" '$1 "" == product && NF > 2 { last[$2] = $0 } END { for (shard in last) print last[shard] }' | sort -V
 }
 
+# The extended shards divide a list of classes, so their results are valid only for that list.
+shard_id() { if [[ $1 == extended-* ]]; then echo "$1@${extended_list:-}"; else echo "$1"; fi; }
+
 result_of() {
-  last_results | sed -n "s/^$product $1 //p" | grep . || echo 'not run'
+  last_results | sed -n "s/^$product $(shard_id "$1") //p" | grep . || echo 'not run'
 }
 
 # record_result SHARD RESULT: does nothing if the files have changed during the run.
 record_result() {
   [[ -n $product && $(product_hash) == "$product" ]] || return 0
   mkdir -p "${local_results%/*}"
-  echo "$product $1 $2 at $(git rev-parse --short=12 HEAD)" >>"$local_results"
+  echo "$product $(shard_id "$1") $2 at $(git rev-parse --short=12 HEAD)" >>"$local_results"
 }
 
 save_results() {

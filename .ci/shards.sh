@@ -33,8 +33,10 @@ shard() {
       await_background
       ;;
     full-processes)
+      start_in_background prepare_containers
       step 'full tier: processes' java_tests full 'full & !extended' \
         "$(full_classes | grep -E "$process_modules" | as_test_list)"
+      await_background
       ;;
     console) step 'console: browser tests' common/console/check.sh test ;;
     compose) step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true ;;
@@ -141,7 +143,12 @@ lint_go() {
 
 released_programs() {
   step 'projects that use the libraries' "$scripts/outside-projects.sh" --built
-  step 'API compatibility' "$scripts/api-compatibility.sh"
+  step 'API compatibility' nice -n 19 "$scripts/api-compatibility.sh"
+}
+
+# Mostly downloads, for the shard "compose", which repeats this step and reports a failure.
+prepare_containers() {
+  [[ " ${selected[*]:-} " != *' compose '* ]] || nice -n 10 deploy/compose.sh tree || true
 }
 
 require_build() {

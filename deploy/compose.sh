@@ -11,6 +11,7 @@ deploy/compose.sh [step ...]     default: install daemon images up smoke down
 
   install    install docker, docker-compose, debootstrap, iptables and etcdctl from Debian
   daemon     start dockerd, unless it is running
+  tree       only download the Debian system for `base`, which needs no daemon
   base       create the base images, if missing: Debian, and Debian with this machine's JDK 25
   images     build Keelson if necessary, then its image
   prometheus build an image with Debian's Prometheus, for `up`
@@ -113,13 +114,17 @@ stop() {
 
 has_image() { docker image inspect "$1" >/dev/null 2>&1; }
 
+# Sets $suite.
+tree() {
+  require_root base
+  # shellcheck disable=SC1091 # Debian's own.
+  suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-bookworm}")
+  make_tree "$suite"
+}
+
 base() {
   if ! has_image keelson-base:local; then
-    require_root base
-    local suite
-    # shellcheck disable=SC1091 # Debian's own.
-    suite=$(. /etc/os-release && echo "${VERSION_CODENAME:-bookworm}")
-    make_tree "$suite"
+    tree
     docker import "$trees/$suite.tar" keelson-base:local >/dev/null
   fi
   if ! has_image keelson-jdk:local; then
@@ -265,7 +270,7 @@ down() { compose down -v --remove-orphans; }
 [ $# -gt 0 ] || set -- install daemon images up smoke down
 for step in "$@"; do
   case $step in
-    install | daemon | base | images | prometheus | up | smoke | down | stop) "$step" ;;
+    install | daemon | tree | base | images | prometheus | up | smoke | down | stop) "$step" ;;
     -h | --help | help) usage ;;
     *) usage >&2 && fail "unknown step '$step'" ;;
   esac

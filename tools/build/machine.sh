@@ -203,6 +203,7 @@ maven() {
   fi
   # With the default code cache and metaspace, a build spends a tenth of its time in full collections.
   local tuning='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m'
+  [[ $OSTYPE != linux* ]] || tuning+=' -XX:+UseTransparentHugePages -Xlog:pagesize=off'
   JAVA_HOME=$jdk JAVA25_HOME=$jdk MAVEN_OPTS="$options ${MAVEN_OPTS:-$tuning}" \
     "$(maven_program)" -B -ntp "$@"
 }

@@ -41,7 +41,7 @@ junit5='<dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactI
 junit5+='<type>pom</type><scope>import</scope></dependency>'
 class_path_goal=org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath
 # These JVMs exit too soon to benefit from the optimizing compiler.
-export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1'
+export JAVA_TOOL_OPTIONS='-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=128m'
 
 finish() {
   exec 3>&-

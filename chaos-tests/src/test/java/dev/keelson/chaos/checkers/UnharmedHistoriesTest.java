@@ -32,7 +32,7 @@ class UnharmedHistoriesTest {
   private static final int IN_A_BATCH = 100;
 
   static LongStream seeds() {
-    return Seeds.of(UnharmedHistoriesTest.class, 10);
+    return Seeds.of(UnharmedHistoriesTest.class, 4, 50);
   }
 
   @ParameterizedTest(name = "seeds from {0} * 100")

@@ -104,7 +104,7 @@ class UndoModelTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(UndoModelTest.class, 2);
+    return Seeds.of(UndoModelTest.class, 1, 10);
   }
 
   @ParameterizedTest(name = "seed {0}")

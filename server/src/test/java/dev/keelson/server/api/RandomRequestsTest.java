@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.Rpc;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.TestCluster;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -55,7 +56,7 @@ class RandomRequestsTest {
   @Tag("OV-oom")
   void everyRequestIsAnsweredAndAppliedByAllMembersAlikeAndAgain() throws Exception {
     long seed = Seeds.one(RandomRequestsTest.class);
-    int rounds = Integer.getInteger("keelson.requests", 6_000) / AT_ONCE;
+    int rounds = Integer.getInteger("keelson.requests", Tier.choose(3_000, 6_000)) / AT_ONCE;
     var random = new Random(seed);
     var messages = new RandomMessages(random);
     var requests = requests();

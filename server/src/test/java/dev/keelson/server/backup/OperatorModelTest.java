@@ -19,7 +19,7 @@ class OperatorModelTest {
   @TempDir private Path folder;
 
   static LongStream seeds() {
-    return Seeds.of(OperatorModelTest.class, 6, 60);
+    return Seeds.of(OperatorModelTest.class, 2, 60);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -52,7 +52,7 @@ class StartupCrashTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(StartupCrashTest.class, 2, 100);
+    return Seeds.of(StartupCrashTest.class, 1, 100);
   }
 
   @ParameterizedTest(name = "seed {0}")

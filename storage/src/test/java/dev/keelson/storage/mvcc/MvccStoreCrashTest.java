@@ -22,7 +22,7 @@ class MvccStoreCrashTest {
   @TempDir Path directory;
 
   static LongStream seeds() {
-    return Seeds.of(MvccStoreCrashTest.class, 6);
+    return Seeds.of(MvccStoreCrashTest.class, 3, 30);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -21,7 +21,7 @@ class MvccStoreDifferentialTest {
   @TempDir Path directory;
 
   static LongStream seeds() {
-    return Seeds.of(MvccStoreDifferentialTest.class, 60);
+    return Seeds.of(MvccStoreDifferentialTest.class, 24, 300);
   }
 
   static Stream<Arguments> runs() {

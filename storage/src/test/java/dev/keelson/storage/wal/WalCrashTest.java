@@ -35,7 +35,7 @@ class WalCrashTest {
   private static final List<Survival> SURVIVALS = List.of(Survival.values());
 
   static LongStream seeds() {
-    return Seeds.of(WalCrashTest.class, 8);
+    return Seeds.of(WalCrashTest.class, 3, 40);
   }
 
   @Tag("DU-ack")

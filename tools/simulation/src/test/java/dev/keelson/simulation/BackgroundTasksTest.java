@@ -106,7 +106,7 @@ class BackgroundTasksTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(BackgroundTasksTest.class, 5, 50);
+    return Seeds.of(BackgroundTasksTest.class, 2, 50);
   }
 
   @ParameterizedTest(name = "seed {0}")

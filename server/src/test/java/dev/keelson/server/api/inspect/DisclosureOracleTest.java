@@ -89,7 +89,7 @@ class DisclosureOracleTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(DisclosureOracleTest.class, 4);
+    return Seeds.of(DisclosureOracleTest.class, 2, 20);
   }
 
   @ParameterizedTest

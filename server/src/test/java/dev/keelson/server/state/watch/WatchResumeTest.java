@@ -73,7 +73,7 @@ class WatchResumeTest {
   private TestCluster cluster;
 
   static LongStream seeds() {
-    return Seeds.of(WatchResumeTest.class, 20);
+    return Seeds.of(WatchResumeTest.class, 8, 100);
   }
 
   @BeforeAll

@@ -8,6 +8,7 @@ import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("safety")
 class KeelsonComparisonTest {
   private static final int LANES = 4;
-  private static final int COMMANDS_EACH = Integer.getInteger("keelson.commands", 8_000) / LANES;
+  private static final int COMMANDS_EACH =
+      Integer.getInteger("keelson.commands", Tier.choose(4_000, 8_000)) / LANES;
 
   @TempDir private Path directory;
 

@@ -17,6 +17,7 @@ import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.ProcessCluster;
 import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Seeds;
+import dev.keelson.testing.Tier;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
@@ -35,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LargeRangesComparedTest {
   private static final int KEYS = 12_000;
   private static final int PUTS_PER_TXN = 120;
-  private static final int STEPS = 300;
+  private static final int STEPS = Tier.choose(120, 300);
 
   @TempDir private Path directory;
 

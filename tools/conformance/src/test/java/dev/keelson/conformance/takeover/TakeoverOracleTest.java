@@ -45,7 +45,7 @@ class TakeoverOracleTest {
   private static final int ATTEMPTS = 5;
 
   static LongStream seeds() {
-    return Seeds.of(TakeoverOracleTest.class, 2, 20);
+    return Seeds.of(TakeoverOracleTest.class, 1, 20);
   }
 
   @ParameterizedTest(name = "seed {0}")

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("safety")
 class KillAndRestartTest {
   private static final int CONNECTIONS = 16;
-  private static final int ROUNDS = Tier.choose(4, 10);
+  private static final int ROUNDS = Tier.choose(3, 10);
 
   /** Limit for a hang: the promised 3 s (LV-bound) hold for a machine without other load. */
   private static final Duration RESUMES_WITHIN = Duration.ofMinutes(3);

@@ -64,6 +64,12 @@ public sealed interface Program {
       Path cache = home.resolve("keelson.aot");
       if (Files.exists(cache)) {
         java.add("-XX:AOTCache=" + cache);
+        // Relocating the cache and compiling all trained methods do not pay off in a short test.
+        java.addAll(
+            List.of(
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:ArchiveRelocationMode=0",
+                "-XX:-AOTReplayTraining"));
       }
       String jars =
           Files.readAllLines(home.resolve("class-path")).stream()
