@@ -40,7 +40,8 @@ class ReleaseGateTest {
         git config commit.gpgsign false
         tar -c -C "$ROOT" .ci .gitignore .mvn deploy/release.sh tools/build | tar -x
         echo -Drevision=1.0.0 >.mvn/maven.config && echo '## 1.0.0' >CHANGELOG.md
-        echo 'all_shards=(one two); install_programs() { :; }; shard() { eval "$ACTION"; }' >>.ci/shards.sh
+        echo 'all_shards=(one two); install_programs() { :; }' >>.ci/shards.sh
+        echo 'shard() { eval "$ACTION"; }' >>.ci/shards.sh
         echo 'require() { exit 1; }' >>tools/build/machine.sh
         git add -A && git commit -qm first
         """);
