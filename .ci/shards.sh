@@ -50,12 +50,12 @@ shard() {
       step 'Kubernetes API server with a hung disk' "$scripts/kubernetes-stall-test.sh"
       ;;
     older-java) step 'the client on an older JVM' older_java ;;
-    libraries) step 'all projects that use the libraries' "$scripts/outside-projects.sh" --all "$PWD" ;;
+    libraries) step 'all projects that use the libraries' all_projects ;;
     containers)
       step 'container tests' with_docker java_tests extended extended "$(IFS=, && echo "${container_tests[*]:?}")" \
         -Dkeelson.compose=true
       ;;
-    packages) step 'packages on bare systems' java_tests extended extended "${package_tests[*]:?}" ;;
+    packages) step 'packages on bare systems' installed_packages ;;
     debian-12) step 'README on a bare Debian 12, with all quick tests' "$scripts/source-test.sh" --all-tests bookworm ;;
     debian-13) step 'README on a bare Debian 13' "$scripts/source-test.sh" trixie ;;
     helm) step 'Helm chart with real pods' with_docker "$scripts/kubeadm-test.sh" helm ;;
@@ -130,10 +130,24 @@ linters() {
 }
 
 lint_workflows() {
-  local PATH=$PWD/.keelson/actionlint/bin:$PATH
-  command -v actionlint >/dev/null ||
-    micromamba create -y -q -p "$PWD/.keelson/actionlint" --override-channels -c conda-forge actionlint || return
-  actionlint
+  from_conda actionlint && actionlint
+}
+
+# from_conda PROGRAM [VERSION]: puts conda-forge's build on the PATH, unless the program is installed.
+from_conda() {
+  PATH=$PATH:$PWD/.keelson/$1/bin
+  ! command -v "$1" >/dev/null || return 0
+  command -v micromamba >/dev/null || { echo "skipped: needs $1 or micromamba" && return 77; }
+  micromamba create -y -q -p "$PWD/.keelson/$1" --override-channels -c conda-forge "$1${2:-}"
+}
+
+all_projects() {
+  from_conda gradle '>=9.1' && "$scripts/outside-projects.sh" --all "$PWD"
+}
+
+# The test class only skips itself on a machine that cannot run it, which must not count as passed.
+installed_packages() {
+  "$scripts/install-test.sh" able && java_tests extended extended "${package_tests[*]:?}"
 }
 
 lint_go() {
@@ -218,7 +232,7 @@ with_docker() {
 
 # Builds the program once for all shards that test the same product code, and for its release.
 require_native_program() {
-  local stamp=target/package/keelson-native-product
+  local stamp=${native_stamp:?}
   [ "$(uname -m)" = x86_64 ] || { echo 'skipped: the native program needs x86_64' && return 77; }
   [ -z "${product:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$product" ] || return 0
   rm -f "$stamp"

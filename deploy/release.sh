@@ -42,6 +42,7 @@ check_release() {
   pending=$(.ci/run --pending)
   [ -z "$pending" ] || fail "these shards have not passed on this product code: ${pending//$'\n'/ }
 Run .ci/run --all"
+  ! grep -qs 'Not yet measured' docs/results.md || fail 'the results page is incomplete; run ./dev results'
 }
 
 prepare_machine() {
@@ -75,7 +76,10 @@ build_packages() {
   local variant
   deploy/package.sh built
   # Reuses the program that the native shards have tested, if this clone has built it.
-  [ "$(cat target/package/keelson-native-product 2>/dev/null)" = "$product" ] || deploy/package.sh --native built
+  if [ "$(cat "$native_stamp" 2>/dev/null)" != "$product" ]; then
+    deploy/package.sh --native built
+    echo "$product" >"$native_stamp"
+  fi
   for variant in '' -native; do
     cp "target/package/$name$variant-linux-x64.tar.gz" "$out"
     cp "target/package/$name$variant-linux-x64/share/sbom.cdx.json" "$out/$name$variant.cdx.json"

@@ -11,7 +11,8 @@
 #   --repository=DIR  uses the Maven repository of a release
 #   GIT_URL   runs the install command in a clone of that repository, instead of in this tree
 #
-# Exit codes: 0 success, 1 a check failed, 2 wrong usage or the libraries could not be installed.
+# Exit codes: 0 success, 1 a check failed, 2 wrong usage or the libraries could not be installed,
+# 77 a check was skipped despite --all or --repository.
 set -uo pipefail
 
 all=false built=false origin='' packaged=''
@@ -29,6 +30,13 @@ for argument; do
 done
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd -P)
+
+# shellcheck disable=SC2317 # called by machine.sh
+fail() {
+  echo "outside-projects.sh: $1" >&2
+  exit 2
+}
+
 # shellcheck source=tools/build/machine.sh
 . "$root/tools/build/machine.sh"
 mvn=$(maven_program)
@@ -52,12 +60,20 @@ trap finish EXIT
 
 jdk() {
   local home
-  for home in "${JAVA_HOME:-/nowhere}" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
+  for home in "$(find_jdk25)" "${JAVA_HOME:-/nowhere}" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
     "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* "$root"/.keelson/conda-jdk-*/lib/jvm; do
     if [ -x "$home/bin/javac" ] && grep -qs "^JAVA_VERSION=\"$1[\".]" "$home/release"; then
       printf '%s\n' "$home"
       return
     fi
+  done
+}
+
+install_jdks() {
+  local version
+  for version; do
+    [ -n "$(jdk "$version")" ] || ! command -v micromamba >/dev/null ||
+      micromamba create -y -q -p "$root/.keelson/conda-jdk-$version" -c conda-forge "openjdk=$version"
   done
 }
 
@@ -196,10 +212,6 @@ start_cluster() {
 
 try_older_java() {
   local version home
-  # Debian 12 has no JDK 21.
-  if [ -z "$(jdk 21)" ] && command -v micromamba >/dev/null; then
-    micromamba create -y -q -p "$root/.keelson/conda-jdk-21" -c conda-forge openjdk=21
-  fi
   cp -R "$root/examples/outside/cluster" "$work/older-java"
   cp "$root/tools/system-tests/older-java/OlderJavaTest.java" "$work/older-java/src/test/java/com/example"
   for version in 17 21; do
@@ -266,6 +278,8 @@ expect_gradle() {
 }
 
 mapfile -t releases < <(awk '!/^#/ { print $1 }' "$work/released/releases.txt")
+# No Debian release has both older JDKs.
+if $all; then install_jdks 17 21; elif [ -n "$packaged" ]; then install_jdks 17; fi
 versions=(17)
 if $all || [ -z "$(jdk 17)" ]; then
   versions+=(25)
@@ -328,4 +342,5 @@ else
 fi
 
 printf 'outside: %s passed, %s failed, %s skipped\n' "$passed" "$failed" "$skipped"
-[ "$failed" -eq 0 ]
+[ "$failed" -eq 0 ] || exit 1
+if $all || [ -n "$packaged" ]; then [ "$skipped" -eq 0 ] || exit 77; fi

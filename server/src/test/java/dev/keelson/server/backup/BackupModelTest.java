@@ -69,7 +69,7 @@ class BackupModelTest {
   private boolean forgotChanges;
 
   static LongStream seeds() {
-    return Seeds.of(BackupModelTest.class, 2, 40);
+    return Seeds.of(BackupModelTest.class, 4, 40);
   }
 
   @ParameterizedTest(name = "seed {0}")

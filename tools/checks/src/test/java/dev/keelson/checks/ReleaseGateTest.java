@@ -99,6 +99,10 @@ class ReleaseGateTest {
     assertThat(run("! deploy/release.sh")).contains("failed to prepare machine");
     assertThat(clone.resolve("target/release")).doesNotExist();
 
+    run("mkdir docs && echo 'Not yet measured' >docs/results.md");
+    change("docs/results.md");
+    assertThat(run("! deploy/release.sh")).contains("the results page is incomplete");
+
     assertThat(run("touch edited && ! deploy/release.sh")).contains("commit or remove", "edited");
   }
 

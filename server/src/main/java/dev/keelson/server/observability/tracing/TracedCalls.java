@@ -54,6 +54,7 @@ record TracedCalls(Tracer tracer) implements CallDecorator {
     INSTANCE;
 
     @Override
+    @SuppressWarnings("deprecation") // Abstract in the older versions that an embedder may use.
     public Iterable<String> keys(Metadata headers) {
       return headers.keys();
     }

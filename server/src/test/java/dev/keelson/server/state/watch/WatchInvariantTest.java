@@ -65,7 +65,7 @@ class WatchInvariantTest {
   private long compacted;
 
   static LongStream seeds() {
-    return Seeds.of(WatchInvariantTest.class, 1, 10);
+    return Seeds.of(WatchInvariantTest.class, 2);
   }
 
   @BeforeEach

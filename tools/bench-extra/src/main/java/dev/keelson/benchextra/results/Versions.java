@@ -10,7 +10,7 @@ record Versions(Shell shell) {
 
   /** Commits that differ only in documentation, tests and benchmarks build the same program. */
   private static final String PRODUCT =
-      " -- raft storage lease server client cli common pom.xml tools/native"
+      " -- raft storage lease server client cli common pom.xml .mvn tools/native"
           + " ':!*/src/test/*' ':!*.md'";
 
   /** The commit in the output of {@code keelson version}. */
@@ -54,6 +54,10 @@ record Versions(Shell shell) {
       } catch (IOException e) {
         throw new IOException(e.getMessage() + remedy, e);
       }
+    }
+    var machines = origins.stream().map(Run.Origin::machine).distinct().toList();
+    if (machines.size() > 1) {
+      throw new IOException("cannot mix machines %s in %s%s".formatted(machines, file, remedy));
     }
     var etcds = origins.stream().map(Run.Origin::etcd).distinct().toList();
     if (etcds.size() > 1) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +43,10 @@ class VersionsTest {
     assertThatIOException()
         .isThrownBy(() -> versions.requireSame(List.of(first, unfetched), "runs"))
         .withMessageContaining("cannot find commit ffffffffffff of runs");
+    var elsewhere = new Run.Origin(first.commit(), first.etcd(), Map.of(), "64 cores", "");
+    assertThatIOException()
+        .isThrownBy(() -> versions.requireSame(List.of(first, elsewhere), "runs"))
+        .withMessageContaining("cannot mix machines");
     var otherEtcd = Runs.origin(first.commit(), "3.7.1");
     assertThatIOException()
         .isThrownBy(() -> versions.requireSame(List.of(first, otherEtcd), "runs"))
