@@ -90,7 +90,7 @@ build_packages() {
 build_images() {
   local variant base=${KEELSON_RUN_IMAGE:-keelson-base:local}
   for variant in '' -native; do
-    tar -c --format=posix --transform "s,^$name$variant-linux-x64,keelson,S" -C target/package "$name$variant-linux-x64" \
+    tar -c --transform "s,^$name$variant-linux-x64,keelson,S" -C target/package "$name$variant-linux-x64" \
       -C "$root/deploy/image" health package.Dockerfile |
       docker build -q -f package.Dockerfile --build-arg "RUN_IMAGE=$base" -t "keelson:$version$variant" \
         --label "org.opencontainers.image.version=$version" - >/dev/null
