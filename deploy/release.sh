@@ -90,7 +90,9 @@ build_packages() {
 build_images() {
   local variant base=${KEELSON_RUN_IMAGE:-keelson-base:local}
   for variant in '' -native; do
-    tar -c --transform "s,^$name$variant-linux-x64,keelson,S" -C target/package "$name$variant-linux-x64" \
+    # In an image, the launcher expects the Java runtime in jre.
+    tar -c --transform "s,^$name$variant-linux-x64,keelson,S;s,^keelson/runtime,keelson/jre,S" \
+      -C target/package "$name$variant-linux-x64" \
       -C "$root/deploy/image" health package.Dockerfile |
       docker build -q -f package.Dockerfile --build-arg "RUN_IMAGE=$base" -t "keelson:$version$variant" \
         --label "org.opencontainers.image.version=$version" - >/dev/null
