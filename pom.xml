@@ -72,7 +72,8 @@
     <errorprone.version>2.50.0</errorprone.version>
     <errorprone-annotations.version>2.54.0</errorprone-annotations.version>
     <google-java-format.version>1.37.0</google-java-format.version>
-    <grpc.version>1.86.0</grpc.version>
+    <!-- With 1.86.0, the client cannot connect on the class path of Spring Boot 3.5, which has Netty 4.1. -->
+    <grpc.version>1.85.1</grpc.version>
     <jagged.version>1.0.0</jagged.version>
     <grpc-generator.version>1.83.0</grpc-generator.version>
     <gson.version>2.15.0</gson.version>

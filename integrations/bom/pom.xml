@@ -11,7 +11,7 @@
 
   <!-- Those of the root pom.xml, which cannot hand them down: BomTest compares them. -->
   <properties>
-    <grpc.version>1.86.0</grpc.version>
+    <grpc.version>1.85.1</grpc.version>
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.37.1</protobuf.version>
   </properties>
