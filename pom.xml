@@ -76,7 +76,8 @@
     <grpc.version>1.85.1</grpc.version>
     <jagged.version>1.0.0</jagged.version>
     <grpc-generator.version>1.83.0</grpc-generator.version>
-    <gson.version>2.15.0</gson.version>
+    <!-- 2.15.0 rejects an unpaired surrogate as invalid JSON, which hides the cause from the user. -->
+    <gson.version>2.14.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
