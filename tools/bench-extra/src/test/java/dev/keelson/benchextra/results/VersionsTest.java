@@ -43,7 +43,7 @@ class VersionsTest {
     assertThatIOException()
         .isThrownBy(() -> versions.requireSame(List.of(first, unfetched), "runs"))
         .withMessageContaining("cannot find commit ffffffffffff of runs");
-    var elsewhere = new Run.Origin(first.commit(), first.etcd(), Map.of(), "64 cores", "");
+    var elsewhere = new Run.Origin(first.commit(), first.etcd(), Map.of(), "64 cores");
     assertThatIOException()
         .isThrownBy(() -> versions.requireSame(List.of(first, elsewhere), "runs"))
         .withMessageContaining("cannot mix machines");
