@@ -23,7 +23,7 @@ Tests the program that ./dev package --native has built, or the one in NATIVE_PR
   service     the tarball and the systemd service on a bare Debian 12; needs root
   image       the image keelson:native in containers with memory and CPU limits
 
-Exits with 0 if all parts passed or were skipped, and with 1 otherwise.
+Exits with 1 if a part failed, and otherwise with 77 if a part cannot run on this machine.
 TXT
 }
 
@@ -46,7 +46,8 @@ run_part() {
       java_tests cli CommandLineProcessTest EtcdProcessTest ServiceManagerTest UnreadLogTest UpProcessTest \
         RejoinProcessTest RecoverProcessTest EtcdctlProcessTest EtcdctlTranscriptTest SecureTranscriptTest \
         dev.keelson.cli.ctl.TranscriptTest EtcdutlTest SecurityTest AgeProgramTest ReleasedBackupsTest DataDirectoryRestoreTest \
-        QuotaCommandTest UsageCommandsTest SnapshotUsageTest HistoryCommandsTest UndoTerminalTest MigrateTest
+        QuotaCommandTest UsageCommandsTest SnapshotUsageTest HistoryCommandsTest UndoTerminalTest MigrateTest \
+        KeelsonTransferTest EditCommandTest ClientQuotaTest
       ;;
     members)
       java_tests system-tests KillAndRestartTest LaggingFollowerTest DamagedDataTest FullDiskTest \
@@ -82,7 +83,7 @@ for part; do
   run_part "$part" || result=$?
   case $result in
     0) summary+=("$part: passed in $SECONDS s") ;;
-    77) summary+=("$part: skipped") ;;
+    77) summary+=("$part: skipped") && status=$((status == 1 ? 1 : 77)) ;;
     *) summary+=("$part: FAILED after $SECONDS s") && status=1 ;;
   esac
 done
