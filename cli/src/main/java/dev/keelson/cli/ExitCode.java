@@ -2,7 +2,7 @@ package dev.keelson.cli;
 
 /** Exit codes of the commands. The documentation explains each to operators. */
 public final class ExitCode {
-  /** Done, or stopped by a signal. */
+  /** Success. */
   public static final int OK = 0;
 
   /** The configuration is invalid, or the start failed. */

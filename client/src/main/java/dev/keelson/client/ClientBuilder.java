@@ -128,10 +128,10 @@ public final class ClientBuilder {
   }
 
   /**
-   * Configures keepalive pings on connections that are in use. Servers reject pings that are less
-   * than 5 seconds apart.
+   * Configures keepalive pings on connections that are in use.
    *
-   * @param silence the idle time after which the client sends a ping; 10 seconds by default
+   * @param silence the idle time after which the client sends a ping; 10 seconds by default, which
+   *     is also the minimum of the default transport
    * @param timeout how long the client waits for the response before it closes the connection; 5
    *     seconds by default
    */
