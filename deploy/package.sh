@@ -8,13 +8,16 @@ umask 022
 
 usage() {
   cat <<'TXT'
-deploy/package.sh [--native [--quick]] [built]
+deploy/package.sh [--native [--quick]] [--public-cas] [built]
 
 Creates target/package/keelson-VERSION-linux-ARCH.tar.gz and, if dpkg-deb is installed, a .deb.
 
   --native  create target/package/keelson-VERSION-native-linux-x64.tar.gz instead and, if Docker is
             running, the image keelson:native; see docs/operate/native.md
   --quick   skip most optimizations of the native program, which then runs slower
+  --public-cas
+            include Mozilla's CA certificates instead of the JDK's, to which this machine may have
+            added private ones; needs Debian's package ca-certificates
   built     use the existing build instead of building Keelson first
 TXT
 }
@@ -59,6 +62,18 @@ add_documents() {
   find "$home" -newermt "@$committed" -exec touch -h -d "@$committed" {} +
 }
 
+# The store has no password, like the JDK's own.
+write_public_cas() {
+  local certificate number=0
+  rm -f "$public_cas"
+  for certificate in /usr/share/ca-certificates/mozilla/*.crt; do
+    number=$((number + 1))
+    "$jdk/bin/keytool" -J-XX:TieredStopAtLevel=1 -J-Dkeystore.pkcs12.{certProtection,mac}Algorithm=NONE -importcert -noprompt \
+      -keystore "$public_cas" -storepass changeit -alias "mozilla-$number" <"$certificate" 2>/dev/null ||
+      fail "cannot import the CA certificate $certificate"
+  done
+}
+
 lay_out() {
   mkdir -p "$home/natives"
   cp -r "$dist/bin" "$dist/lib" "$dist"/*.jvm "$home"
@@ -67,6 +82,7 @@ lay_out() {
   "$jdk/bin/jlink" --no-header-files --no-man-pages --add-modules "$modules" \
     --output "$home/runtime" ||
     fail "cannot create a Java runtime from $jdk. Set KEELSON_JAVA_HOME to a JDK 25 that supports jlink, such as Temurin"
+  [ -z "$public_cas" ] || mv "$public_cas" "$home/runtime/lib/security/cacerts"
   chmod -R u=rwX,go=rX "$home"
   # One time for all files, that of the commit. The cache made next knows the jars by theirs.
   find "$home" -exec touch -h -d "@$committed" {} +
@@ -81,7 +97,7 @@ lay_out_native() {
   local jar=tools/native/target/quick/keelson-native-$version.jar
   [ ! "${jar/\/quick/}" -nt "$jar" ] || jar=${jar/\/quick/}
   [ -e "$jar" ] || fail 'the module tools/native is not built: run ./dev package --native'
-  tools/native/build ${quick:+--quick} "$root/$jar" "$home"
+  tools/native/build ${quick:+--quick} "$root/$jar" "$home" ${public_cas:+"-J-Djavax.net.ssl.trustStore=$public_cas"}
   link_programs
   chmod -R u=rwX,go=rX "$home"
   add_documents
@@ -147,11 +163,12 @@ TXT
   rm -r "$tree"
 }
 
-native='' quick='' built=''
+native='' quick='' built='' public_cas=''
 for word; do
   case $word in
     --native) native=yes ;;
     --quick) quick=yes ;;
+    --public-cas) public_cas=$root/target/public-cas.p12 ;;
     built) built=yes ;;
     -h | --help) usage && exit ;;
     *) usage >&2 && exit 2 ;;
@@ -179,6 +196,7 @@ out=$root/target/package
 home=$out/$name
 mkdir -p "$out"
 say "assembling $name, commit $commit"
+[ -z "$public_cas" ] || write_public_cas
 if [ -n "$native" ]; then
   rm -rf "$out"/*-native-*
   lay_out_native

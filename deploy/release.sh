@@ -42,7 +42,7 @@ check_release() {
   pending=$(.ci/run --pending)
   [ -z "$pending" ] || fail "these shards have not passed on this product code: ${pending//$'\n'/ }
 Run .ci/run --all"
-  ! grep -qs 'Not yet measured' docs/results.md || fail 'the results page is incomplete; run ./dev results'
+  [[ -s docs/results.md && $(<docs/results.md) != *'Not yet measured'* ]] || fail 'the results page is incomplete; run ./dev results'
 }
 
 prepare_machine() {
@@ -74,10 +74,10 @@ build_libraries() {
 
 build_packages() {
   local variant
-  deploy/package.sh built
+  deploy/package.sh --public-cas built
   # Reuses the program that the native shards have tested, if this clone has built it.
   if [ "$(cat "$native_stamp" 2>/dev/null)" != "$product" ]; then
-    deploy/package.sh --native built
+    deploy/package.sh --native --public-cas built
     echo "$product" >"$native_stamp"
   fi
   for variant in '' -native; do
@@ -112,7 +112,11 @@ build_chart() {
 
 write_checksums() {
   cp CHANGELOG.md "$out"
-  { git log -1 --format='commit %H' && .ci/run --list; } >"$out/TESTS.txt"
+  {
+    git log -1 --format='commit %H'
+    "target/package/$name-native-linux-x64/bin/keelson" version | sed -n 's/^commit/native program: &/p'
+    .ci/run --list
+  } >"$out/TESTS.txt"
   (cd "$out" && sha256sum -- * >"$work/SHA256SUMS")
   mv "$work/SHA256SUMS" "$out"
 }

@@ -20,7 +20,7 @@ Tests the program that ./dev package --native has built, or the one in NATIVE_PR
   chaos       the chaos scenarios
   console     the web console in a browser
   kubernetes  a Kubernetes control plane
-  service     the tarball and the systemd service on a bare Debian 12; needs root
+  service     the tarball and the systemd service on a bare system of this Debian release; needs root
   image       the image keelson:native in containers with memory and CPU limits
 
 Exits with 1 if a part failed, and otherwise with 77 if a part cannot run on this machine.
@@ -58,7 +58,7 @@ run_part() {
     chaos) java_tests chaos-tests ScenarioTest ;;
     console) common/console/check.sh test ;;
     kubernetes) "$scripts/kubernetes-test.sh" ;;
-    service) "$scripts/install-test.sh" bookworm ;;
+    service) "$scripts/install-test.sh" "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" ;;
     image) "$scripts/native-image-test.sh" ;;
   esac
 }

@@ -33,6 +33,26 @@ packages() {
   PACKAGES=$PWD NATIVE_PROGRAM=yes "$scripts/install-test.sh" "$suite"
 }
 
+# contains FILE CERTIFICATE
+contains() {
+  openssl x509 -in "$2" -outform DER -out certificate.der || fail "cannot read $2"
+  perl -0777 -e '($file, $certificate) = <>; exit(index($file, $certificate) < 0)' "$1" certificate.der
+}
+
+# Users must not trust the private CAs of the build machine.
+trusted_cas() {
+  local file certificate public=(/usr/share/ca-certificates/mozilla/*.crt)
+  for file in "$name-linux-x64/runtime/lib/security/cacerts" "$name-native-linux-x64/bin/keelson"; do
+    contains "$file" "${public[0]}" || fail "$file lacks the public CA ${public[0]}"
+    while read -r certificate; do
+      ! contains "$file" "$certificate" || fail "$file contains this machine's CA $certificate"
+    done < <(find /usr/local/share/ca-certificates -name '*.crt')
+  done
+}
+
+# The shards may have tested another build of the same code.
+native_features() { NATIVE_PROGRAM=$PWD/$name-native-linux-x64/bin/keelson "$scripts/native-test.sh" features; }
+
 await_health() {
   local end=$((SECONDS + 120))
   until docker exec "$container" health >/dev/null 2>&1; do
@@ -62,6 +82,7 @@ images() {
 chart() {
   tar -xf "$name.tgz"
   grep -qxF "  tag: \"$version\"" keelson/values.yaml || fail "the chart's default image is not keelson:$version"
+  CHART=$PWD/keelson IMAGE=keelson:$version "$scripts/kubeadm-test.sh" chart
   CHART=$PWD/keelson IMAGE=keelson:$version-native "$scripts/kubeadm-test.sh" chart
 }
 
@@ -82,7 +103,7 @@ trap '[ -z "$container" ] || docker rm -fv "$container" >/dev/null; rm -rf "$cop
 chmod 755 "$copy"
 cp "$1"/* "$copy"
 cd "$copy"
-for check in checksums packages images chart libraries; do
+for check in checksums packages trusted_cas native_features images chart libraries; do
   say "$check"
   "$check"
 done
