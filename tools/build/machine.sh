@@ -43,7 +43,8 @@ has_installed_maven() {
 
 # Reads $install of require. Without unzip, the wrapper downloads another archive than the pinned one.
 can_use_wrapper() {
-  if [ "${install:-yes}" = yes ] && is_there unzip; then return 0; fi
+  if [ "${install:-yes}" = yes ] && is_there unzip &&
+    [[ ! -e /etc/debian_version || -e /etc/ssl/certs/ca-certificates.crt ]]; then return 0; fi
   local properties=$build_tools/../../.mvn/wrapper/maven-wrapper.properties name='(apache-maven-[0-9.]+)-bin'
   [[ -r $properties && $(<"$properties") =~ $name ]] &&
     compgen -G "${MAVEN_USER_HOME:-${HOME:-}/.m2}/wrapper/dists/${BASH_REMATCH[1]}/*/bin/mvn" >/dev/null
