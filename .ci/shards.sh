@@ -98,10 +98,15 @@ step() {
   shift
   printf '\n== %s\n' "$name"
   { time "$@" || result=$?; } 2>&1
-  case $result in
+  count_exit_code "$result"
+  [[ $result =~ ^(0|77)$ ]] || printf '== %s FAILED\n' "$name"
+}
+
+count_exit_code() {
+  case $1 in
     0) ;;
     77) skipped_steps=$((skipped_steps + 1)) ;;
-    *) failed_steps=$((failed_steps + 1)) && printf '== %s FAILED\n' "$name" ;;
+    *) failed_steps=$((failed_steps + 1)) ;;
   esac
 }
 
@@ -110,13 +115,13 @@ start_in_background() {
   background_log=$(mktemp)
   (
     "$@"
-    exit "$failed_steps"
+    exit $((failed_steps ? 1 : skipped_steps ? 77 : 0))
   ) >"$background_log" 2>&1 &
   background=$!
 }
 
 await_background() {
-  wait "$background" || failed_steps=$((failed_steps + 1))
+  wait "$background" || count_exit_code $?
   cat "$background_log"
   rm "$background_log"
 }
@@ -237,10 +242,10 @@ require_native_program() {
   [ -z "${product:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$product" ] || return 0
   rm -f "$stamp"
   (require cc zlib unzip) || return
-  local result=0
-  with_docker ./dev package --native built || result=$?
+  local result=0 build=(./dev package --native --public-cas built)
+  with_docker "${build[@]}" || result=$?
   # Without Docker, the package has no image.
-  if [ "$result" -eq 77 ]; then ./dev package --native built || return; elif [ "$result" -ne 0 ]; then return "$result"; fi
+  if [ "$result" -eq 77 ]; then "${build[@]}" || return; elif [ "$result" -ne 0 ]; then return "$result"; fi
   echo "${product:-}" >"$stamp"
 }
 

@@ -21,7 +21,8 @@ jobs:
       - uses: actions/checkout@v4
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: echo "pending=$(.ci/run --pending | jq -Rnc '[inputs | "--shard " + .]')" >>"$GITHUB_OUTPUT"
+        shell: bash
+        run: .ci/run --pending | jq -Rnr '"pending=\([inputs | "--shard " + .])"' >>"$GITHUB_OUTPUT"
 
   # A commit runs .ci/run without arguments. The nightly run has one job for each shard of .ci/run --all.
   test:

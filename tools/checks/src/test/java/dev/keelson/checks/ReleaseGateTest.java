@@ -40,6 +40,7 @@ class ReleaseGateTest {
         git config commit.gpgsign false
         tar -c -C "$ROOT" .ci .gitignore .mvn deploy/release.sh tools/build | tar -x
         echo -Drevision=1.0.0 >.mvn/maven.config && echo '## 1.0.0' >CHANGELOG.md
+        mkdir docs && echo '# Results' >docs/results.md
         echo 'all_shards=(one two); install_programs() { :; }' >>.ci/shards.sh
         echo 'shard() { eval "$ACTION"; }' >>.ci/shards.sh
         echo 'require() { exit 1; }' >>tools/build/machine.sh
@@ -77,9 +78,11 @@ class ReleaseGateTest {
         case 4 -> run("ACTION='touch edited' .ci/run --shard " + shard + " && rm edited");
         default -> {
           String exit = pick(random, List.of("0", "0", "0", "1", "77"));
-          run(
-              "ACTION='step test sh -c \"exit %s\"' .ci/run --shard %s || :"
-                  .formatted(exit, shard));
+          String action = "step test sh -c \"exit %s\"".formatted(exit);
+          if (random.nextBoolean()) {
+            action = "start_in_background " + action + "; await_background";
+          }
+          run("ACTION='%s' .ci/run --shard %s || :".formatted(action, shard));
           passed.put(shard, exit.equals("0"));
         }
       }
@@ -99,7 +102,7 @@ class ReleaseGateTest {
     assertThat(run("! deploy/release.sh")).contains("failed to prepare machine");
     assertThat(clone.resolve("target/release")).doesNotExist();
 
-    run("mkdir docs && echo 'Not yet measured' >docs/results.md");
+    run("echo 'Not yet measured' >docs/results.md");
     change("docs/results.md");
     assertThat(run("! deploy/release.sh")).contains("the results page is incomplete");
 
