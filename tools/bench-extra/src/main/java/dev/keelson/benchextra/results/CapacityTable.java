@@ -2,6 +2,7 @@ package dev.keelson.benchextra.results;
 
 import static dev.keelson.benchextra.results.Figures.number;
 
+import dev.keelson.bench.report.Spread;
 import dev.keelson.bench.suite.Store;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +10,6 @@ import java.util.Locale;
 /** Kubernetes nodes and objects against the resources of a member. */
 record CapacityTable(Figures figures) {
   private static final List<Integer> MEASURED_NODES = List.of(1_000, 5_000, 10_000);
-  private static final int EXTRAPOLATED_NODES = 20_000;
 
   /** The node, its lease and five pods. */
   private static final int OBJECTS_PER_NODE = 7;
@@ -35,17 +35,17 @@ record CapacityTable(Figures figures) {
     int sustained = 0;
     for (int nodes : MEASURED_NODES) {
       double p99 = median(nodes, "p99, ms");
-      boolean keptUp = p99 <= MAX_P99_MILLIS && median(nodes, "failed, calls") == 0;
+      boolean keptUp = p99 <= MAX_P99_MILLIS && spread(nodes, "failed, calls").max() == 0;
       text.append(row(nodes, nodes, p99, keptUp ? "Measured" : "Measured, **overloaded**"));
       sustained = keptUp ? nodes : sustained;
     }
     if (sustained > 0) {
-      text.append(row(EXTRAPOLATED_NODES, sustained, Double.NaN, "**Extrapolated**"));
+      text.append(row(2 * sustained, sustained, Double.NaN, "**Extrapolated**"));
       text.append(
           """
 
-          The extrapolation scales cores and disk linearly from %s nodes, and keeps memory, which
-          the heap and caches limit. It assumes one machine per member, and is untested.
+          The extrapolation doubles the cores and disk of %s nodes.
+          It assumes one machine per member, and is untested.
           """
               .formatted(number(sustained)));
     }
@@ -58,14 +58,18 @@ record CapacityTable(Figures figures) {
         number(nodes),
         number(nodes * OBJECTS_PER_NODE),
         number(scale * median(measured, "CPU of a member, cores")),
-        number(median(measured, "peak memory of a member, MiB")),
+        number(nodes == measured ? median(nodes, "peak memory of a member, MiB") : Double.NaN),
         number(scale * median(measured, "disk space of a member, MiB")),
         number(p99),
         basis);
   }
 
   private double median(int nodes, String figure) {
+    return spread(nodes, figure).median();
+  }
+
+  private Spread spread(int nodes, String figure) {
     String title = String.format(Locale.ROOT, "with %,d nodes: %s", nodes, figure);
-    return figures.spread(Step.CAPACITY, Store.NATIVE, title).median();
+    return figures.spread(Step.CAPACITY, Store.NATIVE, title);
   }
 }

@@ -31,6 +31,7 @@ enum Metric {
   HUNG_FOLLOWER(STALLS, "Hung follower disk, failed calls", "hung follower disk: failed, calls"),
   HUNG_LEADER(STALLS, "Hung leader disk, failed calls", "hung leader disk: failed, calls"),
   PAUSED_ENDPOINT(STALLS, "`get` command, first endpoint paused, ms", "time of get, ms"),
+  PAUSED_FAILURES(STALLS, "The same, failed commands of 3", "failed of 3, gets"),
 
   FLOODED(FLOOD, "Light transactions, p99 ms", "txn p99 on three members with large ranges, ms"),
   FLOOD_ERRORS(FLOOD, "Failed light calls", "with large ranges, calls"),
@@ -57,7 +58,8 @@ enum Metric {
 
   SAVE(MAINTENANCE, "Snapshot save, ms", ": save, ms"),
   RESTORE(MAINTENANCE, "Restore and start, ms", "restore to the first read, ms"),
-  DELETE(MAINTENANCE, "Delete all keys, ms", "delete of 100,000 keys, ms");
+  DELETE(MAINTENANCE, "Delete all keys, ms", "delete of 100,000 keys, ms"),
+  DELETE_MEMORY(MAINTENANCE, "The same, peak MiB", "delete of 100,000 keys: peak memory, MiB");
 
   final Step step;
   final String label;

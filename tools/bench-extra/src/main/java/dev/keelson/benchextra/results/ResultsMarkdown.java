@@ -148,8 +148,12 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
     return warning("runs failed", run -> !run.succeeded())
         + warning(
             "other processes used over 10% of the CPU", run -> run.otherLoad() > MAX_OTHER_LOAD)
-        + warning(
-            "requests failed or a warm-up was incomplete", run -> !run.found().notes().isEmpty());
+        + warning("requests failed", run -> hasNote(run, false))
+        + warning("the JVM was still compiling after its warm-up", run -> hasNote(run, true));
+  }
+
+  private static boolean hasNote(Run run, boolean aboutWarmUp) {
+    return run.found().notes().stream().anyMatch(note -> note.contains("warm-up") == aboutWarmUp);
   }
 
   private String warning(String problem, Predicate<Run> affected) {

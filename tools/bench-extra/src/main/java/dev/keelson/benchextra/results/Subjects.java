@@ -64,6 +64,9 @@ final class Subjects {
                 () ->
                     new IOException("cannot find the native program; run ./dev package --native"));
     String version = shell.output(quoted(program.toAbsolutePath().toString()) + " version");
+    if (version.contains("(quick build)")) {
+      throw new IOException("the native program is not optimized; build it without --quick");
+    }
     String built = add(Store.nativeKeelson(program), version);
     new Versions(shell).requireSameCode("the native program", built, commit);
     return new Run.Origin(commit, findEtcd(shell, log), builds, machine);

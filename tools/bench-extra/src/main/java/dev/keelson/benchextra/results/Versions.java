@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 record Versions(Shell shell) {
   private static final Pattern COMMIT = Pattern.compile("commit ([0-9a-f]{12})");
 
-  /** Commits that differ only in documentation, tests and benchmarks build the same program. */
-  private static final String PRODUCT =
+  /** The sources of the measured programs. Packaging, tests and benchmarks may differ. */
+  private static final String PROGRAM_PATHS =
       " -- raft storage lease server client cli common pom.xml .mvn tools/native"
           + " ':!*/src/test/*' ':!*.md'";
 
@@ -81,6 +81,6 @@ record Versions(Shell shell) {
     if (!commits.matches("[0-9a-f ]+")) {
       throw new IOException("not a commit: " + commits);
     }
-    return !shell.output("git diff --name-only " + commits + PRODUCT).isBlank();
+    return !shell.output("git diff --name-only " + commits + PROGRAM_PATHS).isBlank();
   }
 }

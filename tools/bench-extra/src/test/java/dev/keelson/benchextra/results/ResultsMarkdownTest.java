@@ -129,6 +129,6 @@ class ResultsMarkdownTest {
 
     assertThat(page())
         .contains("| 10,000 | 70,000 | 0.50 | 400 | 300 | 3,000 | Measured, **overloaded** |")
-        .contains("| 20,000 | 140,000 | 4.0 | 400 | 6,000 | – | **Extrapolated** |");
+        .contains("| 2,000 | 14,000 | 0.40 | – | 600 | – | **Extrapolated** |");
   }
 }
