@@ -338,6 +338,10 @@ done
 [ "$(id -u)" -eq 0 ] || skip 'needs root'
 docker info >/dev/null 2>&1 || skip 'needs Docker; run deploy/compose.sh install daemon'
 
+# All clones use the same names of containers.
+exec 6>"/run/lock/$name"
+flock -n 6 || { say 'waiting for another run of this script' && flock 6; }
+
 export DOCKER_BUILDKIT=0
 state=$root/.keelson/kubeadm
 remove_all
