@@ -27,6 +27,10 @@ final class Comparison implements AutoCloseable {
   private final Side subject;
   private final Watchers watchers;
   private long revision;
+
+  /** etcd 3.7 caches that compaction's hash, and then returns it as the current one. */
+  private boolean compactedAtZero;
+
   private long floor;
   private int refused;
 
@@ -67,7 +71,8 @@ final class Comparison implements AutoCloseable {
         Optional<String> behind = watchers.settle(revision);
         yield behind.isPresent() ? behind : compareAnswers(compact);
       }
-      case Command.Hash _ when KnownDifferences.hashIsUncertain(reference.store()) ->
+      case Command.Hash _
+          when compactedAtZero || KnownDifferences.hashIsUncertain(reference.store()) ->
           Optional.empty();
       case Command.Unary unary -> compareAnswers(unary);
       case Command.KeepAlive(long lease) -> {
@@ -106,6 +111,7 @@ final class Comparison implements AutoCloseable {
     }
     if (command instanceof Command.Compact(var request) && expected instanceof CompactionResponse) {
       floor = request.getRevision();
+      compactedAtZero |= floor == 0;
       watchers.compacted(floor);
     }
     return difference(
