@@ -134,6 +134,16 @@ class InstalledLauncherTest {
     }
   }
 
+  @Test
+  void launcherWithoutItsPackageNamesTheRemedy() throws IOException, InterruptedException {
+    Files.delete(home.resolve("command-class-path"));
+
+    try (var get = KeelsonProcess.start(scratch, Map.of(), List.of(launcher.toString(), "get"))) {
+      assertThat(get.awaitExit()).isEqualTo(1);
+      assertThat(get.logText()).contains("link to bin/keelson instead of copying it");
+    }
+  }
+
   private void becomeImage() throws IOException {
     Files.move(home.resolve("runtime"), home.resolve("jre"));
     Files.createFile(home.resolve("image"));
