@@ -9,9 +9,10 @@ usage() {
   cat <<'TXT'
 ./dev release [--rehearsal]
 
-Writes the tarballs, the Debian package, the images, the Helm chart and a Maven repository to
-target/release, with checksums, SBOMs and third-party notices. The directory appears only after
-each artifact has been installed and run. Needs root on Debian for x86-64, and micromamba.
+Writes the tarballs, the Debian package, the images, the Helm chart, a Maven repository and the
+manual to target/release, with checksums, SBOMs and third-party notices. The directory appears
+only after each artifact has been installed and run.
+Needs root on Debian for x86-64, and micromamba.
 
 Every shard of .ci/run --all must have passed on this product code.
 
@@ -110,8 +111,11 @@ build_chart() {
   "${helms[-1]}" package "$work/keelson" --version "$version" --app-version "$version" --destination "$out" >/dev/null
 }
 
+build_manual() {
+  git archive "--prefix=$name-manual/" -o "$out/$name-manual.tar.gz" HEAD ./*.md docs deploy/{grafana,prometheus,helm} examples
+}
+
 write_checksums() {
-  cp CHANGELOG.md "$out"
   {
     git log -1 --format='commit %H'
     "target/package/$name-native-linux-x64/bin/keelson" version | sed -n 's/^commit/native program: &/p'
@@ -144,7 +148,7 @@ started_docker='' stage='' out=$destination.incomplete work=$(mktemp -d)
 trap clean_up EXIT
 rm -rf "$out"
 mkdir -p "$out"
-for stage in prepare_machine build_libraries build_packages build_images build_chart write_checksums test_artifacts; do
+for stage in prepare_machine build_libraries build_packages build_images build_chart build_manual write_checksums test_artifacts; do
   say "${stage//_/ } (after $SECONDS s)"
   "$stage"
 done

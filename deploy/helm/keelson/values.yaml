@@ -5,7 +5,7 @@ replicaCount: 3
 # "existing" forbids creating an empty cluster, even if all volumes are empty.
 initialClusterState: ""
 
-# No image is published. Build one, and push it to your registry.
+# No image is published. Load a release's image or build one, and push it to your registry.
 image:
   registry: ""
   repository: keelson
