@@ -5,7 +5,7 @@
 scripts=tools/system-tests/scripts
 process_modules='^(chaos-tests|tools/system-tests)/'
 
-commit_shards=(quick full-libraries full-processes console compose)
+commit_shards=(quick full-libraries full-processes console-and-compose)
 # shellcheck disable=SC2034 # read by .ci/run
 mapfile -t all_shards < <(
   printf '%s\n' "${commit_shards[@]}"
@@ -19,8 +19,8 @@ shard() {
   case $1 in
     quick)
       rm -f cli/target/dist/complete
-      # The first modules compile on one core, so the linters use the other.
-      start_in_background linters
+      # The first modules compile on one core, so this work uses the other.
+      start_in_background lint_and_prepare
       step 'compiler checks and quick tier' testing_all_modules ./dev test --checks -Dformat.skip -Dcheckstyle.skip \
         -Dkeelson.tier=full -Dkeelson.strict=true
       await_background
@@ -33,13 +33,17 @@ shard() {
       await_background
       ;;
     full-processes)
-      start_in_background prepare_containers
-      step 'full tier: processes' java_tests full 'full & !extended' \
-        "$(full_classes | grep -E "$process_modules" | as_test_list)"
+      # One Maven would test these modules in turn, although the chaos scenarios mostly wait.
+      start_in_background process_tests chaos-tests -Dtest.forks=1 -Dtest.compilers=1
+      process_tests tools/system-tests
       await_background
       ;;
-    console) step 'console: browser tests' common/console/check.sh test ;;
-    compose) step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true ;;
+    console-and-compose)
+      start_in_background step 'console: browser tests' common/console/check.sh test
+      step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true \
+        -Dtest.compilers=1
+      await_background
+      ;;
     extended-*)
       step "extended tier, part ${1#*-} of $extended_shards" java_tests extended 'any() | none()' \
         "$(extended_classes | every_nth "$extended_shards" "${1#*-}" | as_test_list)"
@@ -126,12 +130,14 @@ await_background() {
   rm "$background_log"
 }
 
-linters() {
+lint_and_prepare() {
   step 'Java format and Checkstyle' maven -q -N validate
   step 'shell scripts' lint_scripts
   step 'hosted workflow' lint_workflows
   step 'console: lint and types' common/console/check.sh
   step 'Go: format and vet' lint_go tools/bench/src/main/go/stall
+  # The shard that needs this download repeats it, and reports a failure.
+  [[ ${selected[*]:-} != *compose* ]] || nice deploy/compose.sh tree || true
 }
 
 lint_workflows() {
@@ -165,9 +171,10 @@ released_programs() {
   step 'API compatibility' nice -n 19 "$scripts/api-compatibility.sh"
 }
 
-# Mostly downloads, for the shard "compose", which repeats this step and reports a failure.
-prepare_containers() {
-  [[ " ${selected[*]:-} " != *' compose '* ]] || nice -n 10 deploy/compose.sh tree || true
+# process_tests MODULE [OPTION...]
+process_tests() {
+  step "full tier: $1" java_tests full 'full & !extended' "$(full_classes | grep "^$1/" | as_test_list)" \
+    -pl "$1" -am "-DtempDir=surefire-${1##*/}" "${@:2}"
 }
 
 require_build() {

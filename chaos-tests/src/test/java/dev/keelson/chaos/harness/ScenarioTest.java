@@ -41,7 +41,7 @@ class ScenarioTest {
   private static final Duration QUIET = Duration.ofSeconds(1);
 
   /** Leaves processors to the tests beside this one. */
-  private static final Duration PAUSE = Duration.ofMillis(10);
+  private static final Duration PAUSE = Duration.ofMillis(Tier.choose(30, 10));
 
   /** Limit for a hang. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);

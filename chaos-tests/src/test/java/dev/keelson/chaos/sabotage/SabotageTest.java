@@ -40,6 +40,7 @@ class SabotageTest {
   private static final Duration FAULTS_LAST = Duration.ofSeconds(10);
   private static final Duration ONE_FAULT = Duration.ofSeconds(1);
   private static final Duration QUIET = Duration.ofSeconds(2);
+  private static final Duration PAUSE = Duration.ofMillis(30);
 
   /** Short, since an altered member may be unable to recover. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -112,7 +113,7 @@ class SabotageTest {
         directory,
         (seed, place) -> {
           try (var cluster = ProcessEnvironment.of(Members.ofThisBuild(), scenario, place)) {
-            var plan = new ChaosRun.Plan(seed, FAULTS_LAST, QUIET, PATIENCE, Duration.ofMillis(10));
+            var plan = new ChaosRun.Plan(seed, FAULTS_LAST, QUIET, PATIENCE, PAUSE);
             return new ChaosRun(scenario, plan, cluster, _ -> {})
                 .run(place.resolve("history"))
                 .verdict();
@@ -142,7 +143,7 @@ class SabotageTest {
   private static ChaosRun.Plan plan(Sabotage sabotage, long seed) {
     return sabotage == Sabotage.ACK_BEFORE_SYNC
         ? new ChaosRun.Plan(seed, ONE_FAULT, QUIET, UNTIL_THEY_SERVE)
-        : new ChaosRun.Plan(seed, FAULTS_LAST, QUIET, PATIENCE);
+        : new ChaosRun.Plan(seed, FAULTS_LAST, QUIET, PATIENCE, PAUSE);
   }
 
   /** Just a manifest: the classes are on the member's class path. */
