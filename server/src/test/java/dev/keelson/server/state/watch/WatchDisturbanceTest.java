@@ -407,6 +407,8 @@ class WatchDisturbanceTest {
     var candidate = cluster.server(random.nextInt(members));
     soon().until(() -> candidate.status().hasLeader() || (members > 1 && candidate.stand()));
     soon().until(cluster.server(other)::knowsAll);
+    // A member that is stopped before it has joined serves no watch after its restart (MB19).
+    soon().until(cluster.server(watched)::knowsAll);
     writer = cluster.client(other).channel();
   }
 
