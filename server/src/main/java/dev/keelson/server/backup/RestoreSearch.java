@@ -103,19 +103,28 @@ final class RestoreSearch {
   }
 
   private SavedStore openAtUnorderedTime(Timeline timeline, Instant time) throws IOException {
-    var found = TimeSearch.run(timeline, time.getEpochSecond());
-    if (found.size() != 1) {
+    var result = TimeSearch.run(timeline, time.getEpochSecond());
+    var found = result.saved();
+    if (found.size() != 1 || result.isInGap()) {
       String revisions =
           found.stream()
               .map(each -> Long.toString(each.head().getRevision()))
-              .collect(Collectors.joining(" and "));
+              .collect(
+                  Collectors.joining(
+                      " and ",
+                      "",
+                      result.isInGap() ? " and in a period whose changes are missing" : ""));
       throw new IOException(
           found.isEmpty()
               ? "%s is not in %s, whose clock was set back; restore by --revision"
                   .formatted(time, opener.place())
-              : ("the clock was set back, so %s has %s more than once, at revisions %s;"
+              : ("the clock was set back, so %s has %s more than once, at %s %s;"
                       + " restore by --revision")
-                  .formatted(opener.place(), time, revisions));
+                  .formatted(
+                      opener.place(),
+                      time,
+                      found.size() == 1 ? "revision" : "revisions",
+                      revisions));
     }
     var head = found.getFirst().head();
     var exact =
@@ -131,6 +140,14 @@ final class RestoreSearch {
       exact.limit = Moment.of(head);
     }
     exact.warnings.addAll(warnings);
+    // An outage looks like a jump of the clock, and deleted files show nothing.
+    exact.warnings.add(
+        new Problem(
+            "",
+            ("the clock was set back across %s, so that time may have occurred more than once."
+                    + " Only revision %d is saved for it; check that this is the state you want")
+                .formatted(time, head.getRevision()),
+            true));
     return exact.open(found.getFirst().stream());
   }
 

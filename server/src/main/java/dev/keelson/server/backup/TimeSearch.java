@@ -21,24 +21,39 @@ final class TimeSearch implements SavedStream.PartConsumer {
               head -> head.hasPoint() ? head.getPoint().getIndex() : head.getBeforeEpochSeconds());
 
   private final long second;
-  private final Map<PartHead, Found> found;
-  private final SavedStream stream;
+  private final Map<PartHead, Found> found = new TreeMap<>(STATES);
+  private SavedStream stream;
+
+  /** Empty if parts are missing before the next one. */
   private Optional<PartHead> previous = Optional.empty();
+
+  /** The time of the last part that was read, or of the start of the timeline; 0 if unknown. */
+  private long knownTime;
+
+  private boolean isInGap;
 
   /** The last part that was saved by that time. */
   record Found(SavedStream stream, PartHead head) {}
 
-  private TimeSearch(SavedStream stream, long second, Map<PartHead, Found> found) {
-    this.found = found;
-    this.stream = stream;
+  /**
+   * The occurrences of a time.
+   *
+   * @param saved one state for each time that the clock passed it while changes were being saved
+   * @param isInGap whether the clock also passed it where parts were deleted or never written
+   */
+  record Result(List<Found> saved, boolean isInGap) {}
+
+  private TimeSearch(Timeline timeline, long second) {
     this.second = second;
+    this.stream = timeline.streams().getFirst();
+    this.knownTime = timeline.info().getBeginEpochSeconds();
   }
 
-  /** One state for each time that the clock passed this second while changes were being saved. */
-  static List<Found> run(Timeline timeline, long second) throws IOException {
-    var found = new TreeMap<PartHead, Found>(STATES);
+  static Result run(Timeline timeline, long second) throws IOException {
+    var search = new TimeSearch(timeline, second);
     for (SavedStream stream : timeline.streams()) {
-      var search = new TimeSearch(stream, second, found);
+      search.stream = stream;
+      search.lost();
       for (ChangesFile file : stream.changes()) {
         if (!stream.hasPredecessor(file)) {
           search.lost();
@@ -46,7 +61,7 @@ final class TimeSearch implements SavedStream.PartConsumer {
         new ChangesScan(stream.place(), file, unused -> {}).check(search);
       }
     }
-    return List.copyOf(found.values());
+    return new Result(List.copyOf(search.found.values()), search.isInGap);
   }
 
   @Override
@@ -56,6 +71,8 @@ final class TimeSearch implements SavedStream.PartConsumer {
       return true; // repeated by another writer
     }
     long time = head.getBeforeEpochSeconds();
+    isInGap |= previous.isEmpty() && knownTime > 0 && knownTime < second && second < time;
+    knownTime = time;
     previous.ifPresent(
         last -> {
           long lastTime = last.getBeforeEpochSeconds();

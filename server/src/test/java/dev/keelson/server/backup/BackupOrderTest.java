@@ -16,6 +16,8 @@ import java.time.Instant;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log orders backups, whatever the clock says, and a stop leaves nothing unsaved. */
 class BackupOrderTest {
@@ -89,6 +91,28 @@ class BackupOrderTest {
     assertThat(restoreAt(33).revision()).isEqualTo(7);
   }
 
+  /** With 0, the oldest files are missing, as after the retention period. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void aRepeatedTimeIsRefusedIfItsFirstOccurrenceIsMissing(int firstMissing) throws IOException {
+    try (var cluster = new BackedUpCluster(new Setup(directory, 0, BEGIN, 100, true, false))) {
+      for (int i = 0; i < 8; i++) {
+        cluster.stepClock(i == 5 ? -35 : 0);
+        put(cluster);
+        save(cluster, 10);
+      }
+      for (var written : cluster.written()) {
+        long step = written.part().head().getRevision() - 2;
+        if (firstMissing <= step && step <= 3) {
+          Files.delete(directory.resolve(written.part().file().name()));
+        }
+      }
+    }
+
+    assertThatThrownBy(() -> restoreAt(33))
+        .hasMessageContaining("more than once, at revision 7 and in a period whose changes");
+  }
+
   @Test
   void aLeaderWhoseClockIsSlightlyBehindRepeatsNoTime() throws IOException {
     try (var cluster = cluster(false)) {
@@ -133,6 +157,10 @@ class BackupOrderTest {
     var image = restoreAt(15);
     assertThat(image.revision()).isEqualTo(3);
     assertThat(image.settings().auth().roles()).containsOnlyKeys("early");
+    var wanted = new Wanted.AtTime(Instant.ofEpochSecond(BEGIN + 15));
+    try (var saved = SavedStore.open(place(), wanted, place())) {
+      assertThat(saved.warnings()).anyMatch(each -> each.line().contains("clock was set back"));
+    }
   }
 
   @Test
