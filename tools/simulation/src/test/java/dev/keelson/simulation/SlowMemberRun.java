@@ -84,7 +84,8 @@ final class SlowMemberRun {
             seed % 3 == 0 ? 5 : 3,
             Plan.draw(seed).settings().sizes(),
             // So fast that the rare long delays of healthy members stay below FAST.
-            new Settings.Speeds(MILLI / 50, MILLI / 20, 5_000, 0, 0),
+            // Network delays would reorder appends, which TCP does not do.
+            new Settings.Speeds(0, MILLI / 20, 5_000, 0, 0),
             Map.of(),
             new Settings.Load(3, 0, 0, 0, 100 * MILLI, 0, 0, 0, 0, 0, 0, 0, 0),
             Settings.Tasks.ONLY_NEEDED,
