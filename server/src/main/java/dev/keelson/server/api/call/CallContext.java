@@ -72,11 +72,6 @@ public interface CallContext extends Flow.Source {
   /** As {@link #resume}, some time later. */
   void resumeAfter(long millis, Runnable work);
 
-  /** As {@link #resumeAfter}, for work that refers to the request. */
-  default void delay(long millis, Runnable work) {
-    resumeAfter(millis, work);
-  }
-
   /**
    * From now on, reports what the call's reads cost: the bytes that it sends, and some more for
    * each key that it scans.
@@ -92,7 +87,7 @@ public interface CallContext extends Flow.Source {
 
   /**
    * The same call for work that must be done even if its client has gone meanwhile. What waits with
-   * {@link #resumeAfter} or {@link #delay} is given up all the same: nothing else could end it.
+   * {@link #resumeAfter} is given up all the same: nothing else could end it.
    */
   CallContext detached();
 

@@ -21,7 +21,7 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
 
   @Override
   public void resume(Runnable work) {
-    lane.execute(() -> call.run(work));
+    lane.execute(call.retaining(() -> call.run(work)));
   }
 
   @Override
@@ -38,16 +38,12 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
   public void resumeAfter(long millis, Runnable work) {
     lane.schedule(
         millis,
-        () -> {
-          if (!call.isOver()) {
-            call.run(work);
-          }
-        });
-  }
-
-  @Override
-  public void delay(long millis, Runnable work) {
-    call.delay(millis, work);
+        call.retaining(
+            () -> {
+              if (!call.isOver() && !call.isCancelled()) {
+                call.run(work);
+              }
+            }));
   }
 
   @Override

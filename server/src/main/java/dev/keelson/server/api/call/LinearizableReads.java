@@ -44,12 +44,14 @@ public record LinearizableReads(Replica replica, Access access) {
       Function<ReadView, T> read,
       Consumer<T> then,
       Consumer<EtcdError> failed) {
+    sink.retain();
     replica.awaitReadIndex(
         outcome -> {
           switch (outcome) {
             case Outcome.Success<Long> unused -> sink.read(read, then, failed);
             case Outcome.Failure<Long>(var error) -> sink.execute(() -> failed.accept(error));
           }
+          sink.release();
         });
   }
 }

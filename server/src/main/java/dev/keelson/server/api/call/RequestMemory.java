@@ -61,7 +61,8 @@ final class RequestMemory {
     }
   }
 
-  private void leaveShare() {
+  /** Makes room for the requests of others, as when only the client can end the call. */
+  synchronized void leaveShare() {
     if (inShare) {
       inShare = false;
       account.admission().releaseCall(bytes);

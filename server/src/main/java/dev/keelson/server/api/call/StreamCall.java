@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -53,6 +54,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   private final Holding requests;
 
   private final ArrayDeque<Long> requestSizes = new ArrayDeque<>(1);
+
+  /** One for the open call, and one for each queue that refers to it. */
+  private final AtomicInteger references = new AtomicInteger(1);
 
   private StreamReceiver<Q> receiver = new NoReceiver<>();
 
@@ -255,18 +259,22 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   }
 
   private Runnable unlessClosed(Runnable work) {
+    retain();
     return () -> {
       if (!closed) {
         enter(work);
       }
+      release();
     };
   }
 
   @Override
   public <T> void read(
       Extent extent, Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
+    retain();
     if (!environment.readPool().offer(extent, this::flow, new StreamRead<>(read, then, failed))) {
       execute(() -> failed.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS));
+      release();
     }
   }
 
@@ -421,11 +429,20 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     } catch (RuntimeException e) {
       environment.failures().callFailed(method.measures().fullName(), e);
     }
-    receiver.whenReleased(
-        () -> {
-          handlerState.close();
-          requests.close();
-        });
+    receiver.whenReleased(this::release);
+  }
+
+  @Override
+  public void retain() {
+    references.incrementAndGet();
+  }
+
+  @Override
+  public void release() {
+    if (references.decrementAndGet() == 0) {
+      handlerState.close();
+      requests.close();
+    }
   }
 
   /** A read for this call; a call that has ended reads nothing. */
@@ -446,6 +463,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
         var found = read.apply(view);
         lane.executeInTurn(unlessClosed(() -> then.accept(found)));
       }
+      release(); // after an exception, failed() does
     }
 
     @Override
@@ -459,6 +477,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     public void failed(RuntimeException cause) {
       environment.failures().callFailed(method.measures().fullName(), cause);
       execute(() -> failed.accept(EtcdError.INTERNAL_ERROR));
+      release();
     }
   }
 

@@ -31,6 +31,12 @@ public interface StreamSink<R> {
   /** As {@link #hold}, for responses that wait to be sent; they count in the share of responses. */
   default void holdResponses(long bytes) {}
 
+  /** A queue refers to the call, whose memory stays charged even if it ends. Thread-safe. */
+  default void retain() {}
+
+  /** Ends one {@link #retain}. Thread-safe. */
+  default void release() {}
+
   /** Whether another large response may be built now. */
   default boolean hasResponseMemory() {
     return true;

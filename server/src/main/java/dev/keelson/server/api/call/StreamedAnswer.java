@@ -12,6 +12,8 @@ import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.Status;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +49,7 @@ final class StreamedAnswer {
   private final StreamingLimits limits;
   private final Reader reader;
   private final Flow flow;
+  private final AtomicReference<@Nullable StreamedAnswer> whileOpen = new AtomicReference<>(this);
   private long patienceMillis;
   private boolean waitsForClient;
   private int stalledChecks;
@@ -96,11 +99,24 @@ final class StreamedAnswer {
     if (closed) {
       return;
     }
-    target.retainRequest(); // the queue holds it, even after the call is cancelled
-    if (!environment.readPool().offer(flow, Length.UNKNOWN, reader::read)) {
-      target.releaseRequest();
+    if (!offerRead(Length.UNKNOWN)) {
       waitForMemory();
     }
+  }
+
+  private boolean offerRead(Length length) {
+    target.retainRequest(); // the queue holds it, even after the call is cancelled
+    boolean queued = environment.readPool().offer(flow, length, reader::read);
+    if (!queued) {
+      target.releaseRequest();
+    }
+    return queued;
+  }
+
+  /** The timer must not keep this response, and with it the request, after the call has ended. */
+  private void schedule(long millis, Consumer<StreamedAnswer> step) {
+    var reference = whileOpen;
+    lane.schedule(millis, () -> Optional.ofNullable(reference.get()).ifPresent(step));
   }
 
   /** The client may have room for more. */
@@ -115,12 +131,13 @@ final class StreamedAnswer {
   /** Releases the view and the memory, once no thread reads from them. */
   void close() {
     closed = true;
+    whileOpen.set(null);
     reader.releaseIfIdle();
   }
 
   private void readNext() {
-    if (!closed && !environment.readPool().offer(flow, reader.nextLength, reader::read)) {
-      lane.schedule(Admission.ROOM_LOOK_MILLIS, this::readNext);
+    if (!closed && !offerRead(reader.nextLength)) {
+      schedule(Admission.ROOM_LOOK_MILLIS, StreamedAnswer::readNext);
     }
   }
 
@@ -128,8 +145,8 @@ final class StreamedAnswer {
     if (closed) {
       return;
     }
-    if (part.isFirst()) {
-      lane.schedule(limits.checkMillis(), this::check);
+    if (part.isFirst() && !part.isLast()) {
+      schedule(limits.checkMillis(), StreamedAnswer::check);
     }
     boolean clientKeepsUp = target.isReady();
     try {
@@ -154,7 +171,7 @@ final class StreamedAnswer {
   private void waitForMemory() {
     if (patienceMillis > 0) {
       patienceMillis -= Admission.ROOM_LOOK_MILLIS;
-      lane.schedule(Admission.ROOM_LOOK_MILLIS, this::start);
+      schedule(Admission.ROOM_LOOK_MILLIS, StreamedAnswer::start);
     } else {
       var error = EtcdError.REQUEST_TOO_MANY_REQUESTS;
       fail(Status.fromCodeValue(error.code().number()).withDescription(error.message()));
@@ -170,7 +187,7 @@ final class StreamedAnswer {
     } else if (++checks > MAX_CHECKS || (waitsForClient && ++stalledChecks > MAX_STALLED_CHECKS)) {
       fail(STALLED);
     } else {
-      lane.schedule(limits.checkMillis(), this::check);
+      schedule(limits.checkMillis(), StreamedAnswer::check);
     }
   }
 
@@ -215,13 +232,16 @@ final class StreamedAnswer {
     }
 
     void read(ReadTurn turn) {
-      boolean isFirst = !begun;
-      if (enter()) {
-        step(turn).ifPresent(lane::executeInTurn);
-      }
-      if (isFirst) {
-        target.releaseRequest(); // a postponed read does not get here
-      }
+      // A postponed read throws, and keeps the request for its next turn.
+      Optional<Runnable> next = enter() ? step(turn) : Optional.empty();
+      lane.executeInTurn(
+          () -> {
+            try {
+              next.ifPresent(Runnable::run);
+            } finally {
+              target.releaseRequest();
+            }
+          });
     }
 
     /** Returns what the connection's thread does next; empty if the call has ended. */

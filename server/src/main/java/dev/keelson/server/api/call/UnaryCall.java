@@ -253,24 +253,25 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   @Override
   public void resume(Runnable work) {
     if (!isCancelled()) {
-      lane.execute(() -> runUnlessCancelled(work));
+      lane.execute(retaining(() -> runUnlessCancelled(work)));
     }
   }
 
   @Override
   public void resumeAfter(long millis, Runnable work) {
-    lane.schedule(millis, () -> runUnlessCancelled(work));
+    lane.schedule(millis, retaining(() -> runUnlessCancelled(work)));
   }
 
-  @Override
-  public void delay(long millis, Runnable work) {
+  /** Keeps the request charged until a task that refers to it has run. */
+  Runnable retaining(Runnable task) {
     retainRequest();
-    lane.schedule(
-        millis,
-        () -> {
-          runUnlessCancelled(work);
-          releaseRequest();
-        });
+    return () -> {
+      try {
+        task.run();
+      } finally {
+        releaseRequest();
+      }
+    };
   }
 
   @Override
@@ -321,7 +322,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       write.run();
     } else if (patienceMillis > 0) {
       building.set(0);
-      delay(wait, () -> reserveResult(write, patienceMillis - wait));
+      resumeAfter(wait, () -> reserveResult(write, patienceMillis - wait));
     } else {
       fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
     }
@@ -421,11 +422,17 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
       return;
     }
     all.measures().messageSent(response);
-    call.sendHeaders(new Metadata());
+    beginResponse();
     var status = send(response);
     building.close();
     unread.set(size);
     call.close(status, new Metadata());
+  }
+
+  /** A client that does not read its responses must not keep the requests of others out. */
+  private void beginResponse() {
+    requestMemory.leaveShare();
+    call.sendHeaders(new Metadata());
   }
 
   @Override
@@ -514,7 +521,7 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     @SuppressWarnings("unchecked") // the transports accept parts in place of any response
     public void send(AnswerPart part) {
       if (part.isFirst()) {
-        call.sendHeaders(new Metadata());
+        beginResponse();
       }
       all.measures().messageSent(part);
       reads.charge(part.size());

@@ -235,6 +235,7 @@ final class RangeStream {
         replica.servesSerializableRead();
         judge();
       } else {
+        sink.retain();
         replica.awaitReadIndex(this);
       }
     }
@@ -267,6 +268,7 @@ final class RangeStream {
               case Outcome.Failure<Long>(var error) -> sink.fail(error);
             }
           });
+      sink.release();
     }
 
     @Override

@@ -62,7 +62,7 @@ record RateGate(RateLimits rates, Admission admission) {
           });
     }
     var limits = limitsOf(Rate.WRITE, keys, call.client(), call.credentials());
-    pass(limits, call.client(), call::delay, answer::fail, then);
+    pass(limits, call.client(), call::resumeAfter, answer::fail, then);
   }
 
   /** The member's own commands take back the writes of a call that has failed. */
@@ -123,7 +123,7 @@ record RateGate(RateLimits rates, Admission admission) {
       then.run();
     } else {
       call.chargeReadsTo(bytes -> rates.chargeRead(limits, bytes));
-      pass(limits, call.client(), call::delay, answer::fail, then);
+      pass(limits, call.client(), call::resumeAfter, answer::fail, then);
     }
   }
 

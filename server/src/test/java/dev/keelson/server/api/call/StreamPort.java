@@ -49,14 +49,19 @@ public final class StreamPort implements AutoCloseable {
   private final EventLoops loops = EventLoops.start(1, TestAccess.NO_BUGS);
   private final ReadPool readPool;
   private final Server server;
-  private final ManagedChannel channel;
+  final ManagedChannel channel;
+  final Admission admission;
 
   public StreamPort(CallBudget budget, StreamHandler<WatchRequest, WatchResponse> handler) {
-    this(budget, handler, FakeReplica.status(Role.LEADER, FakeReplica.MEMBER));
+    this(budget, watch(handler), FakeReplica.status(Role.LEADER, FakeReplica.MEMBER));
   }
 
-  private StreamPort(
-      CallBudget budget, StreamHandler<WatchRequest, WatchResponse> handler, RaftStatus initial) {
+  StreamPort(CallBudget budget, ApiMethod<?, ?> method) {
+    this(budget, method, FakeReplica.status(Role.LEADER, FakeReplica.MEMBER));
+  }
+
+  private StreamPort(CallBudget budget, ApiMethod<?, ?> method, RaftStatus initial) {
+    admission = new Admission(budget);
     status = initial;
     Supplier<RaftStatus> statusNow = () -> status;
     streams = new OpenStreams(statusNow, clock, ELECTION_TIMEOUT_MILLIS);
@@ -65,7 +70,7 @@ public final class StreamPort implements AutoCloseable {
     var environment =
         new CallEnvironment(
             new CallGate(statusNow, 1),
-            new Admission(budget),
+            admission,
             readPool,
             new FailureLog(new SystemClock(), (thread, cause) -> {}),
             new SlowCalls(new SystemClock(), Long.MAX_VALUE),
@@ -74,7 +79,6 @@ public final class StreamPort implements AutoCloseable {
             TestAccess.OFF,
             MAX_MESSAGE_BYTES);
     var lane = new CallLane(loops.group().next(), store::openView);
-    var method = ApiMethod.stream(WatchGrpc.getWatchMethod(), handler).needs(Right.KEYS);
     var service =
         new ServiceBinder(environment, CallDecorator.NONE, CallAudit.NONE)
             .bind(List.of(method))
@@ -106,13 +110,17 @@ public final class StreamPort implements AutoCloseable {
             .build();
   }
 
+  private static ApiMethod<?, ?> watch(StreamHandler<WatchRequest, WatchResponse> handler) {
+    return ApiMethod.stream(WatchGrpc.getWatchMethod(), handler).needs(Right.KEYS);
+  }
+
   public static StreamPort serving(StreamHandler<WatchRequest, WatchResponse> handler) {
     return new StreamPort(CallBudget.DEFAULT, handler);
   }
 
   /** Of a member that has not found its leader yet. */
   public static StreamPort starting(StreamHandler<WatchRequest, WatchResponse> handler) {
-    return new StreamPort(CallBudget.DEFAULT, handler, FakeReplica.status(Role.FOLLOWER, 0));
+    return new StreamPort(CallBudget.DEFAULT, watch(handler), FakeReplica.status(Role.FOLLOWER, 0));
   }
 
   public StreamClient open() {

@@ -184,18 +184,22 @@ enum Misbehavior {
     return calls(random, "passwords", 1_000_000, "/etcdserverpb.Auth/UserChangePassword", change);
   }
 
+  /** Calls with large keys that end at once: cancelled, or with an empty result. */
   private static Wave cancelledCalls(Random random) {
-    byte[] body =
-        encoded(RangeRequest.newBuilder().setKey(zeros(1_000_000)).setRangeEnd(key("a")), true);
+    var range = RangeRequest.newBuilder().setKey(zeros(1_000_000)).setRangeEnd(key("a"));
+    byte[] body = encoded(range.setSerializable(random.nextBoolean()), true);
+    // A delete request has the same key fields.
+    String method = pick(random.nextInt(4), "Range", "Range", "RangeStream", "DeleteRange");
+    boolean cancels = random.nextInt(4) > 0;
     return streams(
         random,
-        "ranges",
+        (cancels ? "cancelled " : "completed ") + method,
         1_000_000,
         id ->
             join(
-                call(id, KV + "Range"),
+                call(id, KV + method),
                 data(id, body, true),
-                frame(RESET, 0, id, new byte[] {0, 0, 0, 8})));
+                cancels ? frame(RESET, 0, id, new byte[] {0, 0, 0, 8}) : new byte[0]));
   }
 
   private static Wave manyObjects(Random random) {

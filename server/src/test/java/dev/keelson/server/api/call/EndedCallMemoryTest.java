@@ -1,0 +1,86 @@
+package dev.keelson.server.api.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import dev.keelson.api.etcdserverpb.KVGrpc;
+import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.PutResponse;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.WatchRequest;
+import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.server.api.port.IdleReader;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How a call is charged after its handler has responded. */
+@Timeout(180)
+@Tag("MEM-bound")
+class EndedCallMemoryTest {
+  private static final int CALLS = 100;
+  private static final long CALL_BYTES = 1 << 10;
+  private static final long HOUR_MILLIS = 3_600_000;
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aUnaryCallStaysChargedWhileATaskRefersToIt(boolean detached) {
+    UnaryHandler<PutRequest, PutResponse> handler =
+        (_, call, answer) -> {
+          (detached ? call.detached() : call).resumeAfter(HOUR_MILLIS, () -> {});
+          answer.success(PutResponse.getDefaultInstance());
+        };
+    try (var port =
+        new StreamPort(
+            CallBudget.DEFAULT,
+            ApiMethod.unary(KVGrpc.getPutMethod(), handler).needs(Right.KEYS))) {
+      for (int i = 0; i < CALLS; i++) {
+        KVGrpc.newBlockingStub(port.channel).put(PutRequest.getDefaultInstance());
+      }
+
+      assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
+    }
+  }
+
+  @Test
+  void unreadResponsesDoNotKeepOtherRequestsOut() {
+    var handled = new AtomicInteger();
+    UnaryHandler<RangeRequest, RangeResponse> handler =
+        (_, _, answer) -> {
+          var response = RangeResponse.newBuilder();
+          response.addKvsBuilder().setValue(ByteString.copyFrom(new byte[200_000]));
+          answer.success(response.build());
+          handled.incrementAndGet();
+        };
+    var tenCalls = new CallBudget(64 << 20, 10, 16 << 20, 16 << 20, 100, 120_000);
+    try (var port =
+        new StreamPort(
+            tenCalls, ApiMethod.unary(KVGrpc.getRangeMethod(), handler).needs(Right.KEYS))) {
+      new IdleReader(port.channel, 7).send(RangeRequest.getDefaultInstance());
+      await().until(() -> handled.get() == 7);
+
+      assertThat(port.admission.isHalfFull()).isFalse();
+    }
+  }
+
+  @Test
+  void aStreamStaysChargedWhileATaskRefersToIt() throws Exception {
+    StreamHandler<WatchRequest, WatchResponse> handler =
+        sink -> {
+          sink.executeAfter(HOUR_MILLIS, () -> {});
+          return new StreamCalls().receiver(sink, StreamCalls.Manner.ECHO);
+        };
+    try (var port = StreamPort.serving(handler)) {
+      for (int i = 0; i < CALLS; i++) {
+        assertThat(port.open().take(1).halfClose().awaitEnd().isOk()).isTrue();
+      }
+
+      assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
+    }
+  }
+}
