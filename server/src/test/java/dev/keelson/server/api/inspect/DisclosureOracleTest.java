@@ -89,7 +89,7 @@ class DisclosureOracleTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(DisclosureOracleTest.class, 2, 20);
+    return Seeds.of(DisclosureOracleTest.class, 1, 20);
   }
 
   @ParameterizedTest
