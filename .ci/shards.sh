@@ -39,10 +39,10 @@ shard() {
       await_background
       ;;
     console-and-compose)
-      start_in_background step 'console: browser tests' common/console/check.sh test
+      # Not in parallel: Chromium aborts its requests when Docker adds a network interface.
+      step 'console: browser tests' common/console/check.sh test
       step 'a chaos scenario in containers' with_docker java_tests full safety ComposeScenarioTest -Dkeelson.compose=true \
         -Dtest.compilers=1
-      await_background
       ;;
     extended-*)
       step "extended tier, part ${1#*-} of $extended_shards" java_tests extended 'any() | none()' \
