@@ -118,7 +118,7 @@ final class RestoreSearch {
           found.isEmpty()
               ? "%s is not in %s, whose clock was set back; restore by --revision"
                   .formatted(time, opener.place())
-              : ("the clock was set back, so %s has %s more than once, at %s %s;"
+              : ("the clock was set back, so %s may have %s more than once, at %s %s;"
                       + " restore by --revision")
                   .formatted(
                       opener.place(),
@@ -140,11 +140,11 @@ final class RestoreSearch {
       exact.limit = Moment.of(head);
     }
     exact.warnings.addAll(warnings);
-    // An outage looks like a jump of the clock, and deleted files show nothing.
+    // An outage looks like a jump of the clock, so an occurrence can go unnoticed.
     exact.warnings.add(
         new Problem(
             "",
-            ("the clock was set back across %s, so that time may have occurred more than once."
+            ("the clock was set back, so %s may have occurred more than once."
                     + " Only revision %d is saved for it; check that this is the state you want")
                 .formatted(time, head.getRevision()),
             true));

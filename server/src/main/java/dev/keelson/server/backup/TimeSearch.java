@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.backup.TimeRange;
 import dev.keelson.server.backup.PartReader.Part;
 import java.io.IOException;
 import java.util.Comparator;
@@ -20,6 +21,9 @@ final class TimeSearch implements SavedStream.PartConsumer {
           .thenComparingLong(
               head -> head.hasPoint() ? head.getPoint().getIndex() : head.getBeforeEpochSeconds());
 
+  /** Keeps one jump into the far future from blocking restores by time until that date. */
+  private static final long MAX_HIDDEN_STEP_SECONDS = 86_400;
+
   private final long second;
   private final Map<PartHead, Found> found = new TreeMap<>(STATES);
   private SavedStream stream;
@@ -30,6 +34,7 @@ final class TimeSearch implements SavedStream.PartConsumer {
   /** The time of the last part that was read, or of the start of the timeline; 0 if unknown. */
   private long knownTime;
 
+  private TimeRange knownRepeats = TimeRange.getDefaultInstance();
   private boolean isInGap;
 
   /** The last part that was saved by that time. */
@@ -39,7 +44,7 @@ final class TimeSearch implements SavedStream.PartConsumer {
    * The occurrences of a time.
    *
    * @param saved one state for each time that the clock passed it while changes were being saved
-   * @param isInGap whether the clock also passed it where parts were deleted or never written
+   * @param isInGap whether the clock may also have passed it where files are missing
    */
   record Result(List<Found> saved, boolean isInGap) {}
 
@@ -71,7 +76,8 @@ final class TimeSearch implements SavedStream.PartConsumer {
       return true; // repeated by another writer
     }
     long time = head.getBeforeEpochSeconds();
-    isInGap |= previous.isEmpty() && knownTime > 0 && knownTime < second && second < time;
+    isInGap |= previous.isEmpty() && knownTime > 0 && isInGapBefore(head);
+    knownRepeats = head.getRepeatedTimes();
     knownTime = time;
     previous.ifPresent(
         last -> {
@@ -91,6 +97,22 @@ final class TimeSearch implements SavedStream.PartConsumer {
     }
     previous = Optional.of(head);
     return true;
+  }
+
+  /** If the repeated times have grown, the clock was set back within the gap. */
+  private boolean isInGapBefore(PartHead head) {
+    long after = knownTime;
+    long before = head.getBeforeEpochSeconds();
+    long first = head.getRepeatedTimes().getFirstEpochSeconds();
+    long last = head.getRepeatedTimes().getLastEpochSeconds();
+    if (first != knownRepeats.getFirstEpochSeconds() && first > 0 && first < before) {
+      after = Math.min(after, first - 1);
+    }
+    if (last > Math.max(knownTime, knownRepeats.getLastEpochSeconds())
+        && last - before <= MAX_HIDDEN_STEP_SECONDS) {
+      before = Math.max(before, last + 1);
+    }
+    return after < second && second < before;
   }
 
   private static boolean isOlder(PartHead head, PartHead last) {

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The log orders backups, whatever the clock says, and a stop leaves nothing unsaved. */
 class BackupOrderTest {
@@ -93,8 +93,9 @@ class BackupOrderTest {
 
   /** With 0, the oldest files are missing, as after the retention period. */
   @ParameterizedTest
-  @ValueSource(ints = {0, 2})
-  void aRepeatedTimeIsRefusedIfItsFirstOccurrenceIsMissing(int firstMissing) throws IOException {
+  @CsvSource({"0, 3, 7", "2, 3, 7", "0, 4, 7", "2, 4, 7", "5, 6, 4"})
+  void aRepeatedTimeIsRefusedIfOneOccurrenceIsMissing(
+      int firstMissing, int lastMissing, int savedRevision) throws IOException {
     try (var cluster = new BackedUpCluster(new Setup(directory, 0, BEGIN, 100, true, false))) {
       for (int i = 0; i < 8; i++) {
         cluster.stepClock(i == 5 ? -35 : 0);
@@ -103,14 +104,15 @@ class BackupOrderTest {
       }
       for (var written : cluster.written()) {
         long step = written.part().head().getRevision() - 2;
-        if (firstMissing <= step && step <= 3) {
+        if (firstMissing <= step && step <= lastMissing) {
           Files.delete(directory.resolve(written.part().file().name()));
         }
       }
     }
 
     assertThatThrownBy(() -> restoreAt(33))
-        .hasMessageContaining("more than once, at revision 7 and in a period whose changes");
+        .hasMessageContaining(
+            "more than once, at revision %d and in a period whose changes", savedRevision);
   }
 
   @Test
