@@ -154,7 +154,7 @@ public final class Claim implements AutoCloseable {
     }
   }
 
-  private CompletableFuture<?> loseAndRelease() {
+  CompletableFuture<?> loseAndRelease() {
     lose();
     return released;
   }

@@ -2,6 +2,7 @@ package dev.keelson.client;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Creates the key of a {@link Claim}, although responses may be lost. Used once, by one thread. */
 final class ClaimRequest {
@@ -36,7 +37,25 @@ final class ClaimRequest {
             .orElse(existing);
   }
 
+  /** A client that is closed during the request waits until the key is removed. */
   Optional<Claim> send(Deadline deadline) throws InterruptedException {
+    var background = coordination.calls().background();
+    var settled = new CompletableFuture<Void>();
+    var unused = settled.thenRun(background.onClose(() -> settled));
+    Optional<Claim> claim = Optional.empty();
+    try {
+      claim = request(deadline);
+      return claim;
+    } finally {
+      if (claim.isPresent() && background.isClosing()) {
+        var unusedToo = claim.get().loseAndRelease().thenRun(() -> settled.complete(null));
+      } else {
+        settled.complete(null);
+      }
+    }
+  }
+
+  private Optional<Claim> request(Deadline deadline) throws InterruptedException {
     if (!lease.claims().reserve(fullKey, deadline)) {
       return Optional.empty();
     }

@@ -88,7 +88,7 @@ public final class Coordination {
     }
   }
 
-  private void checkOpen() {
+  void checkOpen() {
     if (calls.background().isClosing()) {
       throw new ClientClosedException();
     }

@@ -21,6 +21,7 @@ public final class LeasedKey implements AutoCloseable {
   private final Duration ttl;
   private final KeyMonitor monitor;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final CompletableFuture<Void> released = new CompletableFuture<>();
 
   /** Guards the fields below while the store is read or written. */
   private final ReentrantLock lock = new ReentrantLock();
@@ -47,16 +48,19 @@ public final class LeasedKey implements AutoCloseable {
   static LeasedKey register(Coordination coordination, Bytes key, Bytes value, Duration ttl) {
     var unused = coordination.namespace().outward(key);
     var leased = new LeasedKey(coordination, key, requireNonNull(value, "value"), ttl);
+    // Before the write, because other clients see the key before this one has the response.
+    var unusedToo =
+        leased.released.thenRun(coordination.calls().background().onClose(leased::release));
     try {
+      coordination.checkOpen();
       leased.write(Txn.of());
     } catch (KeelsonException e) {
       leased.close();
+      coordination.checkOpen();
       throw e;
     }
     leased.monitor.start();
     leased.followLease();
-    var unusedToo =
-        leased.closed.thenRun(coordination.calls().background().onClose(leased::release));
     return leased;
   }
 
@@ -144,6 +148,6 @@ public final class LeasedKey implements AutoCloseable {
   private CompletableFuture<?> release() {
     monitor.close();
     closed.complete(null);
-    return lease.release();
+    return lease.release().thenRun(() -> released.complete(null));
   }
 }
