@@ -450,6 +450,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     private final Function<ReadView, T> read;
     private final Consumer<T> then;
     private final Consumer<EtcdError> failed;
+    private boolean released;
 
     StreamRead(Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
       this.read = read;
@@ -463,7 +464,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
         var found = read.apply(view);
         lane.executeInTurn(unlessClosed(() -> then.accept(found)));
       }
-      release(); // after an exception, failed() does
+      releaseOnce(); // after an exception, failed() does
     }
 
     @Override
@@ -477,7 +478,15 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     public void failed(RuntimeException cause) {
       environment.failures().callFailed(method.measures().fullName(), cause);
       execute(() -> failed.accept(EtcdError.INTERNAL_ERROR));
-      release();
+      releaseOnce();
+    }
+
+    /** Closing the view can fail after the read has succeeded. */
+    private void releaseOnce() {
+      if (!released) {
+        released = true;
+        release();
+      }
     }
   }
 

@@ -68,9 +68,17 @@ final class LeaseKeepAliveStream implements StreamReceiver<LeaseKeepAliveRequest
         request.getID(),
         sink,
         error -> sink.execute(() -> settle(slot, new Outcome.Failure<>(error))),
-        () ->
-            leases.keepAlive(
-                request.getID(), outcome -> sink.execute(() -> settle(slot, outcome))));
+        () -> renew(request.getID(), slot));
+  }
+
+  private void renew(long lease, Slot slot) {
+    sink.retain();
+    leases.keepAlive(
+        lease,
+        outcome -> {
+          sink.execute(() -> settle(slot, outcome));
+          sink.release();
+        });
   }
 
   private void settle(Slot slot, Outcome<LeaseTime> outcome) {

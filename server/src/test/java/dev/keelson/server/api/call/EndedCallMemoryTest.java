@@ -69,6 +69,27 @@ class EndedCallMemoryTest {
   }
 
   @Test
+  void aStreamStaysChargedAfterAReadHasFailedAtItsEnd() {
+    var failures = new AtomicInteger();
+    StreamHandler<WatchRequest, WatchResponse> handler =
+        sink -> {
+          sink.hold(CALLS * CALL_BYTES);
+          sink.chargeReadsTo(
+              _ -> {
+                throw new IllegalStateException("planted");
+              });
+          sink.read(_ -> 0, _ -> {}, _ -> sink.executeAfter(0, failures::incrementAndGet));
+          return new StreamCalls().receiver(sink, StreamCalls.Manner.KEEP);
+        };
+    try (var port = StreamPort.serving(handler)) {
+      port.open().take(1);
+      await().until(() -> failures.get() == 1);
+
+      assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
+    }
+  }
+
+  @Test
   void aStreamStaysChargedWhileATaskRefersToIt() throws Exception {
     StreamHandler<WatchRequest, WatchResponse> handler =
         sink -> {
