@@ -68,7 +68,7 @@ record ValueReader(ValueDecoder decoder, boolean reveals) {
     if (request.getRendering() == ValueRequest.Rendering.RAW) {
       return decoded.masked() ? ByteString.EMPTY : value;
     }
-    return ByteString.copyFromUtf8(decoded.text());
+    return decoded.utf8();
   }
 
   private static String nameOf(DecodedValue.Format format) {

@@ -26,7 +26,7 @@ public final class ValueDecoder {
 
   private static final Pattern ENCRYPTED = Pattern.compile("k8s:enc:(\\w+):(v\\d+):([ -9;-~]*):");
   private static final Pattern SECRET_KIND = Pattern.compile("Secret(List)?(?![A-Za-z])");
-  private static final Pattern CONTROL = Pattern.compile("[\\x00-\\x08\\x0e-\\x1a\\x1c-\\x1f]");
+  private static final byte ESCAPE = 0x1b;
 
   private final List<ByteString> maskedPrefixes;
 
@@ -42,7 +42,7 @@ public final class ValueDecoder {
         isUnder(key, maskedPrefixes)
             || isUnder(key, SECRET_PREFIXES)
             || mentionsSecret(value)
-            || (JsonValues.resembles(value) && latin1(value).contains("\\u00"));
+            || (JsonValues.resembles(value) && hasWord(value, "\\u00"));
     return candidate && decode(key, value, false).masked();
   }
 
@@ -167,13 +167,20 @@ public final class ValueDecoder {
   }
 
   private static DecodedValue unstructured(ByteString value, String note) {
-    if (value.isValidUtf8()) {
-      String text = value.toStringUtf8();
-      if (!CONTROL.matcher(text).find()) {
-        return new DecodedValue(Format.TEXT, "text", text, false, note.strip());
+    return value.isValidUtf8() && !hasControlCharacter(value)
+        ? new DecodedValue(Format.TEXT, "text", value, false, note.strip())
+        : hex(Format.BINARY, "binary", value, note);
+  }
+
+  /** White space and the escape that starts a colour code do not count. */
+  private static boolean hasControlCharacter(ByteString value) {
+    for (var bytes = value.iterator(); bytes.hasNext(); ) {
+      byte next = bytes.nextByte();
+      if (next >= 0 && next < ' ' && (next < '\t' || next > '\r') && next != ESCAPE) {
+        return true;
       }
     }
-    return hex(Format.BINARY, "binary", value, note);
+    return false;
   }
 
   private static DecodedValue hex(
@@ -238,7 +245,7 @@ public final class ValueDecoder {
 
   /** Makes UTF-16 read like ASCII, as it does in a hex dump. */
   private static String withoutNul(ByteString value) {
-    var kept = new StringBuilder(); // String.replace would need an int for each NUL
+    var kept = new StringBuilder(value.size()); // String.replace would need an int for each NUL
     for (var bytes = value.iterator(); bytes.hasNext(); ) {
       byte next = bytes.nextByte();
       if (next != 0) {

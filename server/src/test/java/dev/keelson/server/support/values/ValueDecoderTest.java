@@ -11,9 +11,11 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.protobuf.ByteString;
+import com.sun.management.ThreadMXBean;
 import dev.keelson.server.support.values.DecodedValue.Format;
 import dev.keelson.testing.Seeds;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -39,6 +41,20 @@ class ValueDecoderTest {
 
   /** What an API server stored, and what kubectl printed for it, without the resource version. */
   private record Stored(ByteString key, ByteString value, JsonElement kubectl) {}
+
+  /** The Inspect thread has no share of the memory budget for copies. */
+  @Test
+  void largeTextIsNotCopied() {
+    var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    for (String start : List.of("€", "{\"€")) {
+      var value = text(start + "x".repeat(8 << 20));
+      long before = threads.getCurrentThreadAllocatedBytes();
+
+      assertThat(decoder.isMasked(KEY, value)).isFalse();
+      assertThat(decoder.decode(KEY, value, false).format()).isEqualTo(Format.TEXT);
+      assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(value.size());
+    }
+  }
 
   @Test
   void everyKindOfObjectReadsAsKubectlPrintsIt() throws IOException {
