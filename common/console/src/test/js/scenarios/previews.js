@@ -198,6 +198,41 @@ export const scenarios = {
     await root.call('keelson/quota/delete', { pattern });
   },
 
+  async 'a changed client quota keeps its client and mode, and a new one expires'({ tab, root }) {
+    const client = { name: 'previews', address: '127.0.0.9' };
+    const storedRules = async () => (await root.call('keelson/quota/list')).client_quotas.map(({ rule }) => rule);
+    const change = async () => {
+      await tab
+        .role('row', /previews/)
+        .getByRole('button', { name: 'Change…' })
+        .click();
+      await tab.sees('This replaces the current quota', 'dialog');
+    };
+    const save = async () => {
+      await tab.button('Limit client').click();
+      await tab.dialogClosed();
+    };
+    await root.call('keelson/quota/set', { rule: { client, writes_per_second: 5, warn_only: true } });
+    await tab.go('#usage');
+    await change();
+    await tab.field('Writes per second').fill('7');
+    await tab.sees('7 writes/s · warn only for', 'dialog');
+    await save();
+    assert.deepEqual(
+      (await storedRules()).map((rule) => [rule.client, rule.writes_per_second, rule.warn_only, rule.expires_millis]),
+      [[client, '7', true, undefined]],
+    );
+
+    await change();
+    await tab.button('Unchanged').click();
+    await tab.button('By name').click();
+    await save();
+    const rules = await storedRules();
+    for (const rule of rules) await root.call('keelson/quota/delete', { client: rule.client });
+    const added = rules.find((rule) => !rule.client.address);
+    assert.equal(added.expires_millis - added.set_millis, 3_600_000);
+  },
+
   async 'a masked version is restored with its data, not with the mask'({ tab, root }) {
     const key = '/registry/secrets/restored';
     const revision = await root.put(key, 'first secret');

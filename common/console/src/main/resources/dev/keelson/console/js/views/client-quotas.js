@@ -5,7 +5,7 @@ import { call } from '../core/gateway.js';
 import { asError, useAction, useLoad } from '../core/loading.js';
 import { limitText, parseLimit } from '../core/quantities.js';
 import { useSession } from '../core/session.js';
-import { Choice, IconButton, Input, tag } from '../parts/controls.js';
+import { Choice, IconButton, Input, Switch, tag } from '../parts/controls.js';
 import { Dialog } from '../parts/dialog.js';
 import { html } from '../parts/html.js';
 import { Card, table } from '../parts/layout.js';
@@ -42,11 +42,11 @@ const whom = ({ name, address }) =>
 const ruleOf = (list, { name, address }) =>
   list?.client_quotas?.find(({ rule, expired }) => !expired && rule?.client?.name === name && rule?.client?.address === address)?.rule;
 
-/** @param {Api.ClientSelector} client @param {boolean} blocked @param {string} writes @param {string} reads @returns {{rule?: Api.QuotaRule, error?: Error}} */
-function parseRule(client, blocked, writes, reads) {
+/** @param {Api.ClientSelector} client @param {boolean} blocked @param {string} writes @param {string} reads @param {boolean} warn_only @returns {{rule?: Api.QuotaRule, error?: Error}} */
+function parseRule(client, blocked, writes, reads, warn_only) {
   try {
     const rates = blocked ? {} : { writes_per_second: parseLimit(writes, WRITES), read_bytes_per_second: parseLimit(reads, READS) };
-    return blocked || rates.writes_per_second || rates.read_bytes_per_second ? { rule: { client, blocked, ...rates } } : {};
+    return blocked || rates.writes_per_second || rates.read_bytes_per_second ? { rule: { client, blocked, warn_only, ...rates } } : {};
   } catch (error) {
     return { error: asError(error) };
   }
@@ -54,22 +54,25 @@ function parseRule(client, blocked, writes, reads) {
 
 /** A quota is replaced as a whole, so fields that you do not edit show the stored one. @param {{client: Api.ClientSelector, onClose: () => void}} props */
 function LimitDialog({ client: { name, address }, onClose }) {
-  const [scope, setScope] = useState(name ? 'name' : 'address');
-  const [edited, setEdited] = useState(/** @type {{mode?: string, writes?: string, reads?: string, period?: string}} */ ({}));
-
+  const [edited, setEdited] = useState(
+    /** @type {{scope?: string, mode?: string, writes?: string, reads?: string, period?: string, warnOnly?: boolean}} */ ({}),
+  );
   const [attempt, setAttempt] = useState(0);
   const list = useLoad(listQuotas, [attempt], 0);
   const action = useAction();
+  const { scope = !name ? 'address' : address && ruleOf(list.data, { name, address }) ? 'both' : 'name' } = edited;
   const client = { name: scope === 'address' ? undefined : name, address: scope === 'name' ? undefined : address };
   const stored = ruleOf(list.data, client);
   const {
     mode = stored?.blocked ? 'block' : 'limit',
-    period = stored ? 'kept' : '3600',
+    warnOnly = Boolean(stored?.warn_only),
     writes = stored ? limitText(stored.writes_per_second) : '1',
     reads = limitText(stored?.read_bytes_per_second, true),
   } = edited;
-  const { rule, error } = parseRule(client, mode === 'block', writes, reads);
-  const edit = (/** @type {string} */ field) => (/** @type {string} */ text) => setEdited({ ...edited, [field]: text });
+  const { period: chosen = 'kept' } = edited;
+  const period = chosen === 'kept' && !stored ? '3600' : chosen;
+  const { rule, error } = parseRule(client, mode === 'block', writes, reads, warnOnly);
+  const edit = (/** @type {string} */ field) => (/** @type {string | boolean} */ value) => setEdited({ ...edited, [field]: value });
   const run = () =>
     action.run(async () => {
       if (JSON.stringify(ruleOf(await listQuotas(), client)) !== JSON.stringify(stored)) {
@@ -96,7 +99,7 @@ function LimitDialog({ client: { name, address }, onClose }) {
   ];
   return html`
     <${Dialog} title="Limit this client" onClose=${onClose} action=${action} submit=${{ label: mode === 'block' ? 'Block client' : 'Limit client', danger: mode === 'block', run, disabled: !rule || !list.data }}>
-      ${name && address && html`<div class="row"><${Choice} label="Applies" options=${scopes} value=${scope} onChange=${setScope} /></div>`}
+      ${name && address && html`<div class="row"><${Choice} label="Applies" options=${scopes} value=${scope} onChange=${edit('scope')} /></div>`}
       <div class="row"><${Choice} label="Effect" options=${MODES} value=${mode} onChange=${edit('mode')} /></div>
       ${
         mode === 'limit' &&
@@ -107,6 +110,7 @@ function LimitDialog({ client: { name, address }, onClose }) {
         </div>`
       }
       <div class="row wrapped"><span class="dim">Expires after</span><${Choice} label="Expires after" options=${stored ? [['kept', 'Unchanged'], ...PERIODS] : PERIODS} value=${period} onChange=${edit('period')} /></div>
+      <${Switch} label="Only warn, and reject nothing" checked=${warnOnly} onChange=${edit('warnOnly')} />
       ${whenLoaded(list, preview, 1)}
     <//>`;
 }
