@@ -101,6 +101,21 @@ export const scenarios = {
       assert.deepEqual(await stored(root, '/imported/'), await stored(root, '/exported/'));
     }),
 
+  async 'an undo skips a key whose lease has ended since the plan'({ tab, root }) {
+    const { ID } = await root.call('lease/grant', { TTL: 3600 });
+    await root.call('kv/put', { key: base64('/ending/leased'), lease: ID });
+    await root.put('/ending/plain', 'v');
+    const { revision } = (await root.call('kv/deleterange', range('/ending/'))).header;
+    await tab.go(`#changes?undo=${revision}`);
+    await tab.sees('This changes 2 keys', 'dialog');
+    await root.call('lease/revoke', { ID });
+    await tab.button('Undo').click();
+    await tab.sees('Done: 1 key changed', 'dialog');
+    await tab.sees('/ending/leased', '[data-action=lease_ended]');
+    tab.assertNoErrors(/status of 404 /);
+    assert.deepEqual(await stored(root, '/ending/'), [['plain', base64('v'), undefined]]);
+  },
+
   async 'an undo that exceeds one transaction is written in several'({ tab, root }) {
     await root.putAll(Array.from({ length: 4100 }, (_, index) => [`/many/${index}`, 'v'.repeat(300)]));
     const before = await stored(root, '/many/');

@@ -36,6 +36,13 @@ async function forEachChange(request, visit, signal) {
   return !page.compacted;
 }
 
+/** @param {(Api.Int64 | undefined)[]} leases @param {AbortSignal} [signal] */
+async function endedLeases(leases, signal) {
+  const ended = new Set();
+  for (const lease of new Set(leases)) if (lease && !(await call('lease/timetolive', { ID: lease }, signal)).grantedTTL) ended.add(lease);
+  return ended;
+}
+
 /** A deleted key does not show when it last changed, so the history must. @param {Bytes[]} keys @param {string} after @param {AbortSignal} [signal] */
 async function deletedAfter(keys, after, signal) {
   const wanted = new Set(keys);
@@ -73,14 +80,16 @@ export async function planUndo({ revision: undone, prefix, includeLeased, mayWri
     signal,
   );
   if (!deletedAgain.complete) throw compacted();
-  const alive = new Set([undefined, ...[...now.values()].map((kv) => kv.lease)]);
-  for (const lease of new Set([...before.values()].map((kv) => kv.lease)))
-    if (!alive.has(lease) && (await call('lease/timetolive', { ID: lease }, signal)).grantedTTL) alive.add(lease);
+  const inUse = new Set([...now.values()].map((kv) => kv.lease));
+  const ended = await endedLeases(
+    [...before.values()].map((kv) => kv.lease).filter((lease) => !inUse.has(lease)),
+    signal,
+  );
 
   /** @param {Bytes} key @param {Api.KeyValue | undefined} wanted @param {Api.KeyValue | undefined} current @returns {Action} */
   function actionOf(key, wanted, current) {
     if (deletedAgain.found.has(key) || current?.mod_revision !== (changed.get(key) ? undefined : undone)) return 'conflict';
-    if (!alive.has(wanted?.lease)) return 'lease_ended';
+    if (ended.has(wanted?.lease)) return 'lease_ended';
     const isLock = wanted?.lease && key.endsWith(`/${big(wanted.lease).toString(16)}`);
     if (!includeLeased && (current?.lease || isLock)) return 'live_lease';
     if (!mayWrite(key)) return 'denied';
@@ -169,8 +178,20 @@ async function writeOrSkip(steps, outcome) {
     if (refused.length < steps.length) outcome.revisions.push(revision);
     skip(conflicts, 'conflict');
   } catch (error) {
-    if (steps.length > 1 || !(error instanceof CallError && /too large|larger than/.test(error.message))) throw error;
-    skip(steps, 'too_large');
+    if (!(error instanceof CallError)) throw error;
+    if (steps.length === 1 && /too large|larger than/.test(error.message)) {
+      skip(steps, 'too_large');
+      return;
+    }
+    if (error.message !== 'requested lease not found') throw error;
+    const ended = await endedLeases(steps.map(({ wanted }) => wanted?.lease));
+    const valid = steps.filter(({ wanted }) => !ended.has(wanted?.lease));
+    if (valid.length === steps.length) throw error;
+    if (valid.length > 0) await writeOrSkip(valid, outcome);
+    skip(
+      steps.filter(({ wanted }) => ended.has(wanted?.lease)),
+      'lease_ended',
+    );
   }
 }
 
