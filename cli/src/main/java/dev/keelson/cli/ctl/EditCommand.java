@@ -25,6 +25,7 @@ import java.util.Map;
 /** {@code edit}: changes a value in the user's editor, and saves it with compare-and-swap. */
 public final class EditCommand implements CtlCommand {
   private static final ByteString LINE_FEED = ByteString.copyFromUtf8("\n");
+  private static final ByteString CR = ByteString.copyFromUtf8("\r");
 
   @Override
   public String name() {
@@ -146,7 +147,8 @@ public final class EditCommand implements CtlCommand {
       return after;
     }
     terminal.say("Note: removed the final line feed, which editors add. Add --exact to keep it.");
-    return after.substring(0, after.size() - 1);
+    boolean addedCrlf = after.endsWith(CR.concat(LINE_FEED)) && !before.endsWith(CR);
+    return after.substring(0, after.size() - (addedCrlf ? 2 : 1));
   }
 
   private static boolean isJson(ByteString value) {

@@ -63,6 +63,11 @@ public final class Failures {
     if (said.equals(EtcdError.MEMBER_BAD_UR_LS.message())) {
       return ": write each of --peer-urls as http://HOST:PORT or https://HOST:PORT, without a path";
     }
+    if (said.equals(EtcdError.REQUEST_TOO_LARGE.message())
+        || said.matches("grpc: received message larger than max \\(\\d+ vs\\. \\d+\\)")) {
+      return ": split the request. Members limit its size with --max-request-bytes, by default to"
+          + " 1.5 MiB";
+    }
     return isOutdatedToken(said)
         ? ": the token has expired, or the user or its password was changed. Run the command again"
             + " with the current password or a new token"

@@ -57,6 +57,9 @@ public final class StatusCommand implements CtlCommand {
     List<String> given = session.settings().endpoints();
     var waiting = startWaitingReasons(likeEtcdctl ? List.of() : given, session);
     asked.ask(session, given);
+    if (asked.failures.containsValue(EtcdError.OTHER_CLUSTER.message())) {
+      session.terminal().say("Warning: --endpoints belong to different clusters; showing only one");
+    }
     List<String> others = new ArrayList<>();
     for (Member member : members) {
       if (!asked.answers.containsKey(member.getID()) && member.getClientURLsCount() > 0) {

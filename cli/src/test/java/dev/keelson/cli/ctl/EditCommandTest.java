@@ -76,6 +76,28 @@ class EditCommandTest {
   }
 
   @Test
+  void editDropsTheEditorsFinalCrlf() throws IOException {
+    client.kv().put("/dos", "a=1\r\nb=2");
+    client.kv().put("/cr", "a=1\r");
+
+    assertThat(Run.of("edit /dos", withEditor("printf '\\r\\n' >>\"$1\"")).said())
+        .contains("No changes");
+    assertThat(Run.of("edit /cr", withEditor("echo >>\"$1\"")).said()).contains("No changes");
+  }
+
+  @Test
+  void oversizedValueNamesTheLimit() throws IOException {
+    for (int bytes : new int[] {1_600_000, 3_000_000}) {
+      var editor = withEditor("head -c " + bytes + " /dev/zero | tr '\\0' x >\"$1\"");
+
+      Run run = Run.of("edit /large", editor);
+
+      assertThat(run.said()).contains("--max-request-bytes");
+      assertThat(keptText(run)).hasSize(bytes);
+    }
+  }
+
+  @Test
   void invalidJsonFailedEditorAndBinaryValueSaveNothing() throws IOException {
     client.kv().put("/json", "{\"a\":1}");
     client.kv().put("/binary", "k8s\0");

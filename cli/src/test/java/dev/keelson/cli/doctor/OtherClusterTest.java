@@ -111,6 +111,15 @@ class OtherClusterTest {
   }
 
   @Test
+  void statusWarnsOfEndpointsOfSeveralClusters() throws IOException {
+    advertised.leadTo(own.endpoint(2));
+
+    assertThat(run("status", given.url() + "," + other.endpoint(0)).said())
+        .contains("Warning: --endpoints belong to different clusters");
+    assertThat(run("status", given.url()).said()).doesNotContain("different clusters");
+  }
+
+  @Test
   void doctorNeitherExaminesTheOtherClusterNorBlamesTheEndpoints() {
     assertThat(run("doctor", given.url()).said().replaceAll("\\s+", " "))
         .contains("leads to a member of another cluster")
