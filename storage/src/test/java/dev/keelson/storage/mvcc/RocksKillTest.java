@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.storage.mvcc.engine.RocksEngine;
+import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("DU-apply")
 @Tag("full")
+@Tag("safety")
 class RocksKillTest {
   private static final int KILLS = 5;
   private static final int MOST_FLUSHES = 60;
@@ -52,7 +54,7 @@ class RocksKillTest {
 
   @Test
   void whatAKillLeavesIsTheStoreAfterAnEntryAndNoEarlierThanItsFlush() throws Exception {
-    var random = new Random(1);
+    var random = new Random(Seeds.one(RocksKillTest.class));
     Path state = directory.resolve("store");
     try (var model =
         MvccStore.open(TestEngines.memory(new SimulatedDisk(1)), MvccConfig.defaults())) {

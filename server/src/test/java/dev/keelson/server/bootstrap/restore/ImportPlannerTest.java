@@ -8,14 +8,17 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.replication.transport.MemberQuery.Answer;
+import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("safety")
 class ImportPlannerTest {
   private static final long CLUSTER = 77;
   private static final List<Member> MEMBERS = List.of(member(1), member(2), member(3));
@@ -71,7 +74,7 @@ class ImportPlannerTest {
   /** Any two members may ask at any time, and reach any of the others. */
   @Test
   void neverDoTwoFound() {
-    var random = new SplittableRandom(8);
+    var random = new SplittableRandom(Seeds.one(ImportPlannerTest.class));
     for (int run = 0; run < 1_000; run++) {
       var all =
           MEMBERS.stream()
