@@ -224,6 +224,9 @@ export const scenarios = {
     );
 
     await change();
+    await tab.button('Block').click();
+    await tab.sees('Blocked for', 'dialog');
+    await tab.button('Limit the rate').click();
     await tab.button('Unchanged').click();
     await tab.button('By name').click();
     await save();

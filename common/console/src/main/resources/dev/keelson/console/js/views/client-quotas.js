@@ -65,7 +65,7 @@ function LimitDialog({ client: { name, address }, onClose }) {
   const stored = ruleOf(list.data, client);
   const {
     mode = stored?.blocked ? 'block' : 'limit',
-    warnOnly = Boolean(stored?.warn_only),
+    warnOnly = Boolean(stored?.warn_only && (mode === 'limit' || stored.blocked)),
     writes = stored ? limitText(stored.writes_per_second) : '1',
     reads = limitText(stored?.read_bytes_per_second, true),
   } = edited;
@@ -83,7 +83,7 @@ function LimitDialog({ client: { name, address }, onClose }) {
         'keelson/quota/set',
         period === 'kept' ? { rule: { ...rule, expires_millis: stored?.expires_millis } } : { rule, ttl_seconds: period },
       );
-      toast(mode === 'block' ? 'Client blocked' : 'Client limited');
+      toast(warnOnly ? 'Quota saved. It only warns' : mode === 'block' ? 'Client blocked' : 'Client limited');
       onClose();
     });
   const preview = () => html`
