@@ -65,8 +65,8 @@ public final class Failures {
     }
     if (said.equals(EtcdError.REQUEST_TOO_LARGE.message())
         || said.matches("grpc: received message larger than max \\(\\d+ vs\\. \\d+\\)")) {
-      return ": split the request. Members limit its size with --max-request-bytes, by default to"
-          + " 1.5 MiB";
+      return ": the usual cause is the members' --max-request-bytes, by default 1.5 MiB. Raise it,"
+          + " or split the request";
     }
     return isOutdatedToken(said)
         ? ": the token has expired, or the user or its password was changed. Run the command again"
