@@ -1,5 +1,7 @@
 package dev.keelson.cli.recover;
 
+import static dev.keelson.server.maintenance.diagnosis.Words.forShell;
+
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
@@ -194,9 +196,15 @@ public final class RecoverCommand implements LocalCommand {
           "To continue with only %s and permanently remove the other members, run:"
               .formatted(newest));
       say("");
-      say(
-          "  keelson recover %s --without=%s"
-              .formatted(String.join(" ", arguments.words()), String.join(",", missing)));
+      var command = new ArrayList<>(List.of("  keelson recover"));
+      arguments.words().forEach(directory -> command.add(forShell(directory)));
+      command.add("--without=" + forShell(String.join(",", missing)));
+      for (String flag : List.of(BUMP_REVISION.name(), WAL_DIR.name())) {
+        if (arguments.isGiven(flag)) {
+          command.add("--" + flag + "=" + forShell(arguments.text(flag)));
+        }
+      }
+      say(String.join(" ", command));
     }
 
     private List<String> missing() {
@@ -238,13 +246,12 @@ public final class RecoverCommand implements LocalCommand {
       for (var other : survivors.others()) {
         say(
             "  keelson member add %s --auto-promote --peer-urls=%s"
-                .formatted(other.nameOrId(), String.join(",", other.peerUrls())));
+                .formatted(
+                    forShell(other.nameOrId()), forShell(String.join(",", other.peerUrls()))));
       }
       say("");
-      say(
-          "Start each with an empty data directory and the printed settings. It becomes a"
-              + " voter");
-      say("once it has caught up. Never start a member on the old data directories.");
+      say("Start each with an empty data directory, and pass the printed settings as flags. It");
+      say("becomes a voter once it has caught up. Never start a member on the old directories.");
     }
 
     private static String names(List<String> names) {

@@ -57,6 +57,14 @@ class RecoverProcessTest {
       assertThat(Run.of("recover " + dataDir + " " + copyOf(Path.of(dataDir)), environment).said())
           .as("a refusal shows the table by which to choose")
           .contains("REVISION", "LAST WRITE", "both belong to member");
+      Path link = Files.createSymbolicLink(Path.of(dataDir + " link"), Path.of(dataDir));
+      var flagged =
+          List.of(
+              "recover", link.toString(), "--bump-revision=9", "--wal-dir=" + link + "/member/wal");
+      assertThat(Run.of(flagged, "", environment).said())
+          .contains(
+              "  keelson recover '%s' --without=m2,m3 --bump-revision=9 --wal-dir='%s/member/wal'\n"
+                  .formatted(link, link));
       String advice = run("recover " + dataDir);
       assertThat(advice).contains("Nothing was changed.", "only m2 and m3 acknowledged");
       String steps = run(lineWith(advice, "  keelson recover ").replace("keelson ", ""));

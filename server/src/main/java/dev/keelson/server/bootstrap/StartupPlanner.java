@@ -187,7 +187,7 @@ final class StartupPlanner {
     if (member.membership().wasForced()) {
       return CANNOT_FORCE.because(
           "--force-new-cluster was already applied at an earlier start, and the cluster now"
-              + " includes %s: remove the flag. If quorum is lost again, run keelson recover %s",
+              + " includes %s: remove the flag. If quorum is lost again, run keelson recover on %s",
           names(latest.others(id)), directory.root());
     }
     return latest
