@@ -45,7 +45,8 @@ record Frame(int type, int flags, int stream, ByteBuffer payload) {
     int flags = in.readUnsignedByte();
     int stream = in.readInt() & Integer.MAX_VALUE;
     if (length > MAX_READ_BYTES) {
-      throw new IOException("the server does not use the gRPC protocol");
+      throw new IOException(
+          "the server does not use the gRPC protocol; check the port, and whether it needs TLS");
     }
     byte[] payload = new byte[length];
     if (in.readNBytes(payload, 0, length) < length) {

@@ -162,7 +162,10 @@ class SocketTransportTest {
       await().atMost(ofSeconds(60)).until(() -> transport.unreachable().isPresent());
       assertThat(transport.unreachable().orElseThrow())
           .isEqualTo(
-              "127.0.0.1:" + server.getLocalPort() + ": the server does not use the gRPC protocol");
+              "127.0.0.1:"
+                  + server.getLocalPort()
+                  + ": the server does not use the gRPC protocol; check the port, and whether it"
+                  + " needs TLS");
       assertThat(reading).isNotDone();
     }
   }

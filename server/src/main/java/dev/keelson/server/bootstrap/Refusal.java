@@ -95,8 +95,9 @@ public enum Refusal {
       case Disk.DirectoryLockedException locked ->
           locked.getMessage() + "; stop that process, or use a different --data-dir or --wal-dir";
       case AccessDeniedException denied ->
-          "permission denied for %s in the data directory %s"
-              .formatted(denied.getFile(), directory);
+          "cannot use the data directory %s: permission denied for %s;"
+                  .formatted(directory, denied.getFile())
+              + " give the member's user access, for example with chown -R";
       case FileSystemException failed when failed.getReason() != null ->
           "cannot use the data directory %s: %s: %s"
               .formatted(directory, failed.getFile(), failed.getReason());

@@ -11,6 +11,7 @@ import dev.keelson.server.cluster.ClusterBirth;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,6 +35,16 @@ class StartupRefusalTest {
     assertThat(start.outcome(disk, root, () -> {})).startsWith("exits with 1");
 
     assertThat(disk.exists(home)).isTrue();
+  }
+
+  @Test
+  void deniedAccessNamesTheFileAndTheRemedy() {
+    assertThat(
+            Refusal.of(new AccessDeniedException("/data/member/LOCK"), Path.of("/data"))
+                .exception())
+        .hasMessage(
+            "cannot use the data directory /data: permission denied for /data/member/LOCK;"
+                + " give the member's user access, for example with chown -R");
   }
 
   @Test
