@@ -45,7 +45,8 @@ record CapacityTable(Figures figures) {
           """
 
           The extrapolation doubles the cores and disk of %s nodes.
-          It assumes one machine per member, and is untested.
+          It assumes one machine per member, and is untested. Treat its cores as a minimum, because
+          the measured members competed with the clients for the CPU.
           """
               .formatted(number(sustained)));
     }

@@ -22,6 +22,7 @@ enum Metric {
   STREAM(PRODUCTION, "Unpaged RangeStream, CPU ms", "everything: CPU time, ms"),
   STREAM_TIME(PRODUCTION, "Unpaged RangeStream, elapsed ms", "everything: elapsed, ms"),
   KEYS_ONLY(PRODUCTION, "Keys-only list, CPU ms", "keys only: CPU time, ms"),
+  FIRST_COUNT(PRODUCTION, "First count, CPU ms", "first count: CPU time, ms"),
   COUNT(PRODUCTION, "Delete, create and count, CPU ms", "create and count: CPU time, ms"),
   COMPACTION(PRODUCTION, "Compaction, CPU ms", "compaction: CPU time, ms"),
   MEMORY(PRODUCTION, "Memory per member, MiB", "resident memory of a member, MiB"),
@@ -51,6 +52,7 @@ enum Metric {
   NEXT_CPU(LIGHT, "Next 10 s, CPU µs/transaction", "transaction in the next 10 s, µs"),
   COMMAND(LIGHT, "`get` command, ms", "from exec to exit, ms"),
 
+  FIRST_READ(PEAK, "Start to the first read, ms", "members to the first read, ms"),
   GETS(PEAK, "Linearizable gets/s", "gets, linearizable, ops/s"),
   PUTS(PEAK, "Puts/s", "puts, ops/s"),
   PUT_P99(PEAK, "Puts, p99 ms", "puts: p99, ms"),
@@ -58,7 +60,9 @@ enum Metric {
 
   SAVE(MAINTENANCE, "Snapshot save, ms", ": save, ms"),
   RESTORE(MAINTENANCE, "Restore and start, ms", "restore to the first read, ms"),
-  DELETE(MAINTENANCE, "Delete all keys, ms", "delete of 100,000 keys, ms"),
+  SMALL_DELETE(MAINTENANCE, "Delete 10,000 keys, ms", "delete of 10,000 keys, ms"),
+  SMALL_DELETE_MEMORY(MAINTENANCE, "The same, peak MiB", "of 10,000 keys: peak memory, MiB"),
+  DELETE(MAINTENANCE, "Delete 100,000 keys, ms", "delete of 100,000 keys, ms"),
   DELETE_MEMORY(MAINTENANCE, "The same, peak MiB", "delete of 100,000 keys: peak memory, MiB");
 
   final Step step;

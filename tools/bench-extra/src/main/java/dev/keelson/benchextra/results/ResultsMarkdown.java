@@ -48,7 +48,8 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               Step.FAILOVER,
               "Failover",
               """
-              Each figure is the time without an acknowledged write, on three members without TLS.
+              Three members without TLS. A crash is timed from `kill -9` to the next acknowledged
+              write. The other figures are the longest time without one.
               """),
           new Section(
               Step.LIGHT,
@@ -68,7 +69,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               Step.MAINTENANCE,
               "Snapshots and deletes",
               """
-              One member without TLS stores 100,000 values of 256 bytes.
+              One member without TLS stores values of 256 bytes. A snapshot has 100,000.
               """));
 
   String text() {
