@@ -6,8 +6,9 @@ saved_results=.ci/results.txt
 # shellcheck disable=SC2034 # holds the hash of the code from which the native package was built
 native_stamp=target/package/keelson-native-product
 
-# Everything is product code, except the manual, the tests and the tools that are not shipped.
-product_paths=(. ':!*.md' ':!docs' ':!.ci' ':!.github' ':!*/src/test/*' ':!chaos-tests'
+# Everything is product code, except the manual, the tests and the tools that are not shipped. No shard
+# uses what the release script builds; that script tests its output on every run.
+product_paths=(. ':!*.md' ':!docs' ':!.ci' ':!.github' ':!*/src/test/*' ':!chaos-tests' ':!deploy/release.sh'
   ':!tools/'{bench-extra,checks,simulation,system-tests,test-support})
 
 is_committed() { [ -z "$(git status --porcelain -- . ":!$saved_results")" ]; }

@@ -76,11 +76,9 @@ build_libraries() {
 build_packages() {
   local variant
   deploy/package.sh --public-cas built
-  # Reuses the program that the native shards have tested, if this clone has built it.
-  if [ "$(cat "$native_stamp" 2>/dev/null)" != "$product" ]; then
-    deploy/package.sh --native --public-cas built
-    echo "$product" >"$native_stamp"
-  fi
+  # Never the shards' program: doctor reports members of different commits as an unfinished upgrade.
+  deploy/package.sh --native --public-cas built
+  echo "$product" >"$native_stamp"
   for variant in '' -native; do
     cp "target/package/$name$variant-linux-x64.tar.gz" "$out"
     cp "target/package/$name$variant-linux-x64/share/sbom.cdx.json" "$out/$name$variant.cdx.json"
@@ -88,8 +86,21 @@ build_packages() {
   cp target/package/keelson_*.deb "target/package/$name-native-linux-x64/share/THIRD-PARTY-NOTICES.txt" "$out"
 }
 
+# The tests' base image lacks security updates, and has this machine's settings and logs. The export
+# has only one layer, in which Docker has emptied the host name and the DNS settings.
+build_base_image() {
+  [ -z "${KEELSON_RUN_IMAGE:-}" ] || return 0
+  # shellcheck disable=SC2016 # for the container's shell
+  container=$(docker create --network host -e DEBIAN_FRONTEND=noninteractive keelson-base:local sh -ec '
+    sed -n "s,/debian/* \([a-z]*\) ,/debian-security \1-security ,p" /etc/apt/sources.list >/etc/apt/sources.list.d/security.list
+    apt-get update -qq --error-on=any && apt-get purge -y -qq --autoremove systemd && apt-get upgrade -y -qq && apt-get clean
+    find /etc/machine-id /var/log /var/lib/apt/lists -type f -delete')
+  docker start -a "$container" >"$work/base.log" 2>&1 || fail "cannot update the base image: $(tail "$work/base.log")"
+  docker export "$container" | docker import - keelson-base:release >/dev/null
+}
+
 build_images() {
-  local variant base=${KEELSON_RUN_IMAGE:-keelson-base:local}
+  local variant base=${KEELSON_RUN_IMAGE:-keelson-base:release}
   for variant in '' -native; do
     # In an image, the launcher expects the Java runtime in jre.
     tar -c --transform "s,^$name$variant-linux-x64,keelson,S;s,^keelson/runtime,keelson/jre,S" \
@@ -112,13 +123,13 @@ build_chart() {
 }
 
 build_manual() {
-  git archive "--prefix=$name-manual/" -o "$out/$name-manual.tar.gz" HEAD ./*.md docs deploy/{grafana,prometheus,helm} examples
+  git archive "--prefix=$name-manual/" -o "$out/$name-manual.tar.gz" HEAD ./*.md docs deploy/{grafana,prometheus,helm} examples \
+    common/api/src/main/proto tools/build/jdks.txt
 }
 
 write_checksums() {
   {
-    git log -1 --format='commit %H'
-    "target/package/$name-native-linux-x64/bin/keelson" version | sed -n 's/^commit/native program: &/p'
+    git log -1 --format="${destination##*/} of commit %H"
     .ci/run --list
   } >"$out/TESTS.txt"
   (cd "$out" && sha256sum -- * >"$work/SHA256SUMS")
@@ -129,6 +140,7 @@ test_artifacts() { "$scripts/release-test.sh" "$out" "$version"; }
 
 clean_up() {
   [ -z "$stage" ] || say "failed to ${stage//_/ }; ${destination#"$root"/} was not written"
+  [ -z "$container" ] || docker rm -f "$container" >/dev/null
   [ -z "$started_docker" ] || deploy/compose.sh stop
   rm -rf "$work"
 }
@@ -144,11 +156,12 @@ esac
 [ $# -gt 0 ] || check_release
 
 export DOCKER_BUILDKIT=0
-started_docker='' stage='' out=$destination.incomplete work=$(mktemp -d)
+started_docker='' container='' stage='' out=$destination.incomplete work=$(mktemp -d)
 trap clean_up EXIT
 rm -rf "$out"
 mkdir -p "$out"
-for stage in prepare_machine build_libraries build_packages build_images build_chart build_manual write_checksums test_artifacts; do
+for stage in prepare_machine build_libraries build_packages build_base_image build_images build_chart build_manual \
+  write_checksums test_artifacts; do
   say "${stage//_/ } (after $SECONDS s)"
   "$stage"
 done

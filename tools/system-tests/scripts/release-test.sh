@@ -29,6 +29,8 @@ packages() {
     expect_version "$name$variant-linux-x64/bin/keelson" version
     cmp "$name$variant.cdx.json" "$name$variant-linux-x64/share/sbom.cdx.json"
   done
+  cmp <("$name-linux-x64/bin/keelson" version | grep ^commit) <("$name-native-linux-x64/bin/keelson" version | grep ^commit) ||
+    fail 'the packages are from different commits'
   PACKAGES=$PWD NATIVE_PROGRAM='' "$scripts/install-test.sh" "$suite"
   PACKAGES=$PWD NATIVE_PROGRAM=yes "$scripts/install-test.sh" "$suite"
 }
@@ -50,7 +52,7 @@ trusted_cas() {
   done
 }
 
-# The shards may have tested another build of the same code.
+# The shards have tested another build of the same code.
 native_features() { NATIVE_PROGRAM=$PWD/$name-native-linux-x64/bin/keelson "$scripts/native-test.sh" features; }
 
 await_health() {
@@ -61,10 +63,30 @@ await_health() {
   done
 }
 
+# check_layers ARCHIVE: a later layer can only hide a file, so this reads all of them.
+check_layers() {
+  local layer leaked
+  for layer in $(tar -xOf "$1" manifest.json | jq -r '.[].Layers[]'); do
+    leaked=$(tar -xOf "$1" "$layer" | tar -tv |
+      awk '$3 > 0 && $6 ~ "^(./)?(etc/(resolv.conf|hostname|machine-id)$|var/log/bootstrap)" { print $6 }')
+    [ -z "$leaked" ] || fail "$1 has files of the build machine: ${leaked//$'\n'/ }"
+  done
+}
+
+check_updates() {
+  docker run --rm --network host --user 0 --entrypoint bash "$1" -ec \
+    'apt-get update -qq --error-on=any; apt-cache policy | grep -q -e -security; ! apt-get -s upgrade | grep ^Inst' ||
+    fail "$1 lacks updates of Debian"
+}
+
 images() {
   local variant
   for variant in '' -native; do
     docker load -q -i "$name$variant-image.tar.gz"
+    if [ -z "${KEELSON_RUN_IMAGE:-}" ]; then
+      check_layers "$name$variant-image.tar.gz"
+      check_updates "keelson:$version$variant"
+    fi
     container=$(docker run -d --network none --read-only --memory 512m "keelson:$version$variant")
     await_health
     expect_version docker exec "$container" keelson version
@@ -96,6 +118,14 @@ libraries() {
   "$scripts/outside-projects.sh" "--repository=$PWD/$name-maven"
 }
 
+manual() {
+  local page target
+  tar -xf "$name-manual.tar.gz"
+  while IFS=: read -r page target; do
+    [ -e "${page%/*}/$target" ] || fail "$page links to $target, which is not in the archive"
+  done < <(grep -roP --include='*.md' '\]\(\K[^)#:]+(?=[)#])' "$name-manual")
+}
+
 # The native program needs the build machine's glibc or a newer one.
 suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 container='' copy=$(mktemp -d)
@@ -103,7 +133,7 @@ trap '[ -z "$container" ] || docker rm -fv "$container" >/dev/null; rm -rf "$cop
 chmod 755 "$copy"
 cp "$1"/* "$copy"
 cd "$copy"
-for check in checksums packages trusted_cas native_features images chart libraries; do
+for check in checksums manual packages trusted_cas native_features images chart libraries; do
   say "$check"
   "$check"
 done
