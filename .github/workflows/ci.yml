@@ -16,22 +16,21 @@ jobs:
   shards:
     runs-on: ubuntu-24.04
     outputs:
-      pending: ${{ steps.list.outputs.pending }}
+      all: ${{ steps.list.outputs.all }}
     steps:
       - uses: actions/checkout@v4
       - id: list
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         shell: bash
-        run: .ci/run --pending | jq -Rnr '"pending=\([inputs | "--shard " + .])"' >>"$GITHUB_OUTPUT"
+        run: .ci/run --list | jq -Rnr '"all=\([inputs | "--shard " + split(" ")[0]])"' >>"$GITHUB_OUTPUT"
 
   # A commit runs .ci/run without arguments. The nightly run has one job for each shard of .ci/run --all.
   test:
     needs: shards
-    if: needs.shards.outputs.pending != '[]'
     strategy:
       fail-fast: false
       matrix:
-        arguments: ${{ fromJSON(needs.shards.outputs.pending || '[""]') }}
+        arguments: ${{ fromJSON(needs.shards.outputs.all || '[""]') }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:

@@ -36,7 +36,7 @@ fail() {
 
 java_tests() {
   local IFS=,
-  ./dev test "$1" "${*:2}" -Dsurefire.reportNameSuffix=native
+  ./dev test "$1" "${*:2}" -Dsurefire.reportNameSuffix=native -Dkeelson.strict=true
 }
 
 run_part() {
