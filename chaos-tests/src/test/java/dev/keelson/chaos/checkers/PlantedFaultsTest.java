@@ -27,8 +27,8 @@ class PlantedFaultsTest {
 
   private static final long FIRST = Seeds.one(PlantedFaultsTest.class);
 
-  /** Limits the search for histories with a place for the mistake. */
-  private static final int MOST_TRIED = 5_000;
+  /** Limits the search for histories. About 5% of them have a place for the rarest mistake. */
+  private static final int MOST_TRIED = 10_000;
 
   private static final int KEPT = 500;
 
