@@ -3,8 +3,6 @@
 
 local_results=.keelson/ci/results.txt
 saved_results=.ci/results.txt
-# shellcheck disable=SC2034 # holds the hash of the code from which the native package was built
-native_stamp=target/package/keelson-native-product
 
 # Everything is product code, except the manual, the tests and the tools that are not shipped. No shard
 # uses what the release script builds; that script tests its output on every run.

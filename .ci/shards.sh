@@ -242,9 +242,9 @@ with_docker() {
   return "$result"
 }
 
-# Builds the program once for all shards that test the same product code, and for its release.
+# Builds the program once for all shards that test the same product code.
 require_native_program() {
-  local stamp=${native_stamp:?}
+  local stamp=target/package/keelson-native-product
   [ "$(uname -m)" = x86_64 ] || { echo 'skipped: the native program needs x86_64' && return 77; }
   [ -z "${product:-}" ] || [ "$(cat "$stamp" 2>/dev/null)" != "$product" ] || return 0
   rm -f "$stamp"

@@ -48,7 +48,7 @@ Run .ci/run --all"
 
 prepare_machine() {
   [ "$(id -u)" -eq 0 ] || fail 'installing the artifacts on test systems needs root'
-  require jdk mvn cc zlib unzip jq debootstrap etcdctl
+  require jdk mvn cc zlib unzip jq debootstrap etcdctl etcd age openssl curl
   tools/native/build --check
   "$scripts/install-test.sh" able
   "$scripts/helm-test.sh" programs
@@ -78,7 +78,6 @@ build_packages() {
   deploy/package.sh --public-cas built
   # Never the shards' program: doctor reports members of different commits as an unfinished upgrade.
   deploy/package.sh --native --public-cas built
-  echo "$product" >"$native_stamp"
   for variant in '' -native; do
     cp "target/package/$name$variant-linux-x64.tar.gz" "$out"
     cp "target/package/$name$variant-linux-x64/share/sbom.cdx.json" "$out/$name$variant.cdx.json"
@@ -93,7 +92,10 @@ build_base_image() {
   # shellcheck disable=SC2016 # for the container's shell
   container=$(docker create --network host -e DEBIAN_FRONTEND=noninteractive keelson-base:local sh -ec '
     sed -n "s,/debian/* \([a-z]*\) ,/debian-security \1-security ,p" /etc/apt/sources.list >/etc/apt/sources.list.d/security.list
-    apt-get update -qq --error-on=any && apt-get purge -y -qq --autoremove systemd && apt-get upgrade -y -qq && apt-get clean
+    apt-get update -qq --error-on=any
+    apt-get purge -y -qq --autoremove systemd
+    apt-get upgrade -y -qq
+    apt-get clean
     find /etc/machine-id /var/log /var/lib/apt/lists -type f -delete')
   docker start -a "$container" >"$work/base.log" 2>&1 || fail "cannot update the base image: $(tail "$work/base.log")"
   docker export "$container" | docker import - keelson-base:release >/dev/null

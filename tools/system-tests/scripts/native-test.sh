@@ -23,7 +23,8 @@ Tests the program that ./dev package --native has built, or the one in NATIVE_PR
   service     the tarball and the systemd service on a bare system of this Debian release; needs root
   image       the image keelson:native in containers with memory and CPU limits
 
-Exits with 1 if a part failed, and otherwise with 77 if a part cannot run on this machine.
+Exits with 1 if a part failed or a safety test lacks a program, and otherwise with 77 if a part
+cannot run on this machine.
 TXT
 }
 
