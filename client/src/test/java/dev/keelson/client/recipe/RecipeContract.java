@@ -297,6 +297,8 @@ abstract class RecipeContract extends Contract {
   @Test
   void aBarrierHoldsAllUntilItIsReleased() throws Exception {
     var barrier = new Barrier(client, "b");
+    // The first call also connects, which can take longer than a wait of zero allows.
+    assertThat(barrier.await(ofSeconds(60))).isTrue();
     assertThat(barrier.await(ZERO)).isTrue();
     assertThat(barrier.set()).isTrue();
     assertThat(barrier.set()).isFalse();
