@@ -10,6 +10,7 @@ public final class Holding {
   // Guarded by this.
   private long bytes;
   private long veryLargeBytes;
+  private boolean refused;
   private boolean closed;
 
   Holding(ClientAccount account, Use use) {
@@ -21,16 +22,18 @@ public final class Holding {
    * Records how much the owner holds now, whatever the result. Has no effect after {@link #close}.
    *
    * @return false if the holding grew although the budget is exhausted or the connection evicted:
-   *     the owner should end its call instead of allocating more
+   *     the owner should end its call instead of allocating more. Setting the same size again
+   *     repeats that check.
    */
   public synchronized boolean set(long now) {
-    if (closed || now == bytes) {
+    if (closed || (now == bytes && !refused)) {
       return true;
     }
     long added = now - bytes;
     bytes = now;
     account.add(use, added);
-    return added < 0 || account.admits(now);
+    refused = added >= 0 && !account.admits(now);
+    return !refused;
   }
 
   /**

@@ -58,6 +58,9 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
   /** One for the open call, and one for each queue that refers to it. */
   private final AtomicInteger references = new AtomicInteger(1);
 
+  /** One for the open call, and one for each read whose result may still wait for its turn. */
+  private final AtomicInteger responseReferences = new AtomicInteger(1);
+
   private StreamReceiver<Q> receiver = new NoReceiver<>();
 
   /** For a method whose right this class checks. Other handlers have their own. */
@@ -420,7 +423,7 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
     if (permit != null) {
       permit.close();
     }
-    handlerResponses.close();
+    releaseResponses();
     if (admitted) {
       environment.admission().releaseStream();
     }
@@ -430,6 +433,12 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
       environment.failures().callFailed(method.measures().fullName(), e);
     }
     receiver.whenReleased(this::release);
+  }
+
+  private void releaseResponses() {
+    if (responseReferences.decrementAndGet() == 0) {
+      handlerResponses.close();
+    }
   }
 
   @Override
@@ -460,11 +469,25 @@ final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements
 
     @Override
     public void run(ReadView view) {
-      if (!ended && !account.isClosed()) {
-        var found = read.apply(view);
-        lane.executeInTurn(unlessClosed(() -> then.accept(found)));
+      responseReferences.incrementAndGet();
+      try {
+        if (!ended && !account.isClosed()) {
+          deliver(read.apply(view));
+        }
+      } finally {
+        releaseResponses();
       }
       releaseOnce(); // after an exception, failed() does
+    }
+
+    private void deliver(T found) {
+      responseReferences.incrementAndGet();
+      var delivery = unlessClosed(() -> then.accept(found));
+      lane.executeInTurn(
+          () -> {
+            delivery.run();
+            releaseResponses();
+          });
     }
 
     @Override

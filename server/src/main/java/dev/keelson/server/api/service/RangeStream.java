@@ -302,11 +302,21 @@ final class RangeStream {
 
     /** Once the answers of others leave room: it holds none meanwhile. */
     private void readOn(long patienceMillis) {
-      if (sink.hasResponseMemory()) {
-        var position = waiting.orElseThrow();
-        waiting = Optional.empty();
-        sink.read(view -> pieceAt(position, view), this::deliver, sink::fail);
-      } else if (patienceMillis > 0) {
+      if (!sink.hasResponseMemory()) {
+        awaitMemory(patienceMillis);
+        return;
+      }
+      var position = waiting.orElseThrow();
+      // The reads that were queued before this one may have taken the memory.
+      sink.<Optional<Piece>>read(
+          view ->
+              sink.hasResponseMemory() ? Optional.of(pieceAt(position, view)) : Optional.empty(),
+          piece -> piece.ifPresentOrElse(this::deliver, () -> awaitMemory(patienceMillis)),
+          sink::fail);
+    }
+
+    private void awaitMemory(long patienceMillis) {
+      if (patienceMillis > 0) {
         long wait = Admission.ROOM_LOOK_MILLIS;
         sink.executeAfter(wait, () -> readOn(patienceMillis - wait));
       } else {

@@ -12,7 +12,9 @@ import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.server.api.port.IdleReader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +88,52 @@ class EndedCallMemoryTest {
       await().until(() -> failures.get() == 1);
 
       assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
+    }
+  }
+
+  @Test
+  void aResponseStaysChargedWhileItWaitsForTheThreadOfItsEndedStream() {
+    long responseBytes = 1 << 20;
+    var admission = new AtomicReference<Admission>();
+    var chargedAtTheEnd = new CompletableFuture<Long>();
+    StreamHandler<WatchRequest, WatchResponse> handler =
+        sink -> {
+          sink.executeAfter(
+              0,
+              () -> {
+                var read = new CompletableFuture<Boolean>();
+                sink.read(
+                    _ -> {
+                      sink.holdResponses(responseBytes);
+                      return read.complete(true);
+                    },
+                    _ -> {},
+                    sink::fail);
+                read.join();
+                sink.complete();
+              });
+          return new StreamReceiver<>() {
+            @Override
+            public void message(WatchRequest request) {}
+
+            @Override
+            public void halfClosed() {}
+
+            @Override
+            public void writable() {}
+
+            @Override
+            public void ended() {
+              chargedAtTheEnd.complete(admission.get().usedBytes());
+            }
+          };
+        };
+    try (var port = StreamPort.serving(handler)) {
+      admission.set(port.admission);
+      port.open().take(1);
+
+      assertThat(chargedAtTheEnd.join()).isGreaterThan(responseBytes);
+      await().until(() -> port.admission.usedBytes() < responseBytes);
     }
   }
 

@@ -66,6 +66,19 @@ class EvictionTest {
   }
 
   @Test
+  void refusedGrowthIsRefusedAgainUntilThereIsMemory() {
+    var input = connect("sender").holding(Use.INPUT);
+    var evicted = connect("evicted").holding(Use.INPUT);
+    evicted.set(admission.limitBytes());
+
+    assertThat(input.set(MIB)).isFalse();
+    assertThat(input.set(MIB)).as("an earlier caller may have ignored the refusal").isFalse();
+
+    evicted.close();
+    assertThat(input.set(MIB)).isTrue();
+  }
+
+  @Test
   void veryLargeRequestNeedsMemoryForItsCopies() {
     connect("watches", Use.STATE, 230 * MIB);
     assertThat(admission.admitCall(40 * MIB, true)).isFalse();

@@ -13,6 +13,7 @@ import dev.keelson.api.etcdserverpb.RangeStreamResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.CallBudget;
+import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.TestAccess;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.state.apply.WireBytes;
@@ -214,6 +215,23 @@ class RangeStreamTest {
 
     fill(100, 100_000);
     assertError(EtcdError.ANSWER_TOO_LARGE, () -> stream(byValue()));
+  }
+
+  @Test
+  @Tag("MEM-bound")
+  void aQueuedReadChecksAgainThatThereIsMemory() {
+    port.close();
+    port = TestPort.start(new CallBudget(100, 1 << 20, 8 << 20, 10));
+    kv = KVGrpc.newBlockingStub(port.channel());
+    fill(1, 10);
+    var others = port.measures.budget().orElseThrow().open("others", () -> {}).holding(Use.OUTPUT);
+    port.views =
+        () -> {
+          others.set(8 << 20);
+          return port.store.openView();
+        };
+
+    assertError(EtcdError.REQUEST_TOO_MANY_REQUESTS, () -> stream(all()));
   }
 
   @Test
