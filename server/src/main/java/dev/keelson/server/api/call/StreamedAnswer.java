@@ -224,6 +224,9 @@ final class StreamedAnswer {
     private long usedBytes;
     private long reservedBytes;
 
+    /** A part that waits for the connection's thread stays charged, even if the call has ended. */
+    private volatile int queuedBytes;
+
     // Guarded by this.
     private boolean reading;
 
@@ -236,6 +239,7 @@ final class StreamedAnswer {
       Optional<Runnable> next = enter() ? step(turn) : Optional.empty();
       lane.executeInTurn(
           () -> {
+            dequeue();
             try {
               next.ifPresent(Runnable::run);
             } finally {
@@ -258,6 +262,7 @@ final class StreamedAnswer {
             reserveAhead();
           }
           begun = true;
+          queuedBytes = part.get().size();
           return Optional.of(() -> send(part.get()));
         }
         closed = true;
@@ -351,6 +356,13 @@ final class StreamedAnswer {
       }
     }
 
+    private synchronized void dequeue() {
+      queuedBytes = 0;
+      if (closed) {
+        waiting.set(0);
+      }
+    }
+
     synchronized void releaseIfIdle() {
       if (!reading) {
         release();
@@ -364,7 +376,7 @@ final class StreamedAnswer {
       aheadBytes = 0;
       usedBytes = 0;
       reservedBytes = 0;
-      waiting.set(0);
+      waiting.set(queuedBytes);
       if (held != null) {
         held.close();
       }

@@ -6,6 +6,8 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3electionpb.LeaderResponse;
 import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.Admission;
+import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.LinearizableReads;
 import dev.keelson.server.api.call.Permit;
 import dev.keelson.server.api.call.StreamReceiver;
@@ -17,6 +19,7 @@ import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -95,9 +98,21 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     permit.grant(session, sink.credentials());
     reads.read(
         sink,
-        view -> access.stillHolds(session) ? Optional.of(first(view)) : Optional.<Seen>empty(),
-        seen -> seen.ifPresentOrElse(this::looked, this::look),
+        view -> access.stillHolds(session) ? admitted(first(view)) : Optional.<Seen>empty(),
+        seen ->
+            seen.ifPresentOrElse(
+                this::looked, () -> sink.executeAfter(Admission.ROOM_LOOK_MILLIS, this::look)),
         this::fail);
+  }
+
+  /** Charges a large value, which may wait for the connection's thread. Empty without memory. */
+  private Optional<Seen> admitted(Seen seen) {
+    long bytes = seen.leader.map(ReadMemory::footprint).orElse(0L);
+    if (bytes > ClientAccount.SMALL_BYTES && !sink.hasResponseMemory()) {
+      return Optional.empty();
+    }
+    sink.holdResponses(bytes);
+    return Optional.of(seen);
   }
 
   /** Fails the call if its client may no longer read the election. */
@@ -116,6 +131,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   private void looked(Seen seen) {
+    sink.holdResponses(0);
     if (seen.leader.isPresent()) {
       var leader = seen.leader.get();
       tell(seen.revision, leader);

@@ -138,10 +138,13 @@ final class RangeStream {
     record Last(AnswerPart message) implements Piece {}
 
     /** The whole answer, to be sent as the client takes it. */
-    record Sorted(List<RangeAnswer> messages) implements Piece {}
+    record Sorted(List<Chunk> messages) implements Piece {}
 
     record Refused(EtcdError error) implements Piece {}
   }
+
+  /** A message of a sorted range, whose objects take more memory than its encoding. */
+  private record Chunk(RangeAnswer message, long heapBytes) {}
 
   private Piece read(Position before, ReadView view) {
     var position = before.isFirst() ? before.pinnedTo(view) : before;
@@ -185,21 +188,22 @@ final class RangeStream {
     }
   }
 
-  private List<RangeAnswer> cut(RangeOutcome.Found found, long revision) {
-    var messages = new ArrayList<RangeAnswer>();
+  private List<Chunk> cut(RangeOutcome.Found found, long revision) {
+    var messages = new ArrayList<Chunk>();
     var kvs = new ArrayList<KeyValue>();
     long bytes = 0;
     for (var kv : found.kvs()) {
       if (bytes >= CHUNK_BYTES) {
-        messages.add(RangeAnswer.ofKeyValues(EncodedRange.of(List.copyOf(kvs))));
+        messages.add(new Chunk(RangeAnswer.ofKeyValues(EncodedRange.of(List.copyOf(kvs))), bytes));
         kvs.clear();
         bytes = 0;
       }
       kvs.add(kv);
       bytes += ReadMemory.footprint(kv);
     }
-    messages.add(
-        RangeAnswer.of(EncodedRange.of(kvs), found.more(), found.count(), headers.at(revision)));
+    var last =
+        RangeAnswer.of(EncodedRange.of(kvs), found.more(), found.count(), headers.at(revision));
+    messages.add(new Chunk(last, bytes));
     return List.copyOf(messages);
   }
 
@@ -207,7 +211,7 @@ final class RangeStream {
   private final class Call<R> implements StreamReceiver<RangeRequest>, Completion<Long> {
     private final StreamSink<R> sink;
     private final Function<RangeStreamAnswer, R> form;
-    private final ArrayDeque<RangeAnswer> sorted = new ArrayDeque<>();
+    private final ArrayDeque<Chunk> sorted = new ArrayDeque<>();
     private Optional<Position> waiting = Optional.empty();
     private @Nullable AuthSession session;
 
@@ -342,8 +346,8 @@ final class RangeStream {
       };
     }
 
-    private static long bytesOf(Collection<RangeAnswer> messages) {
-      return messages.stream().mapToLong(RangeAnswer::size).sum();
+    private static long bytesOf(Collection<Chunk> messages) {
+      return messages.stream().mapToLong(Chunk::heapBytes).sum();
     }
 
     private void deliver(Piece piece) {
@@ -384,7 +388,7 @@ final class RangeStream {
         return;
       }
       do {
-        send(sorted.remove());
+        send(sorted.remove().message());
       } while (!sorted.isEmpty() && sink.isWritable());
       sink.holdResponses(bytesOf(sorted));
       paused = true;

@@ -11,8 +11,13 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.api.port.IdleReader;
+import io.grpc.Status;
+import io.netty.channel.DefaultEventLoop;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
@@ -134,6 +139,64 @@ class EndedCallMemoryTest {
 
       assertThat(chargedAtTheEnd.join()).isGreaterThan(responseBytes);
       await().until(() -> port.admission.usedBytes() < responseBytes);
+    }
+  }
+
+  @Test
+  void aPartOfACancelledResponseStaysChargedWhileItWaitsForItsThread() {
+    int partBytes = 1 << 20;
+    var loop = new DefaultEventLoop();
+    var busy = new CompletableFuture<Void>();
+    AnswerSource.Opener opener =
+        resources -> {
+          resources.memory().take(partBytes);
+          return Optional.of(() -> new AnswerPart(new byte[partBytes], 0, partBytes));
+        };
+    try (var port = StreamPort.serving(new StreamCalls().handler(StreamCalls.Manner.KEEP))) {
+      loop.execute(busy::join);
+      await().until(() -> loop.pendingTasks() == 0);
+      var lane = new CallLane(loop, port.environment.readPool()::openView);
+      var account = port.admission.open("client", () -> {});
+      var answer =
+          new StreamedAnswer(opener, new NoCall(), port.environment, lane, account, Flow.NONE);
+      answer.start();
+      await().until(() -> loop.pendingTasks() == 1);
+
+      answer.close();
+
+      assertThat(account.heldBytes()).isGreaterThanOrEqualTo(partBytes);
+      busy.complete(null);
+      await().until(() -> account.heldBytes() == 0);
+    } finally {
+      busy.complete(null);
+      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
+    }
+  }
+
+  private static final class NoCall implements StreamedAnswer.Target {
+    @Override
+    public boolean isReady() {
+      return false;
+    }
+
+    @Override
+    public void send(AnswerPart part) {}
+
+    @Override
+    public void retainRequest() {}
+
+    @Override
+    public void releaseRequest() {}
+
+    @Override
+    public void scanned(long bytes) {}
+
+    @Override
+    public void close(Status status) {}
+
+    @Override
+    public void failUnexpectedly(RuntimeException cause) {
+      throw cause;
     }
   }
 

@@ -51,6 +51,7 @@ public final class StreamPort implements AutoCloseable {
   private final Server server;
   final ManagedChannel channel;
   final Admission admission;
+  final CallEnvironment environment;
 
   public StreamPort(CallBudget budget, StreamHandler<WatchRequest, WatchResponse> handler) {
     this(budget, watch(handler), FakeReplica.status(Role.LEADER, FakeReplica.MEMBER));
@@ -67,7 +68,7 @@ public final class StreamPort implements AutoCloseable {
     streams = new OpenStreams(statusNow, clock, ELECTION_TIMEOUT_MILLIS);
     var store = new MemoryStore();
     readPool = new ReadPool(1, 1, store::openView, TestAccess.NO_BUGS);
-    var environment =
+    environment =
         new CallEnvironment(
             new CallGate(statusNow, 1),
             admission,

@@ -79,6 +79,23 @@ class ObserveStreamTest {
     assertThat(released).isTrue();
   }
 
+  @Test
+  @Tag("MEM-bound")
+  void largeValueWaitsForMemoryAndIsChargedUntilItsTurn() {
+    int valueBytes = 1 << 20;
+    store.put(KEY, Bytes.wrap(new byte[valueBytes]), 0);
+    sink.refusals = 2;
+    sink.writable = true;
+
+    observe();
+    followed();
+
+    assertThat(sink.refusals).isNegative();
+    assertThat(sink.sent).hasSize(1);
+    assertThat(sink.heldResponses.getFirst()).isGreaterThan(valueBytes);
+    assertThat(sink.heldResponses.getLast()).isZero();
+  }
+
   private void observe() {
     observer.message(LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build());
   }
@@ -149,6 +166,8 @@ class ObserveStreamTest {
     String failure = "";
     boolean writable;
     long held;
+    int refusals;
+    final List<Long> heldResponses = new ArrayList<>();
     private final MemoryStore store;
 
     Sink(MemoryStore store) {
@@ -174,6 +193,16 @@ class ObserveStreamTest {
     @Override
     public void hold(long bytes) {
       held = bytes;
+    }
+
+    @Override
+    public void holdResponses(long bytes) {
+      heldResponses.add(bytes);
+    }
+
+    @Override
+    public boolean hasResponseMemory() {
+      return refusals-- <= 0;
     }
 
     @Override

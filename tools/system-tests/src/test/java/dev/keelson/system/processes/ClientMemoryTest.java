@@ -10,6 +10,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
+import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.member.testing.MemberProcess;
@@ -32,6 +33,7 @@ import java.util.Random;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,11 +92,15 @@ class ClientMemoryTest {
         store.put(put("v/" + i, VALUE_BYTES));
       }
       store.put(put("small", 50_000));
+      var kinds = kinds(random);
+      if (kinds.contains(Misbehavior.UNREAD_SORTS)) {
+        putSmallKeys(store);
+      }
       var done = new AtomicBoolean();
       var steady = new FutureTask<>(() -> behaveWell(store, done));
       Thread.ofPlatform().daemon().start(steady);
       try {
-        for (var kind : kinds(random)) {
+        for (var kind : kinds) {
           var wave = kind.wave(random);
           System.out.printf("%s: %s, %d connections%n", kind, wave.name(), wave.connections());
           clients.send(wave);
@@ -111,6 +117,16 @@ class ClientMemoryTest {
         done.set(true);
       }
       System.out.println("rounds of the well-behaved client: " + steady.get());
+    }
+  }
+
+  private static void putSmallKeys(Store store) {
+    int batch = 100;
+    for (int first = 0; first < Misbehavior.SMALL_KEYS; first += batch) {
+      store.txn(
+          IntStream.range(first, first + batch)
+              .mapToObj(i -> RequestOp.newBuilder().setRequestPut(put("s/" + i, 0)).build())
+              .toArray(RequestOp[]::new));
     }
   }
 

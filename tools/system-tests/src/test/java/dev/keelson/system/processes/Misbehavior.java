@@ -29,6 +29,7 @@ import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchRequest;
+import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3lockpb.LockRequest;
 import java.util.Arrays;
 import java.util.Random;
@@ -43,6 +44,8 @@ enum Misbehavior {
   UNREAD_CALLS,
   UNREAD_WRITES,
   UNREAD_STREAMS,
+  UNREAD_SORTS,
+  UNREAD_ELECTIONS,
   WAITING_LOCKS,
   WAITING_PASSWORDS,
   CANCELLED_CALLS,
@@ -62,6 +65,9 @@ enum Misbehavior {
   static final int VALUES = 8;
 
   static final int VALUE_BYTES = 1_000_000;
+
+  /** For UNREAD_SORTS, the store has this many keys without values below "s/". */
+  static final int SMALL_KEYS = 50_000;
 
   /** What a wave would make the member hold without a budget: more than its heap. */
   private static final int WAVE_BYTES = 256 << 20;
@@ -91,6 +97,8 @@ enum Misbehavior {
       case UNREAD_CALLS -> unreadCalls(random);
       case UNREAD_WRITES -> unreadWrites(random);
       case UNREAD_STREAMS -> unreadStreams(random);
+      case UNREAD_SORTS -> unreadSorts(random);
+      case UNREAD_ELECTIONS -> unreadElections(random);
       case WAITING_LOCKS -> waitingLocks(random);
       case WAITING_PASSWORDS -> waitingPasswords(random);
       case CANCELLED_CALLS -> cancelledCalls(random);
@@ -169,6 +177,17 @@ enum Misbehavior {
       case 1 -> calls(random, "range streams", VALUE_BYTES, KV + "RangeStream", allValues());
       default -> calls(random, "sorted", VALUES * VALUE_BYTES, KV + "RangeStream", sorted);
     };
+  }
+
+  /** Small keys take several times more memory than their encoding. */
+  private static Wave unreadSorts(Random random) {
+    var sorted = get("s/").setRangeEnd(key("s0")).setSortTarget(RangeRequest.SortTarget.VALUE);
+    return calls(random, "small keys", 50 * SMALL_KEYS, KV + "RangeStream", sorted);
+  }
+
+  private static Wave unreadElections(Random random) {
+    var election = LeaderRequest.newBuilder().setName(key("v"));
+    return calls(random, "observers", VALUE_BYTES, "/v3electionpb.Election/Observe", election);
   }
 
   /** An unknown field makes each call large without making its key large. */
