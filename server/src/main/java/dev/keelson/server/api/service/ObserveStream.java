@@ -50,6 +50,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
 
   private boolean begun;
   private long waitingBytes;
+  private int leaderKeyBytes;
   private Runnable whenTaken = () -> {};
 
   ObserveStream(
@@ -135,7 +136,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     if (seen.leader.isPresent()) {
       var leader = seen.leader.get();
       tell(seen.revision, leader);
-      followLeader(new KeyRange.Single(leader.key()), seen.revision + 1);
+      followLeader(QueueKeys.rangeOf(leader), seen.revision + 1);
     } else {
       followAll(seen.revision + 1);
     }
@@ -151,7 +152,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
           for (var change : changes) {
             if (change instanceof Change.Put(var unused, var kv)) {
               tell(kv.modRevision(), kv);
-              followLeader(new KeyRange.Single(kv.key()), kv.modRevision() + 1);
+              followLeader(QueueKeys.rangeOf(kv), kv.modRevision() + 1);
               return;
             }
           }
@@ -159,6 +160,8 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   private void followLeader(KeyRange.Single leader, long fromRevision) {
+    leaderKeyBytes = leader.key().length();
+    charge();
     follow(leader, fromRevision, changes -> leaderChanged(leader, changes));
   }
 
@@ -234,9 +237,9 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     writable();
   }
 
-  /** The hub holds both ends of the watched range. */
+  /** The hub holds both ends of the watched range, or the leader's key. */
   private void charge() {
-    sink.hold(2L * prefix.size() + waitingBytes);
+    sink.hold(2L * prefix.size() + leaderKeyBytes + waitingBytes);
   }
 
   private void fail(EtcdError error) {

@@ -8,8 +8,11 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RequestOp;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.server.state.auth.AuthSession;
+import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.KeyValue;
 import java.util.Optional;
 
 /**
@@ -51,6 +54,7 @@ final class QueueKeys {
   static RangeRequest justBefore(ByteString prefix, long createRevision) {
     return inOrder(prefix, RangeRequest.SortOrder.DESCEND)
         .setMaxCreateRevision(createRevision - 1)
+        .setKeysOnly(true)
         .build();
   }
 
@@ -107,5 +111,10 @@ final class QueueKeys {
 
   private static RequestOp range(RangeRequest range) {
     return RequestOp.newBuilder().setRequestRange(range).build();
+  }
+
+  /** The range to watch. Copies the key, which may share its array with a large value. */
+  static KeyRange.Single rangeOf(KeyValue place) {
+    return new KeyRange.Single(Bytes.wrap(place.key().toArray()));
   }
 }

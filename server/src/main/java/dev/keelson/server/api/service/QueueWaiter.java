@@ -121,7 +121,7 @@ final class QueueWaiter {
           if (older.isEmpty()) {
             reached.accept(this);
           } else {
-            follow(new KeyRange.Single(older.getFirst().key()), revision + 1);
+            follow(QueueKeys.rangeOf(older.getFirst()), revision + 1);
           }
         });
   }

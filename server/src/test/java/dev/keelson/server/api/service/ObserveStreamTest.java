@@ -22,6 +22,7 @@ import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.Revision;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -96,6 +97,19 @@ class ObserveStreamTest {
     assertThat(sink.heldResponses.getLast()).isZero();
   }
 
+  @Test
+  @Tag("MEM-bound")
+  void watchedKeyIsChargedAndDoesNotKeepItsValue() {
+    store.put(Bytes.wrap(Arrays.copyOf(KEY.toArray(), 1 << 20), 0, KEY.length()), Bytes.EMPTY, 0);
+    sink.writable = true;
+
+    observe();
+    followed();
+
+    assertThat(((KeyRange.Single) watch.range).key().backingArray()).isEqualTo(KEY.toArray());
+    assertThat(sink.held).isEqualTo(2L * "e/".length() + KEY.length());
+  }
+
   private void observe() {
     observer.message(LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build());
   }
@@ -147,10 +161,12 @@ class ObserveStreamTest {
   private static final class Watch implements KeyWatch {
     Optional<Listener> listener = Optional.empty();
     Runnable release = () -> {};
+    KeyRange range = new KeyRange.Single(KEY);
 
     @Override
     public Registration follow(KeyRange range, long fromRevision, Listener told) {
       listener = Optional.of(told);
+      this.range = range;
       return () -> {};
     }
 
