@@ -23,14 +23,14 @@ expect_version() {
 checksums() { sha256sum --check --quiet SHA256SUMS; }
 
 packages() {
-  local variant
+  local variant commit
   for variant in '' -native; do
     tar -xf "$name$variant-linux-x64.tar.gz"
     expect_version "$name$variant-linux-x64/bin/keelson" version
     cmp "$name$variant.cdx.json" "$name$variant-linux-x64/share/sbom.cdx.json"
   done
-  cmp <("$name-linux-x64/bin/keelson" version | grep ^commit) <("$name-native-linux-x64/bin/keelson" version | grep ^commit) ||
-    fail 'the packages are from different commits'
+  commit=$("$name-linux-x64/bin/keelson" version | grep ^commit) || fail 'the package names no commit'
+  [ "$("$name-native-linux-x64/bin/keelson" version | grep ^commit)" = "$commit" ] || fail 'the packages are from different commits'
   PACKAGES=$PWD NATIVE_PROGRAM='' "$scripts/install-test.sh" "$suite"
   PACKAGES=$PWD NATIVE_PROGRAM=yes "$scripts/install-test.sh" "$suite"
 }
@@ -65,8 +65,9 @@ await_health() {
 
 # check_layers ARCHIVE: a later layer can only hide a file, so this reads all of them.
 check_layers() {
-  local layer leaked
-  for layer in $(tar -xOf "$1" manifest.json | jq -r '.[].Layers[]'); do
+  local layers layer leaked
+  layers=$(tar -xOf "$1" manifest.json | jq -er '.[].Layers[]') || fail "$1 lists no layers"
+  for layer in $layers; do
     leaked=$(tar -xOf "$1" "$layer" | tar -tv |
       awk '$3 > 0 && $6 ~ "^(./)?(etc/(resolv.conf|hostname|machine-id)$|var/log/bootstrap)" { print $6 }')
     [ -z "$leaked" ] || fail "$1 has files of the build machine: ${leaked//$'\n'/ }"
@@ -119,11 +120,12 @@ libraries() {
 }
 
 manual() {
-  local page target
+  local links page target
   tar -xf "$name-manual.tar.gz"
+  links=$(grep -roP --include='*.md' '\]\(\K[^)#:]+(?=[)#])' "$name-manual") || fail 'the manual has no links'
   while IFS=: read -r page target; do
     [ -e "${page%/*}/$target" ] || fail "$page links to $target, which is not in the archive"
-  done < <(grep -roP --include='*.md' '\]\(\K[^)#:]+(?=[)#])' "$name-manual")
+  done <<<"$links"
 }
 
 # The native program needs the build machine's glibc or a newer one.
