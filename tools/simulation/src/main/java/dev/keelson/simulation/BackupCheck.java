@@ -19,10 +19,12 @@ import java.util.regex.Pattern;
 
 /**
  * I34: every revision that a backup location lists as restorable equals the committed history. No
- * failover, clock step or lost disk starts a timeline.
+ * failover, clock step or lost disk starts a timeline, unless a wiped founder bootstraps again
+ * because it finds no backup.
  */
 record BackupCheck(World world, BackupDirectory location) {
   static final String INVARIANT = "I34";
+  private static final String BOOTSTRAPS = "founders that bootstrapped again before any backup";
   private static final Pattern BACKUP = Pattern.compile("keelson-\\w+-(\\d+)-\\w+\\.db");
 
   void run() {
@@ -35,7 +37,13 @@ record BackupCheck(World world, BackupDirectory location) {
         }
       }
       var coverage = Coverage.of(location);
-      if (coverage.histories().size()
+      // No client writes to a founder that has bootstrapped again.
+      long ofWipedFounders =
+          coverage.histories().stream()
+              .filter(one -> one.spans().stream().allMatch(span -> span.lastRevision() == 1))
+              .limit(world.counts().getOrDefault(BOOTSTRAPS, 0L))
+              .count();
+      if (coverage.histories().size() - ofWipedFounders
           > 1 + world.counts().getOrDefault(LostQuorum.RECOVERIES, 0L)) {
         throw new SimulationFailure(
             INVARIANT, "only a forced recovery starts a timeline: " + coverage.tree());
@@ -56,14 +64,21 @@ record BackupCheck(World world, BackupDirectory location) {
     }
   }
 
+  /** Allows the founder its own timeline, but only if no backup could have stopped its start. */
+  void founderStartedEmpty() {
+    if (spans().isEmpty()) {
+      world.count(BOOTSTRAPS);
+    }
+  }
+
   /** The newest listed revision, or that of an empty store. */
   long newestRevision() {
+    return spans().stream().mapToLong(Coverage.Span::lastRevision).max().orElse(1);
+  }
+
+  private List<Coverage.Span> spans() {
     try {
-      return Coverage.of(location).histories().stream()
-          .flatMap(history -> history.spans().stream())
-          .mapToLong(Coverage.Span::lastRevision)
-          .max()
-          .orElse(1);
+      return Coverage.of(location).spans();
     } catch (IOException e) {
       throw new SimulationFailure(INVARIANT, "the backups cannot be listed: " + e.getMessage(), e);
     }

@@ -65,6 +65,10 @@ final class BackupVolume implements AutoCloseable {
     checker().ifPresent(BackupCheck::run);
   }
 
+  void founderStartedEmpty() {
+    checker().ifPresent(BackupCheck::founderStartedEmpty);
+  }
+
   /** Checks often enough to see every backup before the retention deletes it. */
   long checkIntervalNanos() {
     return mount.isPresent()

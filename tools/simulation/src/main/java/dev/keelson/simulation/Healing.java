@@ -56,6 +56,9 @@ final class Healing {
     var member = life.member();
     if (life.isImpostor() && world.members().contains(member)) {
       world.count("empty members that started under an old id");
+      if (member.config().initialCluster().members().size() == 1) {
+        world.backups().founderStartedEmpty();
+      }
     }
     for (long id : stored.getOrDefault(member.disk(), Set.of())) {
       if (id != life.id()) {
