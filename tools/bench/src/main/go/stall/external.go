@@ -4,47 +4,86 @@ import (
 	"bufio"
 	"context"
 	_ "embed"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/exec"
-	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
+
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/protobuf/proto"
 )
 
 //go:embed grpcio_client.py
 var grpcioClient string
 
 // startClient runs a client with the arguments CA_FILE URL..., where CA_FILE is empty without TLS.
-// For each input line "KEY TOKEN", the client starts a put, and later prints "KEY MEMBER_ID" or "KEY ERROR".
-func (w *workload) startClient(name, program string, arguments ...string) putter {
+// Its input lines are "ID open METHOD TOKEN", "ID send HEX" and "ID cancel". A put takes one message.
+// Its output lines are "ID HEX" for a response, and "ID !REASON" for the end of a call.
+func (w *workload) startClient(name, program string, arguments ...string) opener {
 	command := exec.Command(program, append(append(arguments, w.caFile()), w.endpoints()...)...)
 	input, output := must(command.StdinPipe()), bufio.NewScanner(must(command.StdoutPipe()))
+	output.Buffer(nil, 64<<20)
 	w.spawn(name, command)
-	var pending sync.Map
+	var open sync.Map
+	var ids atomic.Int64
 	go func() {
 		for output.Scan() {
-			key, result, _ := strings.Cut(output.Text(), " ")
-			if waiter, found := pending.LoadAndDelete(key); found {
-				waiter.(chan string) <- result
+			id, line, _ := strings.Cut(output.Text(), " ")
+			if s, found := open.Load(id); found {
+				select {
+				case s.(*externalStream).lines <- line:
+				case <-s.(*externalStream).ctx.Done():
+				}
 			}
 		}
 	}()
-	return func(ctx context.Context, key string) (uint64, error) {
-		waiter := make(chan string, 1)
-		pending.Store(key, waiter)
-		check("use the client (see "+w.file(name+".log")+")", errorOf(fmt.Fprintln(input, key, w.token)))
-		select {
-		case <-ctx.Done():
-			return 0, ctx.Err()
-		case result := <-waiter:
-			if member, err := strconv.ParseUint(result, 10, 64); err == nil {
-				return member, nil
-			}
-			return 0, errors.New(result)
-		}
+	return func(ctx context.Context, method string) (stream, error) {
+		s := &externalStream{ctx, fmt.Sprint(ids.Add(1)), input, make(chan string, 16)}
+		open.Store(s.id, s)
+		_, err := fmt.Fprintln(input, s.id, "open", method, w.token)
+		context.AfterFunc(ctx, func() {
+			open.Delete(s.id)
+			fmt.Fprintln(input, s.id, "cancel")
+		})
+		return s, err
 	}
+}
+
+type externalStream struct {
+	ctx   context.Context
+	id    string
+	input io.Writer
+	lines chan string
+}
+
+func (s *externalStream) SendMsg(message any) error {
+	return errorOf(fmt.Fprintf(s.input, "%s send %x\n", s.id, must(proto.Marshal(message.(proto.Message)))))
+}
+
+func (s *externalStream) RecvMsg(message any) error {
+	select {
+	case <-s.ctx.Done():
+		return s.ctx.Err()
+	case line := <-s.lines:
+		if reason, ended := strings.CutPrefix(line, "!"); ended {
+			return errors.New(reason)
+		}
+		return proto.Unmarshal(must(hex.DecodeString(line)), message.(proto.Message))
+	}
+}
+
+func (open opener) put(ctx context.Context, key string) (uint64, error) {
+	var response pb.PutResponse
+	s, err := open(ctx, pb.KV_Put_FullMethodName)
+	if err == nil {
+		err = exchange(s, &pb.PutRequest{Key: []byte(key), Value: []byte(key)}, &response)
+	}
+	return response.GetHeader().GetMemberId(), err
 }
 
 // startHAProxy balances HTTP/2 requests with HAProxy's default retries, and returns its URL.

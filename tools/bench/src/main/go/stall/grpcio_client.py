@@ -1,36 +1,15 @@
-"""Sends puts through grpcio's round-robin balancer. external.go describes the protocol."""
+"""Makes calls through grpcio's round-robin balancer. external.go describes the protocol."""
 
-import os
 import sys
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from queue import SimpleQueue
+from threading import Lock
 
 import grpc
 
 DEADLINE_SECONDS = 5
-
-
-def encode_put(key: str) -> bytes:
-    """Encodes a PutRequest whose key and value are equal, and shorter than 128 bytes."""
-    field = bytes([len(key)]) + key.encode()
-    return b"\x0a" + field + b"\x12" + field
-
-
-def varints(data: bytes) -> Iterator[int]:
-    value = shift = 0
-    for byte in data:
-        value |= (byte & 0x7F) << shift
-        shift += 7
-        if byte < 0x80:
-            yield value
-            value = shift = 0
-
-
-def decode_member_id(response: bytes) -> int:
-    """A PutResponse has only a header, so tags alternate with lengths or numbers."""
-    numbers = varints(response)
-    return dict(zip(numbers, numbers, strict=True))[0x10]
+OUTPUT = Lock()
 
 
 def connect(ca_file: str, urls: list[str]) -> grpc.Channel:
@@ -47,22 +26,51 @@ def connect(ca_file: str, urls: list[str]) -> grpc.Channel:
     return grpc.secure_channel(target, credentials, options)
 
 
+class Call:
+    def __init__(self, name: str) -> None:
+        self.name = name
+        self.requests: SimpleQueue[bytes] = SimpleQueue()
+        self.stream: grpc.RpcContext | None = None
+
+    def run(self, channel: grpc.Channel, method: str, token: str = "") -> None:
+        metadata = (("token", token),) if token else None
+        requests = iter(self.requests.get, b"")
+        try:
+            if method.endswith("/Put"):
+                put = channel.unary_unary(method, bytes, bytes.hex)
+                self.report(put(next(requests), DEADLINE_SECONDS, metadata))
+            else:
+                start = channel.stream_stream(method, bytes, bytes.hex)
+                self.stream = responses = start(requests, None, metadata)
+                for response in responses:
+                    self.report(response)
+            self.report("!OK")
+        except grpc.RpcError as error:
+            self.report(f"!{error.code().name} {error.details()!r}")
+
+    def report(self, text: str) -> None:
+        with OUTPUT:
+            print(self.name, text, flush=True)
+
+    def cancel(self) -> None:
+        if self.stream:
+            self.stream.cancel()
+        self.requests.put(b"")
+
+
 def main() -> None:
     channel = connect(sys.argv[1], sys.argv[2:])
-    call = channel.unary_unary("/etcdserverpb.KV/Put", encode_put, decode_member_id)
-
-    def put(key: str, token: str) -> None:
-        metadata = (("token", token),) if token else None
-        try:
-            result = str(call(key, DEADLINE_SECONDS, metadata))
-        except grpc.RpcError as error:
-            result = f"{error.code().name} {error.details()!r}"
-        os.write(sys.stdout.fileno(), f"{key} {result}\n".encode())
-
+    calls: dict[str, Call] = {}
     with ThreadPoolExecutor(max_workers=1000) as pool:
         for line in sys.stdin:
-            key, _, token = line.strip().partition(" ")
-            pool.submit(put, key, token)
+            match line.split():
+                case [name, "open", *arguments]:
+                    calls[name] = Call(name)
+                    pool.submit(calls[name].run, channel, *arguments)
+                case [name, "send", message] if name in calls:
+                    calls[name].requests.put(bytes.fromhex(message))
+                case [name, "cancel"]:
+                    calls.pop(name).cancel()
 
 
 if __name__ == "__main__":

@@ -22,12 +22,13 @@ const (
 	failedLate
 	slowest
 	silence
+	endedStreams
 	lostSessions
 	operator
 	columns
 )
 
-var titles = [columns]string{"lost writes", "calls", "failed", "failed after 5 s", "slowest ms", "silence ms", "lost sessions", "operator"}
+var titles = [columns]string{"lost writes", "calls", "failed", "failed after 5 s", "slowest ms", "silence ms", "ended streams", "lost sessions", "operator"}
 
 // figures lacks the columns that do not apply to a probe.
 type figures map[column]float64
@@ -83,11 +84,13 @@ func measure(p *probe, result outcome) (figures, map[string][]time.Duration) {
 		start := o.began.Sub(result.began)
 		if o.err != nil {
 			errors[o.err.Error()] = append(errors[o.err.Error()], start)
-		} else if o.ended.Before(result.ended) {
+		} else if o.ended.Before(result.ended) && p.session == nil {
 			raise(silence, o.ended.Sub(heard))
 			heard = o.ended
 		}
-		if p.call != nil {
+		if p.call == nil && o.ended.Before(result.ended) {
+			f[endedStreams] = max(f[endedStreams], count[o.err != nil])
+		} else if p.call != nil {
 			f[calls]++
 			f[failed] += count[o.err != nil]
 			f[failedLate] += count[o.err != nil && start > grace]

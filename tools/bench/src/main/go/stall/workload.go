@@ -36,7 +36,8 @@ type observation struct {
 type probe struct {
 	name         string
 	call         call // nil for watches and sessions
-	session      *concurrency.Session
+	lease        clientv3.LeaseID
+	session      context.Context // ends when the client gives up the lease
 	sessionLost  bool
 	lost         atomic.Int64 // acknowledged writes, or events of a watch
 	lock         sync.Mutex
@@ -61,14 +62,15 @@ type workload struct {
 	*cluster
 	goClients    map[string]*clientv3.Client
 	putters      map[string]putter
-	token        string // for the clients in other processes; empty without authentication
+	openers      map[string]opener // of all other clients
+	token        string            // for the clients in other processes; empty without authentication
 	probes       []*probe
 	keys         atomic.Int64
 	acknowledged sync.Map // the name of the probe, by key
 }
 
 func newWorkload(c *cluster, clients []string) *workload {
-	w := &workload{cluster: c, goClients: map[string]*clientv3.Client{}, putters: map[string]putter{}}
+	w := &workload{cluster: c, goClients: map[string]*clientv3.Client{}, putters: map[string]putter{}, openers: map[string]opener{}}
 	for _, name := range clients {
 		switch name {
 		case "go-1":
@@ -76,11 +78,14 @@ func newWorkload(c *cluster, clients []string) *workload {
 		case "go-3":
 			w.goClients[name] = c.keep(c.connect(user, c.endpoints()...))
 		case "grpcio":
-			w.putters[name] = w.startClient(name, c.python, "-c", grpcioClient)
+			w.openers[name] = w.startClient(name, c.python, "-c", grpcioClient)
+			w.putters[name] = w.openers[name].put
 		case "tonic":
-			w.putters[name] = w.startClient(name, c.tonic)
+			w.openers[name] = w.startClient(name, c.tonic)
+			w.putters[name] = w.openers[name].put
 		case "haproxy":
-			w.putters[name] = putWith(c.keep(c.connect(user, c.startHAProxy())))
+			client := c.keep(c.connect(user, c.startHAProxy()))
+			w.openers[name], w.putters[name] = openerOf(client), putWith(client)
 		default:
 			log.Fatalf("unknown client %q; --help lists the clients", name)
 		}
@@ -141,7 +146,13 @@ func (w *workload) prepare(ctx context.Context, f fault) error {
 			}
 		}
 	}
-	return w.logIn()
+	err := w.logIn()
+	for _, name := range slices.Sorted(maps.Keys(w.openers)) {
+		if err == nil && !f.restarts {
+			err = w.openPlainStreams(ctx, name, w.openers[name])
+		}
+	}
+	return err
 }
 
 // logIn replaces the tokens that an earlier restart has invalidated, before calls run concurrently.
@@ -195,22 +206,30 @@ func (w *workload) openStreams(ctx context.Context, name string, client *clientv
 		if <-renewals == nil {
 			return fmt.Errorf("a lease was not renewed")
 		}
-		holder.session, err = concurrency.NewSession(client, concurrency.WithLease(lease.ID), concurrency.WithContext(ctx))
+		session, err := concurrency.NewSession(client, concurrency.WithLease(lease.ID), concurrency.WithContext(ctx))
+		if err == nil {
+			holder.lease, holder.session = lease.ID, session.Ctx()
+		}
 		return err
 	})
 }
 
-// watch resumes after errors. It covers all keys, so a gap between revisions is a lost event.
+// follow returns the revision after an event's. A watch covers all keys, so a gap is a lost event.
+func (p *probe) follow(expected, revision int64) int64 {
+	if expected > 0 {
+		p.lost.Add(max(0, revision-expected))
+	}
+	return revision + 1
+}
+
+// watch resumes after errors.
 func (p *probe) watch(ctx context.Context, client *clientv3.Client) {
 	for next := int64(0); ctx.Err() == nil; time.Sleep(100 * time.Millisecond) {
 		// A new watcher has its own stream, and therefore a current token.
 		watcher := clientv3.NewWatcher(client)
 		for response := range watcher.Watch(ctx, prefix, clientv3.WithPrefix(), clientv3.WithRev(next), clientv3.WithCreatedNotify()) {
 			for _, event := range response.Events {
-				if next > 0 {
-					p.lost.Add(max(0, event.Kv.ModRevision-next))
-				}
-				next = event.Kv.ModRevision + 1
+				next = p.follow(next, event.Kv.ModRevision)
 			}
 			if next == 0 || len(response.Events) > 0 || response.Err() != nil {
 				p.record(time.Now(), 0, response.Err())
@@ -305,11 +324,11 @@ func (w *workload) countLosses() error {
 	return w.retry(func(ctx context.Context) error {
 		for _, p := range w.probes {
 			if p.session != nil {
-				lease, err := w.admins[victim].TimeToLive(ctx, p.session.Lease())
+				lease, err := w.admins[victim].TimeToLive(ctx, p.lease)
 				if err != nil {
 					return fmt.Errorf("failed to read a lease: %w", err)
 				}
-				p.sessionLost = lease.TTL < 0 || p.session.Ctx().Err() != nil
+				p.sessionLost = lease.TTL < 0 || p.session.Err() != nil
 			}
 		}
 		return nil
