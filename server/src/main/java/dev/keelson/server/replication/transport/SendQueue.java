@@ -72,7 +72,8 @@ final class SendQueue {
       case Message.ReadIndexRequest unused -> urgent;
       case Message.ReadIndexResponse unused -> urgent;
       case Message.SnapshotArrived unused -> urgent;
-      case Message.TimeoutNow unused -> urgent;
+      // A successor that lacked the last entries would lose its election.
+      case Message.TimeoutNow unused -> bulk;
       case Message.VoteRequest unused -> urgent;
       case Message.VoteResponse unused -> urgent;
     };

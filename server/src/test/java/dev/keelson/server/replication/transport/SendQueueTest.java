@@ -23,6 +23,18 @@ class SendQueueTest {
   private final SendQueue sendQueue = new SendQueue(MAX_BULK_BYTES);
 
   @Test
+  void successorReceivesTheLastEntriesBeforeItStartsItsElection() {
+    var toSuccessor = new SendQueue(1 << 20);
+    var entries = new Message.AppendRequest(1, 2, 1, LogPosition.ZERO, List.of(), 0);
+    var timeoutNow = new Message.TimeoutNow(1, 2, 1);
+
+    toSuccessor.offer(entries);
+    toSuccessor.offer(timeoutNow);
+
+    assertThat(toSuccessor.clear()).containsExactly(entries, timeoutNow);
+  }
+
+  @Test
   @Tag("OV-shed")
   void heartbeatOvertakesEntriesAndNeedsNoRoom() {
     var append = append(1, 10);
