@@ -44,6 +44,11 @@ public final class TestClient implements AutoCloseable {
     this.channel = ClientInterceptors.intercept(connection, new Steadfast());
   }
 
+  /** Without retries. */
+  public Channel connection() {
+    return connection;
+  }
+
   public Channel channel() {
     return channel;
   }

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.ClientAccount.Use;
@@ -180,10 +181,19 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
     fail(isLogin ? EtcdError.BUSY : EtcdError.REQUEST_TOO_MANY_REQUESTS);
   }
 
+  /**
+   * A client logs in before it resumes a stream, and so must be able to wait as the stream does.
+   */
+  private boolean waitsForFirstLeader(EtcdError refusal) {
+    return refusal == EtcdError.NO_LEADER
+        && asked instanceof AuthenticateRequest
+        && environment.streams().awaitsFirstLeader();
+  }
+
   private void start(Q request) {
     asked = request;
     var refusal = environment.gate().refuse(headers, method.allowedOnLearner().test(request));
-    if (refusal.isPresent()) {
+    if (refusal.isPresent() && !waitsForFirstLeader(refusal.get())) {
       fail(refusal.get());
       return;
     }

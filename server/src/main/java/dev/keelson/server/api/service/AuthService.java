@@ -100,7 +100,7 @@ final class AuthService {
 
   void authenticate(
       AuthenticateRequest request, CallContext call, Answer<AuthenticateResponse> answer) {
-    upToDate(call, answer, () -> logins.begin(request, call, answer));
+    logins.begin(request, call, answer);
   }
 
   private void status(

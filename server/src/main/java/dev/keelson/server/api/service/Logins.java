@@ -43,11 +43,11 @@ final class Logins {
     this.log = log;
   }
 
-  /** Behind a read index, on the thread of the call's connection. */
+  /** On the thread of the call's connection. */
   void begin(AuthenticateRequest request, CallContext call, Answer<AuthenticateResponse> answer) {
     var login = new Login(request, call, answer);
     call.whenOver(login::giveUp);
-    login.attempt(MAX_ATTEMPTS);
+    login.catchUp(MAX_ATTEMPTS);
   }
 
   /** Lives on the thread of its call's connection. */
@@ -70,6 +70,27 @@ final class Logins {
 
     void giveUp() {
       place.leave();
+    }
+
+    /**
+     * etcd's Go client logs in to resume a watch, and closes the watch if a failover fails that.
+     */
+    void catchUp(int left) {
+      replica.awaitReadIndex(
+          call.onOutcome(
+              outcome -> {
+                if (!(outcome instanceof Outcome.Failure<Long>(var error))) {
+                  attempt(left);
+                } else if (left > 1 && isFailover(error)) {
+                  catchUp(left - 1);
+                } else {
+                  answer.fail(error);
+                }
+              }));
+    }
+
+    private static boolean isFailover(EtcdError error) {
+      return error == EtcdError.LEADER_CHANGED || error == EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST;
     }
 
     void attempt(int left) {

@@ -280,6 +280,11 @@ public final class TestPort implements AutoCloseable {
         history, limits, Runnable::run, () -> {}, new SystemClock(), 1, 1_000_000_000);
   }
 
+  /** Another port for the same member, which starts in the member's current state. */
+  public ClientPort startAgain() throws IOException {
+    return ClientPort.start(config, dependencies);
+  }
+
   public ServiceDependencies dependencies() {
     return dependencies;
   }

@@ -49,6 +49,8 @@ public final class FakeReplica implements Replica, AutoCloseable {
   private volatile Optional<EtcdError> failure = Optional.empty();
   private volatile RaftStatus status = status(Role.LEADER, MEMBER);
 
+  public volatile boolean shedding;
+
   public FakeReplica(MemoryStore store) {
     this.store = store;
   }
@@ -73,6 +75,10 @@ public final class FakeReplica implements Replica, AutoCloseable {
 
   public void failWith(EtcdError error) {
     failure = Optional.of(error);
+  }
+
+  public void recover() {
+    failure = Optional.empty();
   }
 
   public List<AlarmMember> alarms() {
@@ -151,6 +157,11 @@ public final class FakeReplica implements Replica, AutoCloseable {
                 failure
                     .<Outcome<Long>>map(Outcome.Failure::new)
                     .orElseGet(() -> new Outcome.Success<>(status.commitIndex()))));
+  }
+
+  @Override
+  public boolean isShedding() {
+    return shedding;
   }
 
   @Override

@@ -11,6 +11,8 @@ import dev.keelson.api.etcdserverpb.AuthenticateResponse;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.machine.testing.SeededRandom;
+import dev.keelson.raft.Role;
+import dev.keelson.server.TestClient;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.server.state.auth.PasswordWorker;
@@ -21,6 +23,10 @@ import dev.keelson.server.state.auth.TokenFollower;
 import dev.keelson.server.state.auth.Tokens;
 import dev.keelson.server.state.auth.User;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptors;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -123,6 +129,47 @@ class LoginsTest {
 
       assertThat(worker.calls()).as("the password was checked twice").isEqualTo(2);
       assertThatThrownBy(login::get).hasMessageContaining(EtcdError.AUTH_FAILED.message());
+    }
+  }
+
+  @Test
+  void loginContinuesThroughAFailover() throws Exception {
+    try (var port = port()) {
+      port.replica.hold();
+      port.replica.failWith(EtcdError.TIMEOUT_DUE_TO_CONNECTION_LOST);
+      var login = login(port.channel(), "secret");
+      await().until(() -> port.replica.held() == 1);
+      port.replica.pass();
+      await().until(() -> login.isDone() || port.replica.held() == 1);
+
+      port.replica.recover();
+      port.replica.release();
+
+      await().until(() -> worker.runAll() == 0 && login.isDone());
+      assertThat(login.get().getToken()).isEqualTo("ann as of 1");
+    }
+  }
+
+  @Test
+  void loginThatRequiresALeaderWaitsForTheFirstOne() throws Exception {
+    var headers = new Metadata();
+    headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
+    try (var port = port()) {
+      login(port.channel(), "loads the classes");
+      await().until(() -> worker.runAll() == 1);
+      port.replica.become(Role.FOLLOWER, 0);
+      try (var restarted = port.startAgain();
+          var client =
+              new TestClient(((InetSocketAddress) restarted.addresses().getFirst()).getPort())) {
+        var login =
+            login(
+                ClientInterceptors.intercept(
+                    client.connection(), MetadataUtils.newAttachHeadersInterceptor(headers)),
+                "secret");
+
+        await().until(() -> worker.runAll() == 0 && login.isDone());
+        assertThat(login.get().getToken()).isEqualTo("ann as of 1");
+      }
     }
   }
 
