@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.util.AsciiString;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -72,6 +73,8 @@ final class ConnectionShedding {
 
   private State state = State.UNUSED;
   private boolean hasSettings;
+  private boolean allowsServerStreams;
+  private boolean mentionsPush;
   private long readyNanos;
   private boolean isDirect;
   private boolean isEtcdGoClient;
@@ -80,6 +83,11 @@ final class ConnectionShedding {
     this.shed = shed;
     this.handler = handler;
     this.connection = connection;
+  }
+
+  void settingsReceived(Http2Settings settings) {
+    allowsServerStreams |= Objects.requireNonNullElse(settings.maxConcurrentStreams(), 0L) > 0;
+    mentionsPush |= settings.pushEnabled() != null;
   }
 
   void settingsAcknowledged() {
@@ -109,11 +117,17 @@ final class ConnectionShedding {
     return true;
   }
 
-  /** A proxy passes its client's user agent on, but does not wait for the server's settings. */
+  /**
+   * A proxy passes its client's user agent on, but has settings that the client's library never
+   * sends, or does not wait for the server's.
+   */
   private void classify(GrpcCall<?> call, Http2Headers headers) {
     var context = call.context;
     isEtcdGoClient = headers.get(API_VERSION) != null;
-    isDirect = hasSettings;
+    isDirect =
+        hasSettings
+            && !allowsServerStreams
+            && !(mentionsPush && agentOf(headers).contains("grpc-go"));
     if (call.requiresLeader
         && !isEtcdGoClient
         && nameOf(call).equals("grpc.health.v1.Health/Check")) {
@@ -227,14 +241,13 @@ final class ConnectionShedding {
   }
 
   /**
-   * etcd's Go client repeats these without an error. Without a leader, a watch that requires one
-   * would fail on its return, earlier than in etcd. Renewals that work stay, because a new stream
+   * etcd's Go client repeats these without an error. Renewals that work stay, because a new stream
    * needs a login.
    */
   private boolean isBetterRetried(GrpcCall<?> call) {
     return switch (nameOf(call)) {
       case RANGE, LOGIN -> call.pollUnanswered() > 1;
-      case "etcdserverpb.Watch/Watch" -> !call.requiresLeader || shed.isConfirmed();
+      case "etcdserverpb.Watch/Watch" -> true;
       case "etcdserverpb.Lease/LeaseKeepAlive" -> call.pollUnanswered() >= RENEWAL_POLLS;
       default -> false;
     };

@@ -293,6 +293,7 @@ public final class GrpcConnection extends Http2FrameListenerDecorator {
   public void onSettingsRead(ChannelHandlerContext context, Http2Settings settings)
       throws Http2Exception {
     settingsChanged = true;
+    shedding.settingsReceived(settings);
     context.channel().config().setWriteBufferWaterMark(WRITE_MARKS);
     context
         .channel()

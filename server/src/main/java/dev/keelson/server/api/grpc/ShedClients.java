@@ -55,6 +55,16 @@ public final class ShedClients {
     return replica.isShedding() || replica.isCutOff();
   }
 
+  /** Whether a new connection must wait, because it could receive a call that was just refused. */
+  public boolean holdsConnections() {
+    return isOn() && hasRefusals();
+  }
+
+  private synchronized boolean hasRefusals() {
+    forgetOld();
+    return !refusals.isEmpty();
+  }
+
   /** Whether the other members have confirmed that they can take the clients. */
   boolean isConfirmed() {
     return replica.isShedding();

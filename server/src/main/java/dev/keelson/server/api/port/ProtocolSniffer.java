@@ -88,7 +88,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
           Predicate<ByteBuf> until =
               held -> joined.getAsBoolean() || FirstRequest.isPlainHttp(held);
           hold(context, bytes, until, ConnectionHold.UNTIL_JOINED_MILLIS, true);
-        } else if (shed.isOn()) {
+        } else if (shed.holdsConnections()) {
           // Never closed, or the client would back off, and miss the recovery.
           Predicate<ByteBuf> until = held -> !shed.isOn() || FirstRequest.hasArrived(held);
           hold(context, bytes, until, ShedClients.HOLD_MILLIS, false);

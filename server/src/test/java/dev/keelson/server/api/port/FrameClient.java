@@ -67,6 +67,13 @@ final class FrameClient implements AutoCloseable {
   /** The code and the text of each GOAWAY. */
   final List<String> goAways = new ArrayList<>();
 
+  /** The last stream that the newest GOAWAY accepts. */
+  int lastAccepted = -1;
+
+  byte[] lastPing = {};
+  boolean holdsNextFrame;
+
+  private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
   private final Socket socket;
   private final DataInputStream in;
   private final Http2HeadersEncoder encoder =
@@ -145,7 +152,12 @@ final class FrameClient implements AutoCloseable {
 
   void frame(int type, int flags, int stream, byte[] payload) throws IOException {
     var frame = ByteBuffer.allocate(9 + payload.length).putInt(payload.length << 8 | type);
-    socket.getOutputStream().write(frame.put((byte) flags).putInt(stream).put(payload).array());
+    unsent.writeBytes(frame.put((byte) flags).putInt(stream).put(payload).array());
+    if (!holdsNextFrame) {
+      unsent.writeTo(socket.getOutputStream());
+      unsent.reset();
+    }
+    holdsNextFrame = false;
   }
 
   /** Returns once the server has processed everything that was sent. */
@@ -214,11 +226,11 @@ final class FrameClient implements AutoCloseable {
         }
       }
       case Http2FrameTypes.WINDOW_UPDATE -> window += id == 0 ? payload.readInt() : 0;
-      case Http2FrameTypes.GO_AWAY ->
-          goAways.add(
-              Http2Error.valueOf(payload.skipBytes(4).readInt())
-                  + " "
-                  + payload.toString(ISO_8859_1));
+      case Http2FrameTypes.PING -> lastPing = bytes;
+      case Http2FrameTypes.GO_AWAY -> {
+        lastAccepted = payload.readInt();
+        goAways.add(Http2Error.valueOf(payload.readInt()) + " " + payload.toString(ISO_8859_1));
+      }
       default -> {}
     }
   }

@@ -1,0 +1,147 @@
+package dev.keelson.server.api.port;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
+import dev.keelson.api.etcdserverpb.PutRequest;
+import dev.keelson.api.etcdserverpb.RangeRequest;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.netty.handler.codec.http2.Http2FrameTypes;
+import io.netty.handler.codec.http2.Http2Headers;
+import java.io.IOException;
+import java.util.Arrays;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The HTTP/2 frames with which a member moves each kind of client. */
+@Timeout(180)
+@Tag("DK-shed")
+class SheddingFramesTest {
+  private static final ByteString KEY = ByteString.copyFromUtf8("k");
+  private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
+  private static final String GO = "grpc-go/1.82.1";
+  private static final String OK = "200 0";
+
+  @AutoClose private final TestPort port = TestPort.start();
+
+  @Test
+  void secondGoAwayAcceptsTheCallsThatWereInTransit() throws IOException {
+    try (var client = new FrameClient(port.address())) {
+      client.awaitEnd(send(client, call("Put", GO), PUT));
+      port.replica.shedding = true;
+      client.await(() -> client.lastPing.length > 0);
+      assertThat(client.lastAccepted).isEqualTo(Integer.MAX_VALUE);
+
+      int inTransit = send(client, call("Put", GO), PUT);
+      client.frame(Http2FrameTypes.PING, 1, 0, client.lastPing);
+
+      assertThat(client.awaitGoAway()).startsWith("NO_ERROR");
+      assertThat(client.lastAccepted).isEqualTo(inTransit);
+      assertThat(client.awaitEnd(inTransit).outcome()).isEqualTo(OK);
+    }
+  }
+
+  @Test
+  void firstCallOfANewConnectionIsRefusedUnprocessed() throws IOException {
+    port.replica.shedding = true;
+    try (var client = new FrameClient(port.address())) {
+      send(client, call("Put", GO), PUT);
+
+      assertThat(client.awaitGoAway()).startsWith("NO_ERROR");
+      assertThat(client.lastAccepted).isZero();
+      assertThat(port.replica.proposals()).isZero();
+    }
+  }
+
+  @Test
+  void requestThatIsTooLargeForARetryIsServed() throws IOException {
+    assertServed(
+        call("Put", GO),
+        PUT.toBuilder().setValue(ByteString.copyFrom(new byte[300 << 10])).build());
+  }
+
+  @Test
+  void serializableReadIsServed() throws IOException {
+    assertServed(
+        call("Range", GO), RangeRequest.newBuilder().setKey(KEY).setSerializable(true).build());
+  }
+
+  @Test
+  void libraryWithoutRetriesIsServed() throws IOException {
+    assertServed(call("Put", "tonic/0.13.1"), PUT);
+  }
+
+  /** HAProxy waits for the server's settings, and leaves a refused call without a response. */
+  @Test
+  void proxyWithTheUserAgentOfItsClientIsServed() throws IOException {
+    port.replica.shedding = true;
+    try (var proxy = new FrameClient(port.address())) {
+      byte[] hundredStreams = {0, 3, 0, 0, 0, 100};
+      proxy.frame(Http2FrameTypes.SETTINGS, 0, 0, hundredStreams);
+
+      assertThat(proxy.awaitEnd(send(proxy, call("Put", GO), PUT)).outcome()).isEqualTo(OK);
+    }
+  }
+
+  @Test
+  void writesOfKeelsonsClientAreRefusedOnlyDuringTheStall() throws IOException {
+    try (var client = new FrameClient(port.address())) {
+      var check = FrameClient.call("/grpc.health.v1.Health/Check").add("hasleader", "true");
+      client.awaitEnd(send(client, check, HealthCheckRequest.getDefaultInstance()));
+      var put = call("Put", "keelson-java");
+
+      port.replica.shedding = true;
+      assertThat(client.awaitEnd(send(client, put, PUT)).outcome()).isEqualTo("REFUSED_STREAM");
+      port.replica.shedding = false;
+      assertThat(client.awaitEnd(send(client, put, PUT)).outcome()).isEqualTo(OK);
+
+      assertThat(client.goAways).isEmpty();
+      assertThat(port.replica.proposals()).isOne();
+    }
+  }
+
+  @Test
+  void waitingReadOfTheGoClientEndsSoThatItIsRetried() throws IOException {
+    try (var client = new FrameClient(port.address())) {
+      port.replica.hold();
+      int read =
+          send(
+              client,
+              call("Range", GO).add("client-api-version", "3.7"),
+              RangeRequest.newBuilder().setKey(KEY).build());
+      await().until(() -> port.replica.held() > 0);
+
+      port.replica.shedding = true;
+
+      assertThat(client.awaitEnd(read).outcome()).startsWith("200 14");
+    }
+  }
+
+  private void assertServed(Http2Headers headers, MessageLite request) throws IOException {
+    port.replica.shedding = true;
+    try (var client = new FrameClient(port.address())) {
+      assertThat(client.awaitEnd(send(client, headers, request)).outcome()).isEqualTo(OK);
+    }
+  }
+
+  private static Http2Headers call(String method, String agent) {
+    return FrameClient.call("/etcdserverpb.KV/" + method).add("user-agent", agent);
+  }
+
+  /** The start of the request leaves in one packet with its headers, as with a gRPC library. */
+  private static int send(FrameClient client, Http2Headers headers, MessageLite request)
+      throws IOException {
+    byte[] bytes = FrameClient.framed(request);
+    client.holdsNextFrame = true;
+    int stream = client.open(headers);
+    for (int from = 0; from < bytes.length; from += FrameClient.MAX_FRAME_BYTES) {
+      int to = Math.min(bytes.length, from + FrameClient.MAX_FRAME_BYTES);
+      client.data(stream, Arrays.copyOfRange(bytes, from, to), to == bytes.length);
+    }
+    return stream;
+  }
+}
