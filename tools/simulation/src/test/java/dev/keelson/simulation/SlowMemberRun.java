@@ -11,11 +11,13 @@ import dev.keelson.api.etcdserverpb.AuthRoleGrantPermissionRequest;
 import dev.keelson.api.etcdserverpb.AuthUserAddRequest;
 import dev.keelson.api.etcdserverpb.AuthUserGrantRoleRequest;
 import dev.keelson.api.etcdserverpb.AuthenticateRequest;
+import dev.keelson.api.etcdserverpb.AuthenticateResponse;
 import dev.keelson.api.etcdserverpb.KVGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrantRequest;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
+import dev.keelson.api.etcdserverpb.LeaseRevokeRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
@@ -160,11 +162,14 @@ final class SlowMemberRun {
   private void begin() {
     var leader = leader();
     victim = onLeader ? leader : lives().filter(life -> life != leader).findFirst().orElseThrow();
-    if (!trouble.isUniform() && !trouble.isPartition()) {
+    if (!trouble.isUniform()) {
       send(
           leader,
           LeaseGrpc.getLeaseGrantMethod(),
-          LeaseGrantRequest.newBuilder().setID(LEASE).setTTL(5).build());
+          LeaseGrantRequest.newBuilder()
+              .setID(LEASE)
+              .setTTL(trouble.isPartition() ? 10 : 5)
+              .build());
       after(
           100 * MILLI,
           () ->
@@ -172,23 +177,27 @@ final class SlowMemberRun {
                   leader,
                   KVGrpc.getPutMethod(),
                   PutRequest.newBuilder().setKey(KEY).setLease(LEASE).build()));
-      after(200 * MILLI, this::keepAlive);
+      after(200 * MILLI, () -> keepAlive(victim));
     }
     watch();
     probe();
+    callOnlyEndpoint();
   }
 
-  private void keepAlive() {
+  /** The renewals stay on their member, unless it is cut off. */
+  private void keepAlive(MemberLife life) {
     var stream =
         new SimulatedStream<LeaseKeepAliveRequest, LeaseKeepAliveResponse>(
             world,
-            victim,
+            life,
             16,
             response -> check(response.getTTL() > 0, "the lease expired"),
-            () -> check(isOver(), "the renewals failed"));
+            () ->
+                check(
+                    isOver() || (trouble.isPartition() && life == victim), "the renewals failed"));
     stream.as(app);
     at(FAULT_AT + FAULT_NANOS, stream::cancel);
-    stream.open(victim.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
+    stream.open(life.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
     for (long at = 0; now() + at < FAULT_AT + FAULT_NANOS; at += SECOND) {
       after(at, () -> stream.request(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
     }
@@ -252,9 +261,6 @@ final class SlowMemberRun {
 
   private void checkRecovery() {
     check(!isShedding(victim), "the member still sheds its clients");
-    // A login is a write that needs no token, which a snapshot may have invalidated.
-    var login = AuthenticateRequest.newBuilder().setName(APP).setPassword(Session.passwordOf(APP));
-    send(victim, AuthGrpc.getAuthenticateMethod(), login.build());
   }
 
   private static void hangDisk(MemberLife life) {
@@ -267,6 +273,11 @@ final class SlowMemberRun {
       return;
     }
     after(70 * MILLI, this::probe);
+    if (!hasShed && trouble.isPartition() && isShedding(victim)) {
+      after(
+          SECOND,
+          () -> keepAlive(lives().filter(life -> life != victim).findFirst().orElseThrow()));
+    }
     hasShed |= isShedding(victim);
     var serving = lives().filter(life -> !isShedding(life)).toList();
     check(
@@ -287,6 +298,30 @@ final class SlowMemberRun {
           KVGrpc.getRangeMethod(),
           RangeRequest.newBuilder().setKey(key).setSerializable(true).build());
     }
+  }
+
+  /**
+   * This client may fail only while its member cannot serve, and a call that waits must complete
+   * once it can. A login is a write that needs no token, which a snapshot may have invalidated.
+   */
+  private void callOnlyEndpoint() {
+    long began = now();
+    long end = FAULT_AT + FAULT_NANOS;
+    if (began < end + 3 * SECOND) {
+      after(400 * MILLI, this::callOnlyEndpoint);
+    }
+    boolean hasOutage = !canServe() && began > FAULT_AT - FAST;
+    long due = hasOutage ? Math.max(began, end + 2 * SECOND) : began;
+    boolean mayFail = hasOutage && began < end + (trouble.isUniform() ? 2 * SECOND : 0);
+    var login = AuthenticateRequest.newBuilder().setName(APP).setPassword(Session.passwordOf(APP));
+    new SimulatedCall<AuthenticateResponse>(
+            world,
+            victim,
+            reply ->
+                check(
+                    mayFail || (reply instanceof Reply.Success && now() < due + SECOND),
+                    "a call to the only endpoint at %d ms got %s".formatted(began / MILLI, reply)))
+        .begin(AuthGrpc.getAuthenticateMethod(), login.build());
   }
 
   private <Q, R> void timed(MemberLife life, MethodDescriptor<Q, R> method, Q request) {
@@ -318,9 +353,11 @@ final class SlowMemberRun {
       check(!hasShed || !canServe(), "the member shed clients that it could serve");
       check(
           hasShed || canServe() || trouble == Trouble.SHORT_STALLS, "the member kept its clients");
-      check(
-          trouble.isPartition() || leader().core().store().current().lease(LEASE).isPresent(),
-          "the lease expired");
+      check(leader().core().store().current().lease(LEASE).isPresent(), "the lease expired");
+      send(
+          leader(),
+          LeaseGrpc.getLeaseRevokeMethod(),
+          LeaseRevokeRequest.newBuilder().setID(LEASE).build());
     }
   }
 
