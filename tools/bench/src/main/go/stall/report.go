@@ -79,6 +79,9 @@ func measure(p *probe, result outcome) (figures, map[string][]time.Duration) {
 	count := map[bool]float64{true: 1}
 	f, errors := figures{operator: count[result.operator != nil]}, map[string][]time.Duration{}
 	raise := func(c column, d time.Duration) { f[c] = max(f[c], float64(d.Milliseconds())) }
+	if p.call == nil {
+		f[endedStreams] = 0
+	}
 	heard := result.began
 	for _, o := range p.since(result.began) {
 		start := o.began.Sub(result.began)
@@ -122,7 +125,7 @@ func (c column) summarize(rounds []figures) (value float64, known bool) {
 	switch n := len(values); {
 	case n == 0:
 		return 0, false
-	case c == lostWrites || c == lostSessions || c == operator:
+	case c == lostWrites || c == endedStreams || c == lostSessions || c == operator:
 		return values[n-1], true
 	default:
 		return (values[(n-1)/2] + values[n/2]) / 2, true

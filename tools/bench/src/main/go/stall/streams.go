@@ -69,9 +69,10 @@ func (w *workload) openPlainStreams(ctx context.Context, name string, open opene
 		return err
 	}
 	go holder.keepOpen(ctx, open, pb.Lease_LeaseKeepAlive_FullMethodName, func(s stream) error {
-		for ; ; time.Sleep(sessionTTL * time.Second / 3) {
+		renew := func() { _ = s.SendMsg(&pb.LeaseKeepAliveRequest{ID: int64(holder.lease)}) }
+		for renew(); ; time.AfterFunc(sessionTTL*time.Second/3, renew) {
 			var response pb.LeaseKeepAliveResponse
-			if err := exchange(s, &pb.LeaseKeepAliveRequest{ID: int64(holder.lease)}, &response); err != nil {
+			if err := s.RecvMsg(&response); err != nil {
 				return err
 			}
 			if !holder.hasSucceeded() && response.Header.MemberId != w.ids[victim] {

@@ -301,8 +301,8 @@ final class SlowMemberRun {
   }
 
   /**
-   * This client may fail only while its member cannot serve, and a call that waits must complete
-   * once it can. A login is a write that needs no token, which a snapshot may have invalidated.
+   * A call of this client may fail only if it starts while its member cannot serve. A login is a
+   * write that needs no token, which a snapshot may have invalidated.
    */
   private void callOnlyEndpoint() {
     long began = now();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class StreamCall<Q, R> extends ServerCall.Listener<InputStream> implements StreamSink<R> {
   /** Between two looks for the first leader of a member that has just started. */
-  private static final long LEADER_WAIT_MILLIS = 20;
+  static final long LEADER_WAIT_MILLIS = 20;
 
   /** The objects of a handler, such as a watch stream's queues. */
   private static final int HANDLER_BYTES = 1 << 10;

@@ -193,8 +193,12 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
   private void start(Q request) {
     asked = request;
     var refusal = environment.gate().refuse(headers, method.allowedOnLearner().test(request));
-    if (refusal.isPresent() && !waitsForFirstLeader(refusal.get())) {
-      fail(refusal.get());
+    if (refusal.isPresent()) {
+      if (waitsForFirstLeader(refusal.get())) {
+        resumeAfter(StreamCall.LEADER_WAIT_MILLIS, () -> start(request));
+      } else {
+        fail(refusal.get());
+      }
       return;
     }
     try {

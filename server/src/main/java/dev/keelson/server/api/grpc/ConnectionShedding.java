@@ -73,8 +73,7 @@ final class ConnectionShedding {
 
   private State state = State.UNUSED;
   private boolean hasSettings;
-  private boolean allowsServerStreams;
-  private boolean mentionsPush;
+  private boolean hasProxySettings;
   private long readyNanos;
   private boolean isDirect;
   private boolean isEtcdGoClient;
@@ -85,9 +84,10 @@ final class ConnectionShedding {
     this.connection = connection;
   }
 
+  /** gRPC libraries either omit both settings, or allow the server no streams. */
   void settingsReceived(Http2Settings settings) {
-    allowsServerStreams |= Objects.requireNonNullElse(settings.maxConcurrentStreams(), 0L) > 0;
-    mentionsPush |= settings.pushEnabled() != null;
+    Long streams = settings.maxConcurrentStreams();
+    hasProxySettings |= streams == null ? settings.pushEnabled() != null : streams > 0;
   }
 
   void settingsAcknowledged() {
@@ -124,10 +124,7 @@ final class ConnectionShedding {
   private void classify(GrpcCall<?> call, Http2Headers headers) {
     var context = call.context;
     isEtcdGoClient = headers.get(API_VERSION) != null;
-    isDirect =
-        hasSettings
-            && !allowsServerStreams
-            && !(mentionsPush && agentOf(headers).contains("grpc-go"));
+    isDirect = hasSettings && !hasProxySettings;
     if (call.requiresLeader
         && !isEtcdGoClient
         && nameOf(call).equals("grpc.health.v1.Health/Check")) {
@@ -178,7 +175,10 @@ final class ConnectionShedding {
     if (!shed.isOn()) {
       state = State.IN_USE;
     } else if (waiting.stream().anyMatch(this::hasReturned)) {
-      state = State.STAYS;
+      // The logins of a client's streams look alike, so they are served, but prove nothing.
+      if (waiting.stream().anyMatch(one -> !nameOf(one.call).equals(LOGIN) && hasReturned(one))) {
+        state = State.STAYS;
+      }
     } else if (canRefuseAll()) {
       state = State.DRAINING;
       int lastStarted = Math.max(0, waiting.getFirst().call.stream.id() - 2);

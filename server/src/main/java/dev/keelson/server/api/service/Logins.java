@@ -47,7 +47,7 @@ final class Logins {
   void begin(AuthenticateRequest request, CallContext call, Answer<AuthenticateResponse> answer) {
     var login = new Login(request, call, answer);
     call.whenOver(login::giveUp);
-    login.catchUp(MAX_ATTEMPTS);
+    login.catchUp(true);
   }
 
   /** Lives on the thread of its call's connection. */
@@ -75,14 +75,14 @@ final class Logins {
     /**
      * etcd's Go client logs in to resume a watch, and closes the watch if a failover fails that.
      */
-    void catchUp(int left) {
+    void catchUp(boolean mayRepeat) {
       replica.awaitReadIndex(
           call.onOutcome(
               outcome -> {
                 if (!(outcome instanceof Outcome.Failure<Long>(var error))) {
-                  attempt(left);
-                } else if (left > 1 && isFailover(error)) {
-                  catchUp(left - 1);
+                  attempt(MAX_ATTEMPTS);
+                } else if (mayRepeat && isFailover(error)) {
+                  catchUp(false);
                 } else {
                   answer.fail(error);
                 }
@@ -168,7 +168,7 @@ final class Logins {
             throw new IllegalStateException(
                 "unexpected result of an authentication request: " + other);
         case Outcome.Failure<ApplyResult>(var error) -> {
-          if (isPassing(error)) {
+          if (isPassing(error) || (isFailover(error) && left == MAX_ATTEMPTS)) {
             call.resumeAfter(PAUSE_MILLIS, () -> attempt(left - 1));
           } else {
             answer.fail(error);

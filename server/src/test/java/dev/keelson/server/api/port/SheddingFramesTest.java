@@ -12,10 +12,13 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.HexFormat;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The HTTP/2 frames with which a member moves each kind of client. */
 @Timeout(180)
@@ -76,14 +79,16 @@ class SheddingFramesTest {
   }
 
   /** HAProxy waits for the server's settings, and leaves a refused call without a response. */
-  @Test
-  void proxyWithTheUserAgentOfItsClientIsServed() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"HAProxy, 000200000000000300000064", "Caddy, 000200000000"})
+  void proxyWithTheUserAgentOfItsClientIsServed(String name, String settings) throws IOException {
     port.replica.shedding = true;
     try (var proxy = new FrameClient(port.address())) {
-      byte[] hundredStreams = {0, 3, 0, 0, 0, 100};
-      proxy.frame(Http2FrameTypes.SETTINGS, 0, 0, hundredStreams);
+      proxy.frame(Http2FrameTypes.SETTINGS, 0, 0, HexFormat.of().parseHex(settings));
 
-      assertThat(proxy.awaitEnd(send(proxy, call("Put", GO), PUT)).outcome()).isEqualTo(OK);
+      assertThat(proxy.awaitEnd(send(proxy, call("Put", GO), PUT)).outcome())
+          .as(name)
+          .isEqualTo(OK);
     }
   }
 

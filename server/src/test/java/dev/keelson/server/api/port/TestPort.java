@@ -280,9 +280,10 @@ public final class TestPort implements AutoCloseable {
         history, limits, Runnable::run, () -> {}, new SystemClock(), 1, 1_000_000_000);
   }
 
-  /** Another port for the same member, which starts in the member's current state. */
-  public ClientPort startAgain() throws IOException {
-    return ClientPort.start(config, dependencies);
+  /** Another port for the same member, with an election timeout that no test reaches. */
+  public ClientPort startAgain() throws IOException, ConfigException {
+    var patient = ServerConfig.of("--election-timeout=50000");
+    return ClientPort.start(ClientPortConfig.of(PLAIN, Optional.empty(), patient), dependencies);
   }
 
   public ServiceDependencies dependencies() {

@@ -25,6 +25,8 @@ import dev.keelson.server.state.auth.User;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
 import io.grpc.Metadata;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.MetadataUtils;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -155,8 +157,6 @@ class LoginsTest {
     var headers = new Metadata();
     headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
     try (var port = port()) {
-      login(port.channel(), "loads the classes");
-      await().until(() -> worker.runAll() == 1);
       port.replica.become(Role.FOLLOWER, 0);
       try (var restarted = port.startAgain();
           var client =
@@ -166,6 +166,13 @@ class LoginsTest {
                 ClientInterceptors.intercept(
                     client.connection(), MetadataUtils.newAttachHeadersInterceptor(headers)),
                 "secret");
+        // A later call on the same connection shows that the login has arrived.
+        var _ =
+            HealthGrpc.newBlockingStub(client.connection())
+                .check(HealthCheckRequest.getDefaultInstance());
+        assertThat(login.isDone()).isFalse();
+
+        port.replica.become(Role.FOLLOWER, TestPort.OTHER_VOTER);
 
         await().until(() -> worker.runAll() == 0 && login.isDone());
         assertThat(login.get().getToken()).isEqualTo("ann as of 1");
