@@ -272,7 +272,8 @@ final class SlowMemberRun {
     if (isOver()) {
       return;
     }
-    after(70 * MILLI, this::probe);
+    // Less of a partition counts, and a small sample would be ruled by single network delays.
+    after((trouble.isPartition() ? 35 : 70) * MILLI, this::probe);
     if (!hasShed && trouble.isPartition() && isShedding(victim)) {
       after(
           SECOND,

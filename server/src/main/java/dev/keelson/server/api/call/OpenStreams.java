@@ -35,6 +35,7 @@ public final class OpenStreams {
   private final Clock clock;
   private final long patienceNanos;
   private long leaderSeenNanos;
+  private long lookedNanos;
   private long sheddingPolls;
 
   /**
@@ -47,6 +48,7 @@ public final class OpenStreams {
     this.clock = clock;
     this.patienceNanos = PATIENCE_TIMEOUTS * electionTimeoutMillis * 1_000_000;
     this.leaderSeenNanos = clock.nanoTime();
+    this.lookedNanos = leaderSeenNanos;
     this.starting = !status.get().hasLeader();
   }
 
@@ -82,7 +84,9 @@ public final class OpenStreams {
   /** Looks for a leader; to be called several times in an election timeout, by one thread. */
   public void look() {
     long now = clock.nanoTime();
-    if (status.get().hasLeader()) {
+    boolean wasPaused = !starting && now - lookedNanos >= patienceNanos;
+    lookedNanos = now;
+    if (status.get().hasLeader() || wasPaused) {
       leaderSeenNanos = now;
       starting = false;
     } else if (now - leaderSeenNanos >= patienceNanos) {

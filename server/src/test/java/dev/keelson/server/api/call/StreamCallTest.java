@@ -172,6 +172,22 @@ class StreamCallTest {
   }
 
   @Test
+  void pauseOfTheProcessDoesNotCountAsTimeWithoutALeader() throws Exception {
+    try (var port = StreamPort.serving(calls.handler(StreamCalls.Manner.ECHO))) {
+      var needing = port.open(with(HAS_LEADER, "true")).take(10).send(1);
+      await().until(() -> needing.received().size() == 1);
+      port.streams.look();
+
+      port.passSeconds(12);
+      port.status = FakeReplica.status(Role.FOLLOWER, 0);
+      port.streams.look();
+
+      needing.send(2);
+      await().until(() -> needing.received().size() == 2);
+    }
+  }
+
+  @Test
   @Tag("W20")
   void streamThatNeedsALeaderEndsAfterThreeElectionTimeoutsWithoutOne() throws Exception {
     try (var port = StreamPort.serving(calls.handler(StreamCalls.Manner.ECHO))) {
