@@ -50,7 +50,7 @@ class SignalExitTest {
       Path file = directory.resolve("migrate.db");
       String migrate = "migrate " + spec.endpoint() + " --snapshot=" + file;
       assertThat(
-              stop(migrate + " --cut-over --dial-timeout=5s", "waiting for the new", TERM)
+              stop(migrate + " --cut-over --command-timeout=15s", "waiting for the new", TERM)
                   .exitCode())
           .isEqualTo(143);
       run(
