@@ -258,6 +258,16 @@ groups:
             {{ $labels.instance }} received a state hash that differs from its own in the last hour.
             A member may have corrupt data.
           runbook: docs/operate/runbooks.md#keelsonstatesdiffer
+      - alert: KeelsonCorruptData
+        expr: keelson_disk_corrupt_copies > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "A disk of {{ $labels.instance }} has returned corrupt data"
+          description: >-
+            Check the disk of {{ $labels.directory }}. The member repairs itself while a majority of
+            the others is healthy.
+          runbook: docs/operate/runbooks.md#keelsoncorruptdata
       - alert: KeelsonMemberReplaced
         expr: increase(keelson_member_replacements_total[1h]) > 0
         labels:

@@ -5,6 +5,7 @@ import dev.keelson.cli.logging.LogSetup;
 import dev.keelson.cli.service.EtcdProcess;
 import dev.keelson.cli.service.ServiceManager;
 import dev.keelson.server.KeelsonServer;
+import dev.keelson.server.Machine;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.StartException;
 import dev.keelson.server.config.HeapShare;
@@ -28,7 +29,7 @@ final class MemberCommand {
   private static final Duration CLOSED_WITHIN = Duration.ofSeconds(10);
 
   /** Starts in one process; after that a supervisor decides. */
-  private static final int MAX_STARTS = 3;
+  private static final int MAX_STARTS = 8;
 
   private final String name;
   private final String version;
@@ -123,17 +124,16 @@ final class MemberCommand {
     try {
       for (int start = 1; ; start++) {
         MemberStop how;
-        try (var server = KeelsonServer.start(run.config())) {
+        try (var server = KeelsonServer.start(run.config(), Machine.own(run.config()), true)) {
           member.set(() -> leave(server, log));
           manager.started(server);
           how = end(server, log);
         }
-        if (start == MAX_STARTS
-            || !(how instanceof MemberStop.Replaced one && one.restartHeals())) {
+        if (start == MAX_STARTS || !restartHeals(how, run)) {
           return how.exitCode();
         }
         member.set(() -> {});
-        log.info("restarting the member to rejoin its cluster");
+        log.info("restarting the member to check its data and rejoin its cluster");
       }
     } catch (StartException e) {
       LogSetup.end(); // the reason is the last line of the log
@@ -141,6 +141,12 @@ final class MemberCommand {
     } catch (InterruptedException e) {
       return ExitCode.FAILED;
     }
+  }
+
+  private static boolean restartHeals(MemberStop how, ServerCommand.Run run) {
+    return how instanceof MemberStop.Failed failed
+        ? failed.isRepairable() && run.config().membership().rejoin()
+        : how instanceof MemberStop.Replaced replaced && replaced.restartHeals();
   }
 
   /**

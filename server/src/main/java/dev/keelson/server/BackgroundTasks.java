@@ -11,6 +11,7 @@ import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.replication.DowngradeNotice;
 import dev.keelson.server.replication.QuotaCountProposer;
+import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.support.CloseStack;
 import java.util.Optional;
@@ -39,6 +40,7 @@ final class BackgroundTasks {
       MemberEnvironment environment,
       MemberStorage storage,
       WritePath writePath,
+      MemberFailure readFailure,
       CloseStack closeStack)
       throws StartException {
     this.config = config;
@@ -55,7 +57,7 @@ final class BackgroundTasks {
             store,
             writePath.space::reportedBytes,
             machine.clock(),
-            environment.failureOf(SpaceScan.WORKER));
+            cause -> readFailure.memberFailed(SpaceScan.WORKER, cause));
     var pace = config.resources().scrub();
     this.scrub =
         new Scrub(
@@ -64,9 +66,9 @@ final class BackgroundTasks {
             new Scrub.Pace(pace.intervalNanos(), pace.bytesPerSecond()),
             machine.clock(),
             machine.random(),
-            environment.failureOf(SCRUB),
+            cause -> readFailure.memberFailed(SCRUB, cause),
             environment.worker(SCRUB));
-    this.backups = MemberBackups.open(config, environment, storage, writePath.writes);
+    this.backups = MemberBackups.open(config, environment, storage, writePath.writes, readFailure);
   }
 
   void start(ClusterVersionUpdater.Support support) {

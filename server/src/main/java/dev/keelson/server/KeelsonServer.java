@@ -17,6 +17,7 @@ import dev.keelson.server.bootstrap.ListenFailure;
 import dev.keelson.server.bootstrap.NetworkMemberLookup;
 import dev.keelson.server.bootstrap.PeerTransportSettings;
 import dev.keelson.server.bootstrap.RestoredRevision;
+import dev.keelson.server.bootstrap.discovery.SrvRecords;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
@@ -85,10 +86,20 @@ public final class KeelsonServer implements AutoCloseable {
 
   /** The same on another machine than the JVM's own. */
   public static KeelsonServer start(ServerConfig config, Machine machine) throws StartException {
+    return start(config, machine, false);
+  }
+
+  /**
+   * The same for a member that may have its own process.
+   *
+   * @param waitsForRepair whether a start on corrupt data blocks until the peers can repair it
+   */
+  public static KeelsonServer start(ServerConfig config, Machine machine, boolean waitsForRepair)
+      throws StartException {
     JavaRuntime.warnIfOutdated();
     var server = new KeelsonServer(config, machine);
     try {
-      server.open();
+      server.open(waitsForRepair);
       return server;
     } catch (RemovedException e) {
       // Not a failure (MB13): the process logs it and exits.
@@ -103,7 +114,7 @@ public final class KeelsonServer implements AutoCloseable {
     }
   }
 
-  private void open() throws StartException {
+  private void open(boolean waitsForRepair) throws StartException {
     var workers = new WatchedWorkers(machine.workers());
     var audit = openAuditLog();
     var certificates = watchCertificates(workers);
@@ -111,7 +122,7 @@ public final class KeelsonServer implements AutoCloseable {
         new MemberEnvironment(
             machine.with(workers),
             RaftNode::restore,
-            new NetworkMemberLookup(certificates.peers()),
+            new NetworkMemberLookup(certificates.peers(), SrvRecords.OF_MACHINE, waitsForRepair),
             (identity, peers) -> createTransport(identity, peers, certificates),
             termination);
     runtime = MemberRuntime.open(config, environment);
@@ -188,6 +199,7 @@ public final class KeelsonServer implements AutoCloseable {
         .compareRestores(
             store::restored,
             () -> store.current().applied().term() > RestoredRevision.RESTORE_TERM);
+    transport().compareTimelines(store::timelineId);
     try {
       transport().start(router, runtime().incoming());
     } catch (IOException e) {

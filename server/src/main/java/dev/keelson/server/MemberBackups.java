@@ -10,6 +10,7 @@ import dev.keelson.server.backup.RestoreTrial;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.TimestampingReplica;
+import dev.keelson.server.replication.replica.MemberFailure;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.LiveStore;
@@ -31,7 +32,8 @@ final class MemberBackups {
       ServerConfig config,
       MemberEnvironment environment,
       MemberStorage storage,
-      TimestampingReplica replica)
+      TimestampingReplica replica,
+      MemberFailure readFailure)
       throws StartException {
     var rule = config.resources().backup();
     if (rule.isEmpty()) {
@@ -56,7 +58,13 @@ final class MemberBackups {
       var trial = new RestoreTrial(place, machine.disk(), config.identity().dataDir());
       var worker = machine.workers().abandonable(WORKER, CLOSE_TIMEOUT);
       var backups =
-          new Backups(rule.get(), place, source, trial, environment.failureOf(WORKER), worker);
+          new Backups(
+              rule.get(),
+              place,
+              source,
+              trial,
+              cause -> readFailure.memberFailed(WORKER, cause),
+              worker);
       store.removeIf(backups::letsGo);
       return Optional.of(backups);
     } catch (IOException e) {

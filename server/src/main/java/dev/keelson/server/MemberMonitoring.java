@@ -62,6 +62,7 @@ record MemberMonitoring(
             health,
             watchdog::stalls,
             tasks.scrub,
+            runtime.membership().corruption(),
             tasks.usage,
             tasks.backups,
             audit,

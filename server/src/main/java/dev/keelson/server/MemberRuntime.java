@@ -37,6 +37,7 @@ import dev.keelson.server.replication.transport.PeerListener;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.support.CloseStack;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -77,9 +78,11 @@ public final class MemberRuntime implements AutoCloseable {
     this.membership =
         new MembershipTasks(
             config, environment.startup(), storage, transport, replica(), closeStack);
-    writePath.start(membership.exclusions());
+    writePath.start(membership.exclusions(), membership.corruption());
     membership.start();
-    this.tasks = new BackgroundTasks(config, environment, storage, writePath, closeStack);
+    this.tasks =
+        new BackgroundTasks(
+            config, environment, storage, writePath, membership.corruption(), closeStack);
   }
 
   /**
@@ -89,13 +92,24 @@ public final class MemberRuntime implements AutoCloseable {
    */
   public static MemberRuntime open(ServerConfig config, MemberEnvironment environment)
       throws StartException {
+    return open(config, environment, true);
+  }
+
+  private static MemberRuntime open(
+      ServerConfig config, MemberEnvironment environment, boolean mayRetry) throws StartException {
     var closeStack = new CloseStack();
     var storage = StartupExecutor.open(config, environment.startup());
     closeStack.add(storage);
     try {
       return new MemberRuntime(config, environment, storage, closeStack);
-    } catch (IOException | UncheckedIOException e) {
+    } catch (IOException | UncheckedIOException | EngineException e) {
+      boolean isCorrupt =
+          e instanceof EngineException failure
+              && StartupExecutor.recordCorruption(storage.directory(), failure);
       closeStack.close();
+      if (isCorrupt && mayRetry) {
+        return open(config, environment, false);
+      }
       throw Refusal.of(e, config.identity().dataDir()).exception();
     } catch (StartException | RuntimeException e) {
       closeStack.close();
@@ -138,6 +152,7 @@ public final class MemberRuntime implements AutoCloseable {
         membership.returning(),
         membership.checks(),
         membership.exclusions(),
+        this::unhealthy,
         survey);
   }
 
@@ -162,7 +177,7 @@ public final class MemberRuntime implements AutoCloseable {
         store().version()::current,
         store().quotas()::rules,
         new JoinProgress(identity(), store(), replica()::status),
-        environment.events(),
+        membership.corruption(),
         new Reconfiguration(membership.rules(), replica(), machine.epochSeconds()),
         watch(),
         machine.clock(),
@@ -186,6 +201,16 @@ public final class MemberRuntime implements AutoCloseable {
                     ? Optional.of(NotReadyReason.Code.DISK_FULL.with())
                     : Optional.empty())
         .or(() -> stages().replica().shedding().reason().map(NotReadyReason.Code.SHEDDING::with));
+  }
+
+  /** Why another member must not rely on this one for its repair. */
+  private Optional<NotReadyReason> unhealthy() {
+    boolean lags = stages().replica().shedding().lagSeconds() > 1;
+    return membership
+        .corruption()
+        .reason()
+        .or(this::waitsFor)
+        .or(() -> lags ? Optional.of(NotReadyReason.Code.CATCHING_UP.with()) : Optional.empty());
   }
 
   /** What all members support, as far as this member knows. */

@@ -1,6 +1,7 @@
 package dev.keelson.server;
 
 import dev.keelson.server.maintenance.scrub.DamageFoundException;
+import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.state.apply.DivergedException;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
@@ -60,6 +61,11 @@ public sealed interface MemberStop {
     private static final int INTERNAL = 71;
     private static final int DAMAGED = 72;
     private static final int DIVERGED = 73;
+
+    /** Whether the next start verifies the data, and may replace it with that of the peers. */
+    public boolean isRepairable() {
+      return cause instanceof DamageFoundException || Damage.isRepairable(cause);
+    }
 
     /**
      * The disk failed (DK-stop) or lost something, our state is another (DV-hash), or we are

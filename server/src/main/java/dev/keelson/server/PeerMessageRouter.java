@@ -16,6 +16,7 @@ import dev.keelson.server.replication.replica.ReplicaInbox;
 import dev.keelson.server.replication.transport.PeerListener;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Hands messages of peers to the replica or the leases. */
 record PeerMessageRouter(
@@ -24,6 +25,7 @@ record PeerMessageRouter(
     ReturningMembers returning,
     BootstrapChecks bootstrap,
     ExclusionHandler departure,
+    Supplier<Optional<NotReadyReason>> unhealthy,
     PeerSurvey survey)
     implements PeerListener {
   @Override
@@ -71,6 +73,13 @@ record PeerMessageRouter(
   @Override
   public Optional<NotReadyReason> onReturning(Returning process) {
     return returning.heard(process);
+  }
+
+  @Override
+  public Optional<NotReadyReason> health() {
+    return replica.status().hasLeader()
+        ? unhealthy.get()
+        : Optional.of(NotReadyReason.Code.NO_LEADER.with());
   }
 
   @Override

@@ -1,13 +1,13 @@
 package dev.keelson.server;
 
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.datadir.DataDirectory;
-import dev.keelson.server.maintenance.scrub.DamageFoundException;
+import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.support.CloseStack;
-import dev.keelson.storage.mvcc.engine.EngineException;
-import dev.keelson.storage.wal.WalException;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -61,36 +61,37 @@ final class Termination implements MemberEvents {
 
   @Override
   public void memberFailed(String thread, Throwable cause) {
-    var failed = new MemberStop.Failed(thread, cause);
     // First, because the process may exit as soon as the reason is known.
-    if (isStoreCorrupt(cause)) {
-      markCorrupt(cause);
-    }
+    var failed = recordCorruption(new MemberStop.Failed(thread, cause));
     if (reason.complete(failed)) {
-      log.error("member failed thread={}: stopping", thread, cause);
+      log.error("member failed thread={}: stopping", thread, failed.cause());
       shutDownInBackground();
     } else if (!hasFailed() && failedLate.complete(failed)) {
       log.error("member failed thread={} while it was stopping", thread, cause);
     }
   }
 
-  /** The next start reads the whole WAL and finds its corruption, but might miss the store's. */
-  private static boolean isStoreCorrupt(Throwable failure) {
-    for (var part = failure; part != null; part = part.getCause()) {
-      if (part instanceof EngineException engine && engine.isDamage()) {
-        return true;
-      }
+  /** The next start reads the whole WAL, but only a marker makes it verify the store. */
+  private MemberStop.Failed recordCorruption(MemberStop.Failed failed) {
+    if (!failed.isRepairable()) {
+      return failed;
     }
-    return failure instanceof DamageFoundException && !(failure.getCause() instanceof WalException);
-  }
-
-  private void markCorrupt(Throwable cause) {
     try {
-      DataDirectory.of(disk, identity.dataDir(), identity.walDir())
-          .recordDiverged(String.valueOf(cause.getMessage()));
+      disk.verifyPins();
+      var directory = DataDirectory.of(disk, identity.dataDir(), identity.walDir());
+      String cause = String.valueOf(failed.cause().getMessage());
+      if (Damage.isRepairable(failed.cause())) {
+        new CorruptionMarker(cause, !failed.thread().equals(CorruptionWatch.WORKER))
+            .write(directory);
+      } else {
+        directory.recordDiverged(cause);
+      }
+    } catch (Disk.DirectoryReplacedException e) {
+      return new MemberStop.Failed(failed.thread(), e); // which explains any missing file
     } catch (IOException e) {
       log.error("failed to mark the data directory as corrupt", e);
     }
+    return failed;
   }
 
   /** Pending responses still reach their clients (MB12). */

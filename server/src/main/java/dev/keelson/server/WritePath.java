@@ -196,7 +196,7 @@ final class WritePath {
    *
    * @param replicaFailure handles the failures of the replica's thread
    */
-  void start(MemberFailure replicaFailure) {
+  void start(MemberFailure replicaFailure, MemberFailure readFailure) {
     var events = environment.events();
     var flushLoop = flushLoop();
     closeStack.add(flushLoop);
@@ -242,7 +242,7 @@ final class WritePath {
             copy -> MemberRegister.load(copy).orElseThrow().configuration(),
             transport,
             inbox,
-            events,
+            readFailure,
             environment.worker("keelson-checkpoint"));
     closeStack.add(outgoing);
     var retention =

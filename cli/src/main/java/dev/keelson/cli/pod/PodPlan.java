@@ -90,8 +90,9 @@ record PodPlan(
     var ofPodZero = states.getFirst().cluster();
     if (ofPodZero.exists() && !ofPodZero.equals(current)) {
       return new Step.Wait(
-          ("you to delete the volumes with outdated data, because the pods hold different clusters:"
-                  + " %x on pod 0, and %x on others, which may be left from a former installation")
+          ("you to back up all volumes and then delete the outdated ones, because the pods hold"
+                  + " different clusters: %x on pod 0, and %x on others, which may be left from a"
+                  + " former installation")
               .formatted(ofPodZero.id(), current.id()));
     }
     if (own.promised() > current.generation() && !isRestoreCancelled(states.getFirst())) {

@@ -2,6 +2,8 @@ package dev.keelson.cli.pod;
 
 import dev.keelson.machine.disk.DataDirectoryLock;
 import dev.keelson.machine.disk.Disk;
+import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.datadir.CorruptData;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.DirectoryState;
 import java.io.IOException;
@@ -38,18 +40,23 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
             .mapToInt(Integer::parseInt)
             .max()
             .orElse(Pods.NONE);
+    Optional<ServerIdentity> known =
+        state instanceof DirectoryState.MemberData member
+            ? Optional.of(member.file().identity())
+            : Optional.empty();
     if (state instanceof DirectoryState.Unreadable(var cause)) {
-      throw cause;
+      // The member repairs or refuses its data itself.
+      known = Optional.of(CorruptData.identity(directory()).orElseThrow(() -> cause));
     }
     if (state instanceof DirectoryState.OtherFiles(String name)) {
       throw new IOException(
           "%s contains '%s' and is not a Keelson data directory; use an empty or new directory"
               .formatted(directory().home(), name));
     }
-    if (!(state instanceof DirectoryState.MemberData member)) {
+    if (known.isEmpty()) {
       return new Content(Cluster.NONE, 0, promised, "", marks(CANCELLED));
     }
-    var identity = member.file().identity();
+    var identity = known.get();
     var cluster = pods.cluster(identity.clusterId());
     if (!cluster.exists() || !marks(ADDRESS).stream().allMatch(address()::equals)) {
       throw new IOException(

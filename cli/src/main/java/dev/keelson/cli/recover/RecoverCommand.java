@@ -6,12 +6,15 @@ import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.Flag;
 import dev.keelson.cli.ctl.LocalCommand;
+import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.ctl.Session;
 import dev.keelson.cli.ctl.print.Columns;
 import dev.keelson.server.Machine;
+import dev.keelson.server.admin.PeerMembers;
 import dev.keelson.server.admin.StoppedMember;
 import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
@@ -158,6 +161,13 @@ public final class RecoverCommand implements LocalCommand {
                     names(survivors.all().stream().map(StoppedMember::name).toList()),
                     survivors.all().size() == 1 ? "it" : "them"));
       }
+      var running = runningMembers();
+      if (!running.isEmpty()) {
+        return refuse(
+            ("The cluster seems to have a quorum, with %s running. A recovery would create"
+                    + " a second cluster with the same ID. Stop those members first.")
+                .formatted(names(running.stream().map(Member::nameOrId).toList())));
+      }
       if (!arguments.isGiven(WITHOUT.name())) {
         advise();
         return 0;
@@ -166,6 +176,24 @@ public final class RecoverCommand implements LocalCommand {
       survivors.recover(arguments.number(BUMP_REVISION.name()));
       tellWhatNow();
       return 0;
+    }
+
+    /** Without a peer certificate, the open ports of a quorum are the only sign under TLS. */
+    private List<Member> runningMembers() {
+      var listening =
+          survivors.missing().stream()
+              .filter(
+                  member ->
+                      member.peerUrls().stream()
+                          .filter(PeerUrl::isHttps)
+                          .anyMatch(url -> PortProbe.of(url) == PortProbe.OPEN))
+              .toList();
+      long cluster = survivors.newest().clusterId();
+      return survivors.isQuorum(listening)
+          ? listening
+          : survivors.missing().stream()
+              .filter(member -> PeerMembers.hasLeader(member, cluster, Duration.ofSeconds(2)))
+              .toList();
     }
 
     private int refuse(String line) throws CtlException {

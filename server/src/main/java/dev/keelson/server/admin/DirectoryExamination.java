@@ -17,6 +17,7 @@ import dev.keelson.server.bootstrap.StartupPlan.ForceNewCluster;
 import dev.keelson.server.bootstrap.StartupPlan.ImportEtcd;
 import dev.keelson.server.bootstrap.StartupPlan.MoveAside;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
+import dev.keelson.server.bootstrap.StartupPlan.Repair;
 import dev.keelson.server.bootstrap.StartupPlan.Restart;
 import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
 import dev.keelson.server.cluster.ServerIdentity;
@@ -59,9 +60,10 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
   private static final long RESTORE_TERM = 1;
 
   private static final String REPLACE =
-      "Do not delete or edit its files. While a majority of the other members is running, move the"
-          + " directory aside and start the member with an empty one. If it is the"
-          + " only member, restore a backup.";
+      "Do not delete or edit its files. While a majority of the other members is healthy, start the"
+          + " member, and it repairs itself. If it refuses, move the directory aside, with any"
+          + " --wal-dir, and start it empty. Without such a majority, run `keelson recover` on an"
+          + " intact member, or restore a backup.";
 
   /**
    * Examines a directory.
@@ -137,6 +139,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
         case StartRestored unused -> intact(false);
         case ForceNewCluster unused -> intact(false);
         case MoveAside unused -> intact(false);
+        case Repair repair -> urgent(repair.cause(), REPLACE);
         case Refuse refusal -> of(refusal);
         case Create unused when observer.state() instanceof Empty ->
             urgent(
@@ -197,7 +200,7 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
                     "has a store and a WAL from different IDs of its member",
                     adviceFor(Exclusion.State.REPLACED))
                 : intact(false);
-        case CORRUPT, DIVERGED, UNUSABLE_DATA ->
+        case CORRUPT, CANNOT_REPAIR_YET, DIVERGED, UNUSABLE_DATA ->
             urgent(
                 recoveryError()
                     .map(Throwable.class::cast)
@@ -240,6 +243,10 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
       // The first release did not record its WAL, so a start cannot always tell that it is lost.
       if (data.wal() != WalState.PRESENT) {
         return withoutWal(data);
+      }
+      var corruption = observer.verifyStore();
+      if (corruption.isPresent()) {
+        return urgent(corruption.get().getMessage(), REPLACE);
       }
       var stored = observer.data().orElseThrow();
       var latest = stored.latest();

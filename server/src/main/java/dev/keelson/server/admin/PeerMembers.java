@@ -1,5 +1,6 @@
 package dev.keelson.server.admin;
 
+import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.replication.transport.MemberQuery;
 import dev.keelson.tls.TlsContexts;
@@ -9,6 +10,17 @@ import java.util.Optional;
 /** Reads the member table over the peer protocol, which needs neither a user nor a quorum. */
 public final class PeerMembers {
   private PeerMembers() {}
+
+  /** Whether the member responds at a peer URL without TLS, and has a leader. */
+  public static boolean hasLeader(Member member, long clusterId, Duration timeout) {
+    return member.peerUrls().stream()
+        .flatMap(url -> MemberQuery.ask(url, Optional.empty(), timeout, Optional.empty()).stream())
+        .anyMatch(
+            response ->
+                response.members().clusterId() == clusterId
+                    && response.by() == member.id()
+                    && response.hasLeader());
+  }
 
   /** Empty if the member at this peer URL does not respond in time. */
   public static Optional<MemberTable> query(

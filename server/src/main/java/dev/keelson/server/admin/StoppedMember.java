@@ -68,9 +68,10 @@ public final class StoppedMember implements AutoCloseable {
         held.add(DataDirectoryLock.take(storage.disk(), directory.wal()));
       }
       var member = inspect(storage.disk(), directory);
-      var data = new StoredData(directory, member, storage.engines(), WalConfig.DEFAULT);
+      var data = new StoredData(directory, member, storage.engines(), WalConfig.DEFAULT, false);
       held.add(data);
       throwIfPresent(data.summary().recoveryError());
+      storage.engines().verify(StateDirectory.find(storage.disk(), directory.store()));
       return new StoppedMember(directory, member.file(), data, held);
     } catch (EngineException e) {
       held.close();

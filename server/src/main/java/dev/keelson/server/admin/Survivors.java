@@ -122,6 +122,12 @@ public final class Survivors {
     return canDecide(newest.latest().configuration(), id -> !isHere(id));
   }
 
+  public boolean isQuorum(List<Member> members) {
+    return canDecide(
+        newest.latest().configuration(),
+        id -> members.stream().anyMatch(member -> member.id() == id));
+  }
+
   private static boolean canDecide(Configuration configuration, LongPredicate members) {
     return JointConfig.of(configuration).result(id -> members.test(id) ? Vote.YES : Vote.NO)
         == VoteResult.WON;

@@ -259,10 +259,10 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   }
 
   private void report(Throwable cause) {
+    health.failed();
     if (cause instanceof EngineException ofStore) {
       throw ofStore;
     }
-    health.failed();
     log.error("backup failed place={} reason={}", place, cause.toString());
   }
 

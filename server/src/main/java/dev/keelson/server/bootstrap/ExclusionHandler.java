@@ -1,7 +1,6 @@
 package dev.keelson.server.bootstrap;
 
 import dev.keelson.raft.LostEntries;
-import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.MemberStop;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
@@ -11,13 +10,13 @@ import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.Exclusion;
 import dev.keelson.server.datadir.Exclusion.State;
 import dev.keelson.server.replication.replica.MemberFailure;
+import dev.keelson.server.replication.replica.ReplicaInbox;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +34,8 @@ public final class ExclusionHandler implements MemberFailure {
   private final StartupContext context;
   private final MemberStorage storage;
   private final Executor errands;
-  private final Supplier<RaftStatus> status;
+  private final ReplicaInbox replica;
+  private final RejectionCheck rejections;
   private final AtomicBoolean asking = new AtomicBoolean();
   private final AtomicBoolean decided = new AtomicBoolean();
 
@@ -44,12 +44,13 @@ public final class ExclusionHandler implements MemberFailure {
       StartupContext context,
       MemberStorage storage,
       Executor errands,
-      Supplier<RaftStatus> status) {
+      ReplicaInbox replica) {
     this.config = config;
     this.context = context;
     this.storage = storage;
     this.errands = errands;
-    this.status = status;
+    this.replica = replica;
+    this.rejections = new RejectionCheck(context.lookup(), storage, replica);
   }
 
   /** This member has applied its own removal. */
@@ -77,9 +78,10 @@ public final class ExclusionHandler implements MemberFailure {
     if (!decided.get() && asking.compareAndSet(false, true)) {
       errands.execute(
           () -> {
-            if (replaced) {
+            boolean obeys = rejections.mustObey(peer, urls, replaced);
+            if (obeys && replaced) {
               knownWithOtherData(detail, urls);
-            } else {
+            } else if (obeys) {
               askWhyRemoved(urls);
             }
             asking.set(false);
@@ -117,25 +119,18 @@ public final class ExclusionHandler implements MemberFailure {
   private void removedFrom(MemberTable theirs) {
     var successor = Lineage.successor(theirs, self());
     boolean isNameInUse = theirs.members().stream().anyMatch(one -> one.name().equals(name()));
-    boolean isEmpty = status.get().lastIndex() == 0;
+    boolean isEmpty = replica.status().lastIndex() == 0;
     if (table().hasOnlyFounder(self()) || (isEmpty && (isNameInUse || successor.isPresent()))) {
       startedWithoutItsData(theirs.peerUrls());
     } else if (successor.isPresent()) {
       replacedBy(successor.get(), theirs);
-    } else if (isMajorityRemoved(theirs)) {
+    } else if (RejectionCheck.isMajorityRemoved(table(), theirs)) {
       outlivedByRecovery(theirs);
     } else if (record(removal())) {
       context.events().memberExpelled(new MemberStop.Removed());
     }
   }
 
-  /** A forced recovery removes members without their votes, and without their newest entries. */
-  private boolean isMajorityRemoved(MemberTable theirs) {
-    var voters = table().voters();
-    return 2 * voters.stream().filter(one -> theirs.isRemoved(one.id())).count() > voters.size();
-  }
-
-  /** The member stops all the same, because two clusters must not serve under one ID. */
   private void outlivedByRecovery(MemberTable theirs) {
     String reason =
         ("member %s (%x) and a majority of its cluster were removed by %s, probably in a forced"

@@ -3,11 +3,13 @@ package dev.keelson.server.bootstrap;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.restore.ImportPeers;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.replication.transport.FirstCaller;
 import dev.keelson.server.replication.transport.MemberQuery;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -29,6 +31,21 @@ public interface MemberLookup {
   default Optional<MemberQuery.Answer> ask(String peerUrl, Returning returning, Duration timeout) {
     return ask(peerUrl, timeout)
         .map(members -> new MemberQuery.Answer(0, members, Optional.empty()));
+  }
+
+  /** The members at a URL, and whether that peer lacks a leader or has corrupt data. */
+  default Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
+    return ask(peerUrl, timeout)
+        .map(members -> new MemberQuery.Answer(0, members, Optional.empty()));
+  }
+
+  /**
+   * Responds to probes with this reason until the result is closed. Empty if a start must fail
+   * instead of waiting for other members.
+   */
+  default Optional<AutoCloseable> beginWait(ServerConfig config, NotReadyReason reason)
+      throws IOException {
+    return Optional.empty();
   }
 
   /** Whether a process with this cluster ID and member ID responds at the URL. */

@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,12 +63,7 @@ record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup) imple
   @Override
   public Announcement announce(EtcdData data, List<Member> members) throws IOException {
     var reason = new AtomicReference<>(NotReadyReason.Code.IMPORT_STARTING.with());
-    var clients =
-        WaitingPort.start(
-            ListenAddress.of(config.listeners()),
-            clientTls(),
-            reason::get,
-            NetworkImportPeers::report);
+    var clients = serveProbes(reason::get);
     try {
       var peers =
           QueryPort.start(
@@ -92,6 +88,11 @@ record NetworkImportPeers(ServerConfig config, NetworkMemberLookup lookup) imple
       clients.close();
       throw e;
     }
+  }
+
+  WaitingPort serveProbes(Supplier<NotReadyReason> reason) throws IOException {
+    return WaitingPort.start(
+        ListenAddress.of(config.listeners()), clientTls(), reason, NetworkImportPeers::report);
   }
 
   /** For HTTP/1.1 alone. */

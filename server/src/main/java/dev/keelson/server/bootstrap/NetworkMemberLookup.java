@@ -4,6 +4,7 @@ import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.discovery.SrvRecords;
 import dev.keelson.server.bootstrap.restore.ImportPeers;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
@@ -27,10 +28,23 @@ import java.util.stream.Collectors;
  * @param tls for URLs with https
  * @param records where members are found by their domain
  */
-public record NetworkMemberLookup(Optional<TlsContexts> tls, SrvRecords records)
-    implements MemberLookup {
+public record NetworkMemberLookup(
+    Optional<TlsContexts> tls, SrvRecords records, boolean waitsForRepair) implements MemberLookup {
   public NetworkMemberLookup(Optional<TlsContexts> tls) {
-    this(tls, SrvRecords.OF_MACHINE);
+    this(tls, SrvRecords.OF_MACHINE, false);
+  }
+
+  @Override
+  public Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
+    return MemberQuery.ask(peerUrl, Optional.empty(), timeout, tls);
+  }
+
+  @Override
+  public Optional<AutoCloseable> beginWait(ServerConfig config, NotReadyReason reason)
+      throws IOException {
+    return waitsForRepair
+        ? Optional.of(new NetworkImportPeers(config, this).serveProbes(() -> reason))
+        : Optional.empty();
   }
 
   @Override
@@ -50,7 +64,7 @@ public record NetworkMemberLookup(Optional<TlsContexts> tls, SrvRecords records)
 
   @Override
   public boolean isRunning(ServerIdentity member, String peerUrl, Duration timeout) {
-    return MemberQuery.ask(peerUrl, Optional.empty(), timeout, tls)
+    return askHealth(peerUrl, timeout)
         .filter(answer -> answer.members().clusterId() == member.clusterId())
         .filter(answer -> answer.by() == member.memberId())
         .isPresent();

@@ -112,12 +112,12 @@ public final class PeerDataWatch implements Round, AutoCloseable {
   }
 
   private static String advice(String url) {
-    return "To keep that data, delete this member's data directory. If a majority of that cluster"
-        + " is running, check --initial-cluster and start this member with"
-        + " --initial-cluster-state=existing; otherwise restore the same backup"
-        + " or mount the original volume. To start a new cluster instead, stop the member at "
+    return "To keep that data, move this member's data directory aside. If a majority of that"
+        + " cluster is running, check --initial-cluster and start this member with"
+        + " --initial-cluster-state=existing; otherwise restore the same backup or mount the"
+        + " original volume. To start a new cluster instead, stop the member at "
         + url
-        + " and empty its data directory";
+        + " and move its data directory aside";
   }
 
   /** A peer that has joined this cluster once is checked by its incarnation instead. */

@@ -31,6 +31,7 @@ public enum Refusal {
   WOULD_SPLIT_CLUSTER(1),
   DATA_OF_ANOTHER_MEMBER(1),
   REMOVED(0),
+  CANNOT_REPAIR_YET(72),
   CORRUPT(72),
   DIVERGED(72),
   WAL_DIR_CHANGED(72),
@@ -39,7 +40,9 @@ public enum Refusal {
   EXCLUDED(72);
 
   static final String REPLACE_MEMBER =
-      "; remove this member from the cluster and add it again with an empty data directory";
+      "; keep this data. If a majority of the other members is healthy, move the data directory"
+          + " aside and replace the member. Otherwise run keelson recover on an intact member, or"
+          + " restore a backup";
 
   private final int exitCode;
 
@@ -74,11 +77,7 @@ public enum Refusal {
           cause instanceof RecoveryException ? CANNOT_FORCE : UNUSABLE_DATA,
           new StartException(line, cause));
     }
-    // The WAL's own messages include the remedy.
-    return new Refuse(
-        CORRUPT,
-        new CorruptDataException(
-            cause instanceof WalException ? line : line + REPLACE_MEMBER, cause));
+    return new Refuse(CORRUPT, new CorruptDataException(line + REPLACE_MEMBER, cause));
   }
 
   private static boolean isCorruption(Exception cause) {

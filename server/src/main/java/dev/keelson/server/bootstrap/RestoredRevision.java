@@ -31,7 +31,7 @@ public record RestoredRevision(long revision) {
         ("this member was restored from revision %d, but the cluster was restored from %s. To keep"
                 + " revision %d, stop all members and restore them from one backup with the same"
                 + " --revision. To keep the cluster's data, remove this member and add it again"
-                + " with an empty data directory")
+                + " with its data directory moved aside")
             .formatted(
                 revision,
                 previous.term() == RESTORE_TERM ? "revision " + previous.index() : "an older one",

@@ -11,6 +11,7 @@ import dev.keelson.server.bootstrap.StartupPlan.Join;
 import dev.keelson.server.bootstrap.StartupPlan.MoveAside;
 import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.Rejoin;
+import dev.keelson.server.bootstrap.StartupPlan.Repair;
 import dev.keelson.server.bootstrap.StartupPlan.Restart;
 import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
 import dev.keelson.server.bootstrap.StartupPlan.Updates;
@@ -18,8 +19,10 @@ import dev.keelson.server.bootstrap.restore.EtcdTakeover;
 import dev.keelson.server.bootstrap.restore.MemberWriter;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.CorruptionMarker;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.DataPermissions;
 import dev.keelson.server.datadir.DirectoryState.Empty;
@@ -31,11 +34,13 @@ import dev.keelson.server.datadir.OfflineChange;
 import dev.keelson.server.datadir.PartialDirectory;
 import dev.keelson.server.datadir.PreviousIdentity;
 import dev.keelson.server.datadir.RejoinMarker;
+import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.support.CloseStack;
 import dev.keelson.storage.mvcc.engine.EngineException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -104,9 +109,14 @@ public final class StartupExecutor {
     if (observer.state() instanceof MemberData || observer.state() instanceof Empty) {
       new DataPermissions(directory).restrict(); // also if the start then waits or fails
     }
-    var decision = observer.decide();
+    var decision = awaitRepair(observer.decide());
     try {
       return act(decision);
+    } catch (EngineException e) {
+      if (!(decision instanceof Restart) || !recordCorruption(directory, e)) {
+        throw e;
+      }
+      return Optional.empty();
     } catch (StartException e) {
       // A directory that the operator made may be a link to a volume. Only a restore needs it gone.
       boolean advisesRestore =
@@ -115,6 +125,52 @@ public final class StartupExecutor {
         directory.deleteIfOnlyLocked();
       }
       throw e;
+    }
+  }
+
+  /** Returns whether the failure is new corruption, for which the start must be planned again. */
+  public static boolean recordCorruption(DataDirectory directory, EngineException failure) {
+    try {
+      var known = CorruptionMarker.read(directory.disk(), directory.home());
+      if (!Damage.isRepairable(failure) || known.filter(CorruptionMarker::hasStopped).isPresent()) {
+        return false;
+      }
+      new CorruptionMarker(String.valueOf(failure.getMessage()), true).write(directory);
+      return true;
+    } catch (IOException e) {
+      failure.addSuppressed(e);
+      return false;
+    }
+  }
+
+  /** A member may have no supervisor that would start it again. */
+  private Decision awaitRepair(Decision first) throws IOException, StartException {
+    if (!RepairPlanner.waits(first)) {
+      return first;
+    }
+    try (var waiting = new CloseStack()) {
+      var probes =
+          context
+              .lookup()
+              .beginWait(
+                  config, NotReadyReason.Code.CORRUPT.with(directory.root().toAbsolutePath()));
+      probes.ifPresent(waiting::add);
+      var decision = first;
+      String reported = "";
+      while (probes.isPresent() && RepairPlanner.waits(decision)) {
+        String reason = String.valueOf(((Refuse) decision).exception().getMessage());
+        if (!reason.equals(reported)) {
+          log.error(
+              "waiting to repair this member automatically: {}. {}",
+              reason.replace(Refusal.REPLACE_MEMBER, ""),
+              NotReadyReason.Code.CORRUPT.advice().orElseThrow());
+          reported = reason;
+        }
+        context.lookup().rest(Duration.ofSeconds(1));
+        context.disk().verifyPins();
+        decision = observer.decideAgain();
+      }
+      return decision;
     }
   }
 
@@ -136,6 +192,11 @@ public final class StartupExecutor {
       }
       case StartRestored(var updates) -> {
         return restart(updates);
+      }
+      case Repair(String cause, var next) -> {
+        log.error("repairing this member from its peers: {}; check its disk", cause);
+        new CorruptionMarker(cause, true).write(directory);
+        return act(new MoveAside(next));
       }
       case MoveAside(var next) -> {
         held.close();
@@ -196,6 +257,12 @@ public final class StartupExecutor {
         new MemberStorage(config, context, directory, file, Optional.empty(), data.log(), held);
     logIgnoredFlags(storage.store().members().table(), updates);
     directory.recordForced(config.membership().forceNewCluster(), true);
+    if (((MemberData) observer.state()).corruption().isPresent()
+        && observer.verifyStore().isEmpty()) {
+      log.warn(
+          "the data that failed a read in an earlier run has passed verification; check the disk");
+      CorruptionMarker.clear(directory);
+    }
     if (updates.deletesExclusion()) {
       Exclusion.clear(context.disk(), directory.home());
     }

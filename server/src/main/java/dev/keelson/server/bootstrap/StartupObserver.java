@@ -8,13 +8,18 @@ import dev.keelson.server.bootstrap.StartupPlan.Discover;
 import dev.keelson.server.bootstrap.StartupPlan.FindBackups;
 import dev.keelson.server.bootstrap.StartupPlan.FindProcess;
 import dev.keelson.server.bootstrap.StartupPlan.Observation;
+import dev.keelson.server.bootstrap.StartupPlan.QueryHealth;
 import dev.keelson.server.bootstrap.StartupPlan.QueryPeers;
+import dev.keelson.server.bootstrap.StartupPlan.ReadCorruptData;
 import dev.keelson.server.bootstrap.StartupPlan.ReadData;
+import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.ReplayWal;
 import dev.keelson.server.bootstrap.StartupPlan.Resolve;
+import dev.keelson.server.bootstrap.StartupPlan.VerifyStore;
 import dev.keelson.server.bootstrap.StartupPlan.Wait;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.CorruptData;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.DirectoryState;
 import dev.keelson.server.datadir.DirectoryState.MemberData;
@@ -22,7 +27,10 @@ import dev.keelson.server.datadir.DirectoryState.WalOnly;
 import dev.keelson.server.datadir.DirectoryState.WalState;
 import dev.keelson.server.datadir.StoredData;
 import dev.keelson.server.support.CloseStack;
+import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.snapshot.StateDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,6 +55,8 @@ public final class StartupObserver {
   /** A caller's claims are unverified, so only this many of its URLs are queried. */
   private static final int MAX_CLAIMED_URLS = 4;
 
+  private static final int REPEATS_PER_READ = 30;
+
   private final ServerConfig config;
   private final StartupContext context;
   private final CloseStack held;
@@ -54,8 +64,12 @@ public final class StartupObserver {
   private final Map<Observation<?>, Object> observed = new HashMap<>();
   private final Set<Path> locked = new HashSet<>();
 
+  private int repeats;
   private DirectoryState state;
   private Optional<StoredData> data = Optional.empty();
+
+  /** Present once reading the data has failed. */
+  private Optional<Refuse> unreadable = Optional.empty();
 
   /**
    * Inspects the data directory.
@@ -102,12 +116,60 @@ public final class StartupObserver {
   /** May query peers and wait. */
   public Decision decide() throws IOException, StartException {
     while (true) {
-      switch (StartupPlanner.plan(new StartupFacts(config, directory, state, observed))) {
-        case Observation<?> observation -> observed.put(observation, observe(observation));
+      var facts = new StartupFacts(config, directory, state, observed);
+      switch (unreadable
+          .map(refusal -> new RepairPlanner(facts, refusal).plan())
+          .orElseGet(() -> StartupPlanner.plan(facts))) {
+        case Observation<?> observation -> record(observation);
         case Decision decision -> {
           return decision;
         }
       }
+    }
+  }
+
+  /** Decides with new responses of the peers. */
+  Decision decideAgain() throws IOException, StartException {
+    observed.keySet().removeIf(observation -> observation instanceof QueryHealth);
+    // Read errors may end, and disk space may be added.
+    if (++repeats % REPEATS_PER_READ == 0) {
+      observed.remove(new ReadCorruptData());
+      observed
+          .values()
+          .removeIf(
+              result ->
+                  result instanceof Optional<?> failure
+                      && failure.orElse(null) instanceof EngineException engine
+                      && engine.isReadError());
+      unreadable = Optional.empty();
+      state = directory.inspect();
+    }
+    return decide();
+  }
+
+  private void record(Observation<?> observation) throws IOException, StartException {
+    try {
+      observed.put(observation, observe(observation));
+    } catch (IOException | UncheckedIOException | EngineException e) {
+      if (unreadable.isPresent() || config.membership().forceNewCluster()) {
+        throw e;
+      }
+      unreadable = Optional.of(Refusal.of(e, directory.root()));
+    }
+  }
+
+  /**
+   * Reads every block of the store, unless this start has done so, and returns the first failure.
+   */
+  public Optional<EngineException> verifyStore() throws IOException {
+    if (observed.get(new VerifyStore()) instanceof Optional<?> failure) {
+      return failure.map(EngineException.class::cast);
+    }
+    try {
+      context.engines().verify(StateDirectory.find(context.disk(), directory.store()));
+      return Optional.empty();
+    } catch (EngineException e) {
+      return Optional.of(e);
     }
   }
 
@@ -116,6 +178,12 @@ public final class StartupObserver {
     return switch (observation) {
       case ReadData() -> readData().summary();
       case ReplayWal() -> data.orElseThrow().latest();
+      case VerifyStore() -> verifyStore();
+      case ReadCorruptData() -> {
+        lock(directory.home());
+        yield CorruptData.read(directory, context.engines());
+      }
+      case QueryHealth(long cluster, var urls) -> PeerHealth.query(lookup, cluster, urls);
       case Discover() -> lookup.discover(config);
       case Resolve(var hosts, var unused) ->
           hosts.stream().collect(Collectors.toMap(host -> host, lookup::addresses));
@@ -136,8 +204,11 @@ public final class StartupObserver {
   }
 
   private StoredData readData() throws IOException {
+    var member = (MemberData) state;
+    // A flag that was left from the last start is no decision to lose writes.
+    boolean isForced = config.membership().forceNewCluster() && !member.membership().wasForced();
     var stored =
-        new StoredData(directory, (MemberData) state, context.engines(), context.walConfig(config));
+        new StoredData(directory, member, context.engines(), context.walConfig(config), isForced);
     held.add(stored);
     data = Optional.of(stored);
     return stored;

@@ -5,9 +5,11 @@ import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.CorruptData;
 import dev.keelson.server.datadir.DataSummary;
 import dev.keelson.server.datadir.LatestState;
 import dev.keelson.server.datadir.PreviousIdentity;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,15 @@ public sealed interface StartupPlan {
 
   /** Also reads the entries that the store has not applied. */
   record ReplayWal() implements Observation<LatestState> {}
+
+  /** Reads every block of the store, and returns the first failure. */
+  record VerifyStore() implements Observation<Optional<EngineException>> {}
+
+  /** Reads what is left of corrupt data. */
+  record ReadCorruptData() implements Observation<CorruptData> {}
+
+  /** The responses of these peers, and of the members that they list. */
+  record QueryHealth(long clusterId, List<String> urls) implements Observation<PeerHealth> {}
 
   /** Finds the initial members in DNS or in a discovery service. */
   record Discover() implements Observation<ServerConfig.InitialCluster> {}
@@ -72,6 +83,9 @@ public sealed interface StartupPlan {
 
   /** Renames data that the cluster no longer accepts, and then starts without it. */
   record MoveAside(Create next) implements Decision {}
+
+  /** Marks the data as corrupt, renames it, and then starts without it. */
+  record Repair(String cause, Rejoin next) implements Decision {}
 
   /** Creates the store of a member that already has its identity. */
   record CreateStore(MemberTable cluster) implements Decision {}

@@ -23,8 +23,12 @@ import dev.keelson.server.bootstrap.StartupPlan.MoveAside;
 import dev.keelson.server.bootstrap.StartupPlan.Observation;
 import dev.keelson.server.bootstrap.StartupPlan.QueryPeers;
 import dev.keelson.server.bootstrap.StartupPlan.ReadData;
+import dev.keelson.server.bootstrap.StartupPlan.Refuse;
 import dev.keelson.server.bootstrap.StartupPlan.Rejoin;
 import dev.keelson.server.bootstrap.StartupPlan.ReplayWal;
+import dev.keelson.server.bootstrap.StartupPlan.Restart;
+import dev.keelson.server.bootstrap.StartupPlan.StartRestored;
+import dev.keelson.server.bootstrap.StartupPlan.VerifyStore;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.datadir.DataDirectory;
@@ -63,7 +67,31 @@ final class StartupPlanner {
   }
 
   static StartupPlan plan(StartupFacts facts) {
-    return new StartupPlanner(facts).plan();
+    var planner = new StartupPlanner(facts);
+    return planner.orRepair(planner.plan());
+  }
+
+  /** A member whose WAL is intact may keep voting until its store can be repaired. */
+  private StartupPlan orRepair(StartupPlan plan) {
+    if (plan instanceof Refuse refusal) {
+      return new RepairPlanner(facts, refusal).plan();
+    }
+    boolean usesStore =
+        plan instanceof Restart || plan instanceof StartRestored || plan instanceof ForceNewCluster;
+    if (!usesStore
+        || !(facts.state() instanceof MemberData member)
+        || member.corruption().isEmpty()) {
+      return plan;
+    }
+    return facts.after(
+        new VerifyStore(),
+        failure -> {
+          var repair =
+              failure.map(cause -> orRepair(Refusal.of(cause, directory.root()))).orElse(plan);
+          return RepairPlanner.waits(repair) && !member.corruption().orElseThrow().hasStopped()
+              ? plan
+              : repair;
+        });
   }
 
   private StartupPlan plan() {
@@ -77,14 +105,14 @@ final class StartupPlanner {
           wasImportedBefore
               ? AMBIGUOUS_ETCD_DATA.because(
                   "%s contains the data of an etcd member, and so does %s from an earlier start:"
-                      + " delete one of them",
+                      + " move the one that you do not need aside",
                   home, original)
               : new ImportEtcd();
       case InterruptedImport() -> new FinishImport();
       case EtcdOriginalOnly() ->
           AMBIGUOUS_ETCD_DATA.because(
               "%s contains the data of an etcd member, but %s is missing: rename the first"
-                  + " directory to the second, or delete it",
+                  + " directory to the second, or move it elsewhere",
               original, home);
       case InterruptedRestore() ->
           INTERRUPTED_RESTORE.because(
@@ -238,8 +266,8 @@ final class StartupPlanner {
     // A member that was replaced starts, and learns from its peers which process replaced it.
     if (data.members().filter(table -> Lineage.isRemovedByOperator(table, id)).isPresent()) {
       return REMOVED.because(
-          "member %x was permanently removed from the cluster; delete %s before you add the member"
-              + " again",
+          "member %x was permanently removed from the cluster; move %s aside before you add the"
+              + " member again",
           id, directory.root());
     }
     var readmission = new ReadmissionPlanner(facts, member);

@@ -8,6 +8,10 @@ public final class CorruptFileException extends IOException {
   private static final long serialVersionUID = 1;
 
   CorruptFileException(Path file) {
-    super(file + " is corrupt");
+    this(file, "is corrupt");
+  }
+
+  CorruptFileException(Path file, String problem) {
+    super(file + " " + problem);
   }
 }

@@ -86,8 +86,7 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
   /** Classifies the directory. Changes nothing, and takes no lock. */
   public DirectoryState inspect() throws IOException {
     if (MarkerFile.MEMBER.exists(disk, home)) {
-      var mixed = MixedDataException.find(this);
-      return mixed.isPresent() ? new Unreadable(mixed.get()) : inspectMember();
+      return inspectMember();
     }
     boolean hasOriginal = disk.exists(root.resolve(ETCD_ORIGINAL));
     if (disk.exists(root.resolve(HOME).resolve(ETCD_DATABASE))) {
@@ -99,6 +98,11 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
     }
     if (!disk.exists(root.resolve(HOME)) && hasOriginal) {
       return new EtcdOriginalOnly();
+    }
+    if (MarkerFile.WAL_CREATED.exists(disk, home) && disk.exists(store())) {
+      return new Unreadable(
+          new CorruptFileException(
+              root, "is not a complete data directory: the file MEMBER is missing"));
     }
     var other =
         disk.list(home).stream()
@@ -112,15 +116,33 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
 
   private DirectoryState inspectMember() throws IOException {
     try {
+      var mixed = MixedDataException.find(this);
+      if (mixed.isPresent()) {
+        return new Unreadable(mixed.get());
+      }
       return new MemberData(
-          MemberFile.read(disk, home),
+          readMember(),
           walState(),
           MarkerFile.DIVERGED.readText(disk, home),
+          CorruptionMarker.read(disk, home),
           new InstallMarker(disk, home).get(),
           membership());
-    } catch (CorruptFileException | MemberFile.UnknownFormatException e) {
+    } catch (CorruptFileException | MemberFile.UnknownFormatException | Disk.ReadException e) {
       return new Unreadable(e);
     }
+  }
+
+  /** Only the first layout can lack the checksum. Elsewhere, the file's end was lost. */
+  MemberFile readMember() throws IOException {
+    if (!hasFirstLayout()
+        && MarkerFile.WAL_CREATED.exists(disk, home)
+        && MarkerFile.MEMBER
+            .readText(disk, home)
+            .filter(text -> LineChecksum.isPresent(text) || MemberFile.isNewer(text))
+            .isEmpty()) {
+      throw new CorruptFileException(MarkerFile.MEMBER.in(home));
+    }
+    return MemberFile.read(disk, home);
   }
 
   private Membership membership() throws IOException {
@@ -165,7 +187,8 @@ public record DataDirectory(Disk disk, Path root, Path home, Path wal) {
    * interrupted and run again.
    */
   public void moveAside() throws IOException {
-    boolean hasMember = MarkerFile.MEMBER.exists(disk, home);
+    boolean hasMember =
+        MarkerFile.MEMBER.exists(disk, home) || MarkerFile.CORRUPT.exists(disk, home);
     if (hasMember) {
       DataDirectoryLock.requireFree(disk, home.resolve(DataDirectoryLock.FILE_NAME));
     }

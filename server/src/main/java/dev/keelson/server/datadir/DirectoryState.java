@@ -40,6 +40,7 @@ public sealed interface DirectoryState {
       MemberFile file,
       WalState wal,
       Optional<String> diverged,
+      Optional<CorruptionMarker> corruption,
       Optional<LogPosition> installing,
       Membership membership)
       implements DirectoryState {

@@ -27,7 +27,7 @@ public record Exclusion(State state, String reason, List<String> peerUrls) {
   /** What happened to the member. */
   public enum State {
     /** An operator removed it. */
-    REMOVED("delete the data directory before you add the member again"),
+    REMOVED("move the data directory aside before you add the member again"),
     /** It started empty under an id that had data, and holds no client writes. */
     FALSE_START("start the member while another member is running: it rejoins with a new ID"),
     /** It was replaced automatically while this directory was away. */

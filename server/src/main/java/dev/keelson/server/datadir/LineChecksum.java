@@ -13,6 +13,10 @@ final class LineChecksum {
 
   private LineChecksum() {}
 
+  static boolean isPresent(String text) {
+    return text.contains("\n" + BEGINS);
+  }
+
   /** The lines with their checksum behind them. */
   static String sealed(String lines) {
     return lines + lastLine(lines);

@@ -31,6 +31,10 @@ enum MarkerFile {
   INSTALLING("INSTALLING"),
   /** The store is corrupt or differs from the cluster's. Holds the reason, without a checksum. */
   DIVERGED("DIVERGED"),
+  /** See {@link CorruptionMarker}. */
+  CORRUPT("CORRUPT"),
+  CORRUPT_STOPPED("CORRUPT.stopped"),
+
   /** See {@link Exclusion}. */
   EXCLUDED("EXCLUDED"),
   /** How release 34c18d46 marked a false start. Only read and deleted. */

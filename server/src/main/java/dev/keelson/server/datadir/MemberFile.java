@@ -24,6 +24,10 @@ public record MemberFile(ServerIdentity identity, String name) {
     }
   }
 
+  static boolean isNewer(String text) {
+    return text.matches("(?s)" + MAGIC + "(?!" + VERSION + "\n)\\d+\n.*");
+  }
+
   static MemberFile read(Disk disk, Path home) throws IOException {
     Path path = MarkerFile.MEMBER.in(home);
     var lines = MarkerFile.MEMBER.read(disk, home).orElse(List.of());

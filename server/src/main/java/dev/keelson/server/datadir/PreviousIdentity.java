@@ -3,6 +3,7 @@ package dev.keelson.server.datadir;
 import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.ServerIdentity;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,6 +30,17 @@ public record PreviousIdentity(List<Long> ids, boolean voted) {
     }
     var namesakes =
         members.stream().filter(Member::isStarted).filter(m -> m.name().equals(name)).toList();
+    if (namesakes.isEmpty() && members.stream().anyMatch(Member::isStarted)) {
+      // The others were restored without it, and have formed a quorum.
+      return members.stream()
+          .filter(member -> !member.isStarted() && isAt(member, peerUrls))
+          .filter(
+              member ->
+                  member.incarnation() == PeerIncarnations.RESTORED_ELSEWHERE
+                      || ServerIdentity.isRestored(table.clusterId(), member.incarnation()))
+          .findFirst()
+          .map(member -> new PreviousIdentity(List.of(member.id()), !member.learner()));
+    }
     // Two, if it lost its data again before the first of them was removed.
     boolean isKnown =
         namesakes.size() == 1

@@ -40,11 +40,15 @@ public final class StoredData implements AutoCloseable {
    * @throws EngineException if the store cannot be opened
    */
   public StoredData(
-      DataDirectory directory, MemberData member, EngineFactory engines, WalConfig config)
+      DataDirectory directory,
+      MemberData member,
+      EngineFactory engines,
+      WalConfig config,
+      boolean discardsCorruptEnd)
       throws IOException {
     this.directory = directory;
     this.member = member;
-    var unreadable = openWal(config);
+    var unreadable = openWal(config, discardsCorruptEnd);
     boolean isRead = false;
     try {
       readStore(engines);
@@ -96,13 +100,18 @@ public final class StoredData implements AutoCloseable {
     }
   }
 
-  private Optional<WalException> openWal(WalConfig config) throws IOException {
+  private Optional<WalException> openWal(WalConfig config, boolean discardsCorruptEnd)
+      throws IOException {
     if (member.wal() == WalState.PRESENT) {
       try {
         log =
             Optional.of(
                 StoppedLog.open(
-                    directory.disk(), directory.wal(), member.file().walIdentity(), config));
+                    directory.disk(),
+                    directory.wal(),
+                    member.file().walIdentity(),
+                    config,
+                    discardsCorruptEnd));
       } catch (WalException e) {
         return Optional.of(e);
       }

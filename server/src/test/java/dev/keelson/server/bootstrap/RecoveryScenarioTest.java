@@ -223,15 +223,18 @@ class RecoveryScenarioTest {
   }
 
   @Test
-  void aMajorityThatAForcedMemberRemovesStopsAndKeepsItsNewerWrites() throws Exception {
+  void returningMembersThatAForcedMemberHasRemovedStopAndKeepTheirNewerWrites() throws Exception {
     try (var cluster = new TestCluster(directory, 3).startAll()) {
       cluster.client(0).put("k", "old");
       cluster.stop(0);
       Awaitility.await().ignoreExceptions().until(() -> cluster.client(1).put("k", "new") > 0);
+      cluster.stop(1);
+      cluster.stop(2);
 
       cluster.start(0, "--force-new-cluster");
 
       for (int member : List.of(1, 2)) {
+        cluster.start(member);
         assertThat(cluster.server(member).awaitTermination()).isEqualTo(new MemberStop.Removed());
         cluster.stop(member);
         assertThat(cluster.home(member).resolve("EXCLUDED"))
@@ -259,7 +262,7 @@ class RecoveryScenarioTest {
       assertThatThrownBy(() -> cluster.start(0))
           .isExactlyInstanceOf(StartException.class)
           .hasMessageStartingWith("cannot use ")
-          .hasMessageNotContaining("remove this member");
+          .hasMessageNotContaining("replace the member");
     }
   }
 

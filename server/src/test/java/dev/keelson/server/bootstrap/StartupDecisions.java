@@ -11,6 +11,7 @@ import static dev.keelson.server.bootstrap.StartupCase.Flags.RENAMED;
 import static dev.keelson.server.bootstrap.StartupCase.Flags.WAL_DIR;
 import static dev.keelson.server.bootstrap.StartupCase.Peers.ADDED_A;
 import static dev.keelson.server.bootstrap.StartupCase.Peers.KNOW_A;
+import static dev.keelson.server.bootstrap.StartupCase.Peers.ONLY_B_KNOWS_A;
 import static dev.keelson.server.bootstrap.StartupCase.Peers.REPLACED_A;
 import static dev.keelson.server.bootstrap.StartupCase.Peers.SILENT;
 
@@ -88,6 +89,15 @@ final class StartupDecisions {
               "With `--wal-dir`, one volume is missing or has returned after a rejoin, and the"
                   + " cluster can take the member back",
               "Rename the rest to `*.lost`, and rejoin"),
+          row(
+              StartupPlan.Repair.class,
+              "corrupt MEMBER",
+              NEW,
+              KNOW_A,
+              "A file is corrupt, unreadable or missing, or the store has diverged, and a majority"
+                  + " of the others is healthy",
+              "**[Repair](../operate/corruption.md)**: rename the data to `member.lost`, and"
+                  + " rejoin"),
           row(
               Restart.class,
               "member",
@@ -243,22 +253,30 @@ final class StartupDecisions {
               NEW,
               SILENT,
               "An operator has removed the member" + " (`was permanently removed`)",
-              "Delete the data before you add the member again"),
+              "Move the data aside before you add the member again"),
+          row(
+              Refusal.CANNOT_REPAIR_YET,
+              "corrupt MEMBER",
+              NEW,
+              ONLY_B_KNOWS_A,
+              "An embedded member needs a repair, but the others are not ready (`other healthy"
+                  + " voters`). A server waits instead",
+              "Start the other members, and then this one"),
           row(
               Refusal.CORRUPT,
               "corrupt MEMBER",
-              NEW,
+              NO_REJOIN,
               SILENT,
-              "A file is corrupt or missing, or the store and the WAL do not match"
-                  + " (`is corrupt`)",
+              "A file is corrupt or missing, or the store and the WAL do not match, and no repair"
+                  + " is possible (`is corrupt`)",
               CAPITAL_REPLACE + ". If it is the only one, [restore](../operate/restore.md)"),
           row(
               Refusal.DIVERGED,
               "diverged",
-              NEW,
+              NO_REJOIN,
               SILENT,
-              "An earlier run found that the store is corrupt or differs from the cluster's"
-                  + " (`cannot start from the data directory`)",
+              "An earlier run found that the store is corrupt or differs from the cluster's, and no"
+                  + " repair is possible (`cannot start from the data directory`)",
               CAPITAL_REPLACE),
           row(
               Refusal.WAL_DIR_CHANGED,
@@ -270,9 +288,9 @@ final class StartupDecisions {
           row(
               Refusal.WAL_LOST,
               "WAL lost",
-              NEW,
+              NO_REJOIN,
               SILENT,
-              "The WAL in `member/` is missing" + " (`holds no WAL`)",
+              "The WAL in `member/` is missing, and no repair is possible" + " (`holds no WAL`)",
               "Mount it, or " + REPLACE),
           row(
               Refusal.VOLUME_MISSING,

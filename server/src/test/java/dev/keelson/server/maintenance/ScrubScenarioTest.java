@@ -71,7 +71,7 @@ class ScrubScenarioTest {
       assertThat(stop.get(60, TimeUnit.SECONDS).exitCode()).isEqualTo(DAMAGED);
       othersServe(cluster);
       cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM))
+      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
           .isInstanceOfSatisfying(
               StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
           .hasMessageContaining(segment.getFileName().toString())
@@ -104,11 +104,11 @@ class ScrubScenarioTest {
       assertThat(stop.get().exitCode()).isEqualTo(DAMAGED);
       othersServe(cluster);
       cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM))
+      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
           .isInstanceOfSatisfying(
               StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
           .satisfies(refused -> assertThat(damaged).anyMatch(refused.toString()::contains))
-          .hasMessageContaining("remove this member from the cluster and add it again");
+          .hasMessageContaining("move the data directory aside and replace the member");
     }
   }
 
@@ -127,10 +127,10 @@ class ScrubScenarioTest {
 
       assertThat(stop.get(60, TimeUnit.SECONDS).exitCode()).isEqualTo(DAMAGED);
       cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM))
+      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
           .isInstanceOfSatisfying(
               StartException.class, refused -> assertThat(refused.exitCode()).isEqualTo(DAMAGED))
-          .hasMessageContaining("remove this member from the cluster and add it again");
+          .hasMessageContaining("move the data directory aside and replace the member");
     }
   }
 

@@ -48,9 +48,9 @@ class DivergenceScenarioTest {
 
       othersServe(cluster);
       cluster.stop(VICTIM);
-      assertThatThrownBy(() -> cluster.start(VICTIM))
+      assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
           .isInstanceOf(StartException.class)
-          .hasMessageContaining("remove this member from the cluster and add it again");
+          .hasMessageContaining("move the data directory aside and replace the member");
     }
   }
 

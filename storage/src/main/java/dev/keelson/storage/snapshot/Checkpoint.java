@@ -57,8 +57,14 @@ public final class Checkpoint implements SnapshotSource {
       Function<MvccStore, Configuration> configuration)
       throws IOException {
     try {
+      long applied = store.applied().index();
       store.checkpoint(directory);
-      return read(disk, directory, engines, configuration);
+      var checkpoint = read(disk, directory, engines, configuration);
+      // RocksDB takes a corrupt end of its manifest for a torn write, and opens an older state.
+      if (checkpoint.manifest.descriptor().position().index() < applied) {
+        throw EngineException.damaged(directory + " lacks entries that the store has flushed");
+      }
+      return checkpoint;
     } catch (IOException | EngineException e) {
       try {
         disk.deleteTree(directory);
@@ -90,6 +96,8 @@ public final class Checkpoint implements SnapshotSource {
           files.add(new SnapshotManifest.Entry(name, size, SnapshotFiles.checksum(disk, file)));
         }
       }
+      // The checksums above only protect the transfer: they would also match corrupt blocks.
+      copy.files().forEach(copy::verify);
       return new Checkpoint(
           disk, directory, new SnapshotManifest(descriptor, copy.revision(), files));
     }

@@ -97,6 +97,19 @@ public final class StateDirectory {
     return false;
   }
 
+  /** The size of the largest store here, whether or not it is intact. */
+  public static long storeBytes(Disk disk, Path root) throws IOException {
+    long largest = 0;
+    for (String store : disk.list(root).stream().filter(name -> name.startsWith(STORE)).toList()) {
+      long bytes = 0;
+      for (String name : disk.list(root.resolve(store))) {
+        bytes += SnapshotFiles.size(disk, root.resolve(store).resolve(name));
+      }
+      largest = Math.max(largest, bytes);
+    }
+    return largest;
+  }
+
   private static StateDirectory create(Disk disk, Path root) throws IOException {
     var state = new StateDirectory(disk, root, 1);
     // The directory first: a name in CURRENT always has one.

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** The segments of a log that is not opened, as files. */
 public final class LogFiles {
@@ -25,7 +26,24 @@ public final class LogFiles {
   /** Whether a WAL has written this file: a current, former or future segment, or the lock. */
   public static boolean isWalFile(String name) {
     return name.equals(DataDirectoryLock.FILE_NAME)
+        || name.equals(SyncedEnd.FILE_NAME)
         || name.matches("[0-9a-f]{16}-[0-9a-f]{16}\\.wal.*|(new|prepared-\\d+)\\.tmp");
+  }
+
+  /** The member that the first segment's header names; empty if there is no valid one. */
+  public static Optional<WalIdentity> identity(Disk disk, Path directory) throws IOException {
+    var first =
+        disk.list(directory).stream().filter(name -> name.endsWith(SegmentName.SUFFIX)).findFirst();
+    if (first.isEmpty()) {
+      return Optional.empty();
+    }
+    var bytes = ByteBuffer.allocate(SegmentHeader.BYTES);
+    try (var file = disk.open(directory.resolve(first.get()), Disk.Mode.READ)) {
+      file.read(bytes, 0);
+    }
+    return SegmentHeader.decode(bytes.flip()) instanceof SegmentHeader.Reading.Valid(var header)
+        ? Optional.of(header.identity())
+        : Optional.empty();
   }
 
   public static boolean exist(Disk disk, Path directory) throws IOException {
@@ -54,6 +72,7 @@ public final class LogFiles {
       disk.rename(directory.resolve(name), directory.resolve(name + suffix));
     }
     disk.syncDirectory(directory);
+    SyncedEnd.delete(disk, directory);
   }
 
   private static boolean anyEndsWith(List<String> names, String suffix) {

@@ -27,6 +27,7 @@ final class LogWriter implements AutoCloseable {
   private final WalConfig config;
   private final SegmentIndex index;
   private final SegmentFactory factory;
+  private final SyncedEnd syncedEnd;
   private SegmentSource source;
 
   private SegmentOutput output;
@@ -38,9 +39,6 @@ final class LogWriter implements AutoCloseable {
 
   /** The end of the durable part of the present segment. */
   private long durableEnd;
-
-  /** The durable end that the newest record contains. */
-  private long recordedDurableEnd;
 
   private boolean unsynced;
   private boolean nextSegmentRequested;
@@ -60,7 +58,8 @@ final class LogWriter implements AutoCloseable {
       LogPosition last,
       HardState hardState) {}
 
-  LogWriter(Disk disk, Path directory, WalSetup setup, SegmentIndex index, Tail tail) {
+  LogWriter(Disk disk, Path directory, WalSetup setup, SegmentIndex index, Tail tail)
+      throws IOException {
     this.disk = disk;
     this.directory = directory;
     this.identity = setup.identity();
@@ -73,7 +72,8 @@ final class LogWriter implements AutoCloseable {
     this.codec = new RecordCodec(identity, sequence);
     this.chain = tail.chain();
     this.durableEnd = tail.durableEnd();
-    this.recordedDurableEnd = tail.durableEnd();
+    this.syncedEnd =
+        SyncedEnd.open(disk, directory, identity, new SyncedEnd.Position(sequence, durableEnd));
     this.last = tail.last();
     this.hardState = tail.hardState();
   }
@@ -86,9 +86,9 @@ final class LogWriter implements AutoCloseable {
     source = newSource;
   }
 
-  /** Creates an audit. Thread-safe: uses constant state only. */
+  /** Creates an audit. Thread-safe. */
   WalAudit audit() {
-    return new WalAudit(disk, directory, identity, index);
+    return new WalAudit(disk, directory, identity, index, syncedEnd.recorded());
   }
 
   HardState hardState() {
@@ -138,19 +138,9 @@ final class LogWriter implements AutoCloseable {
     }
   }
 
-  /**
-   * Adds a record, without a sync, which says that everything so far is durable. Damage to the last
-   * batch can then be told from a torn write, and after a crash the segment need not be copied.
-   */
-  void mark() throws IOException {
-    boolean fits = output.end() + 2L * RecordHeader.BYTES <= config.segmentBytes();
-    if (durableEnd > recordedDurableEnd && fits) {
-      begin();
-      codec.begin(RecordType.DURABLE_MARK, 0, 0, 0);
-      putRecord(Bytes.EMPTY);
-      output.flush();
-      done();
-    }
+  /** Makes the record of the synced end durable. Another thread may call this until the close. */
+  void syncEndRecord() throws IOException {
+    syncedEnd.sync();
   }
 
   /**
@@ -283,7 +273,6 @@ final class LogWriter implements AutoCloseable {
     codec = new RecordCodec(identity, sequence);
     chain = header.chain();
     durableEnd = SegmentHeader.BYTES;
-    recordedDurableEnd = SegmentHeader.BYTES;
     unsynced = false;
     nextSegmentRequested = false;
   }
@@ -291,6 +280,7 @@ final class LogWriter implements AutoCloseable {
   private void syncOutput() throws IOException {
     output.sync();
     durableEnd = output.end();
+    syncedEnd.record(new SyncedEnd.Position(sequence, durableEnd));
     unsynced = false;
   }
 
@@ -298,7 +288,6 @@ final class LogWriter implements AutoCloseable {
   private void putRecord(Bytes payload) throws IOException {
     codec.payload(payload);
     chain = codec.end(output.end(), chain, durableEnd);
-    recordedDurableEnd = durableEnd;
     output.put(codec.headerBytes(), 0, RecordHeader.BYTES);
     output.put(payload.backingArray(), payload.backingOffset(), payload.length());
     output.putZeros(RecordHeader.padding(payload.length()));
@@ -330,10 +319,10 @@ final class LogWriter implements AutoCloseable {
   /** Syncs what was written, unless the log has failed. */
   @Override
   public void close() throws IOException {
-    try {
+    try (syncedEnd) {
       if (!broken) {
         sync();
-        mark();
+        syncedEnd.sync();
       }
     } finally {
       broken = true;

@@ -10,6 +10,8 @@ import java.util.Optional;
 
 /** Reads the records of one segment, one after another. */
 final class RecordReader {
+  static final int SECTOR_BYTES = 512;
+
   private static final int COMPARED_BYTES = 1 << 16;
 
   private final SegmentWindow window;
@@ -71,10 +73,47 @@ final class RecordReader {
 
   /** Whether all bytes from here to the end are zero. A start asks that of most of a segment. */
   boolean isZeroFrom(long from) throws IOException {
-    var zeros = ByteBuffer.allocate(Math.clamp(size - from, 0, COMPARED_BYTES));
+    return isZero(from, size);
+  }
+
+  /**
+   * Whether an interrupted write explains the invalid record at this position. Records are written
+   * over zeros, so the end of a torn one, or its part of one sector, is still zero.
+   */
+  boolean isPartlyUnwritten() throws IOException {
+    var header = headerAt(offset);
+    long from = header.isEmpty() ? offset : offset + RecordHeader.BYTES;
+    long end = offset + header.map(RecordHeader::recordBytes).orElse((long) RecordHeader.BYTES);
+    if (end <= size && header.filter(this::holdsNoVote).isPresent()) {
+      return false; // unwritten, its payload would be valid
+    }
+    if (isZeroFrom(end - 1)) {
+      return true;
+    }
+    // An entry may end with zeros of its own, but the same write continues with another header.
+    if (header.isPresent() && header.get().type() == RecordType.ENTRY && end % SECTOR_BYTES != 0) {
+      end = Math.min(size, end + RecordHeader.ALIGNMENT);
+    }
+    while (from < end) {
+      long to = Math.min(end, (from / SECTOR_BYTES + 1) * SECTOR_BYTES);
+      if (isZero(from, to) && (header.isEmpty() || from % SECTOR_BYTES == 0)) {
+        return true;
+      }
+      from = to;
+    }
+    return false;
+  }
+
+  private boolean holdsNoVote(RecordHeader header) {
+    return header.payloadLength() == Long.BYTES
+        && codec.matchesPayload(header, ByteBuffer.allocate(Long.BYTES));
+  }
+
+  private boolean isZero(long from, long to) throws IOException {
+    var zeros = ByteBuffer.allocate(Math.clamp(to - from, 0, COMPARED_BYTES));
     long at = from;
-    while (at < size) {
-      int count = (int) Math.min(size - at, COMPARED_BYTES);
+    while (at < to) {
+      int count = (int) Math.min(to - at, COMPARED_BYTES);
       ByteBuffer bytes = window.at(at, count);
       if (!bytes.slice(bytes.position(), count).equals(zeros.limit(count))) {
         return false;

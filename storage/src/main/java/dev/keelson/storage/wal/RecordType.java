@@ -6,7 +6,7 @@ enum RecordType {
   ENTRY(1),
   /** The hard state, and the end of an append: entries count only when it follows them. */
   HARD_STATE(2),
-  /** Says that everything before it is durable. */
+  /** Says that everything before it is durable. Only 0.2.0 and earlier write it. */
   DURABLE_MARK(3),
   /** The segment ends here and the next one exists. */
   SEAL(4);

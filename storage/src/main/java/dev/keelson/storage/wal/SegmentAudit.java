@@ -18,6 +18,7 @@ final class SegmentAudit implements AutoCloseable {
   private final SegmentName name;
   private final SegmentWindow window;
   private final BooleanSupplier hasSuccessor;
+  private final long syncedEnd;
   private final RecordCodec codec;
   private RecordReader reader;
   private int chain;
@@ -34,8 +35,10 @@ final class SegmentAudit implements AutoCloseable {
       SegmentName name,
       WalIdentity identity,
       SegmentWindow window,
-      BooleanSupplier hasSuccessor)
+      BooleanSupplier hasSuccessor,
+      long syncedEnd)
       throws IOException {
+    this.syncedEnd = syncedEnd;
     this.path = path;
     this.name = name;
     this.window = window;
@@ -101,7 +104,7 @@ final class SegmentAudit implements AutoCloseable {
   /** Reads the end again, which may have been written since it was buffered. */
   private boolean isEnd(boolean complete) throws IOException {
     long end = reader.offset();
-    boolean moreIsProven = complete || laterWordOf(end);
+    boolean moreIsProven = complete || end < syncedEnd || laterWordOf(end);
     window.forget();
     reader = new RecordReader(window, codec, end); // the file may have grown meanwhile
     if (nextRecord().isPresent()) {

@@ -20,11 +20,23 @@ final class SegmentOutput implements AutoCloseable {
   SegmentOutput(DiskFile file, long end, WriteBuffers buffers, WalConfig config)
       throws IOException {
     this.file = file;
-    this.buffer = buffers.batch().clear();
+    this.buffer = buffers.batch();
     this.zeros = buffers.zeros();
     this.config = config;
     this.flushedEnd = end;
     this.allocatedEnd = file.size();
+    clearBuffer();
+  }
+
+  /**
+   * A full buffer ends with a sector, so that no sector is ever written with half of its record.
+   */
+  private void clearBuffer() {
+    buffer
+        .clear()
+        .limit(
+            buffer.capacity()
+                - (int) ((flushedEnd + buffer.capacity()) % RecordReader.SECTOR_BYTES));
   }
 
   long end() {
@@ -61,8 +73,8 @@ final class SegmentOutput implements AutoCloseable {
     buffer.flip();
     long end = flushedEnd + buffer.limit();
     file.write(buffer, flushedEnd);
-    buffer.clear();
     flushedEnd = end;
+    clearBuffer();
     if (end > allocatedEnd) {
       allocatedEnd = end;
       allocate();

@@ -3,6 +3,7 @@ package dev.keelson.storage.wal;
 import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.Entry;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,10 @@ final class SegmentReader implements AutoCloseable {
       } catch (IOException e) {
         // The handle may be what failed, closed by an interrupt: the next read opens another.
         closeCurrent(e);
-        throw e;
+        throw e instanceof NoSuchFileException
+            ? new WalException.SegmentMissing(
+                directory, location.segment().sequence(), "it holds entry " + next)
+            : e;
       }
       if (reached < until) {
         return;

@@ -17,6 +17,7 @@ final class SegmentScan {
   private long dataEnd = SegmentHeader.BYTES;
   private int dataChain;
   private long provenEnd = SegmentHeader.BYTES;
+  private long lastMark = -1;
   private long sealedFor;
 
   SegmentScan(Path path, SegmentHeader header, SegmentWindow window, LogReplay replay)
@@ -57,7 +58,10 @@ final class SegmentScan {
                 ? replay.hardState(reader.hardState(record), header.sequence())
                 : Optional.of("invalid hard state record of " + record.payloadLength() + " bytes");
           }
-          case DURABLE_MARK -> insideAppend("a sync marker");
+          case DURABLE_MARK -> {
+            lastMark = offset;
+            yield insideAppend("a sync marker");
+          }
           case SEAL -> {
             sealedFor = record.index();
             yield insideAppend("a seal record");
@@ -124,8 +128,25 @@ final class SegmentScan {
     return dataChain;
   }
 
-  boolean isProven() {
-    return dataEnd <= provenEnd;
+  boolean isProven(SyncedEnd.Position synced) {
+    return dataEnd <= Math.max(provenEnd, synced.offsetIn(header.sequence()));
+  }
+
+  /**
+   * Refuses the last segment if it may have lost a synced append.
+   *
+   * @param synced empty for the WAL of an earlier release, which also writes headers over its marks
+   */
+  void refuseIfEndIsCorrupt(Optional<SyncedEnd.Position> synced) throws IOException {
+    long syncedEnd = synced.orElse(SyncedEnd.Position.UNKNOWN).offsetIn(header.sequence());
+    if (syncedEnd > completeEnd) {
+      throw corrupt("the segment was synced up to offset " + syncedEnd);
+    }
+    boolean wasZero =
+        (synced.isPresent() && lastMark < syncedEnd) || reader.headerAt(end()).isPresent();
+    if (wasZero && reader.peek().isEmpty() && !reader.isPartlyUnwritten()) {
+      throw corrupt("the last record is invalid, and is not a torn write");
+    }
   }
 
   boolean isZeroAfter(long offset) throws IOException {

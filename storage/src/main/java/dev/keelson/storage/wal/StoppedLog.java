@@ -39,8 +39,18 @@ public final class StoppedLog implements LogReader, AutoCloseable {
    */
   public static StoppedLog open(Disk disk, Path directory, WalIdentity identity, WalConfig config)
       throws IOException {
+    return open(disk, directory, identity, config, false);
+  }
+
+  /**
+   * The same, but can treat corruption in the last synced write as a torn write, which loses it.
+   */
+  public static StoppedLog open(
+      Disk disk, Path directory, WalIdentity identity, WalConfig config, boolean discardsCorruptEnd)
+      throws IOException {
     var setup = new WalSetup(identity, config, WriteBuffers.allocate(config));
-    return new StoppedLog(disk, directory, config, new WalRecovery(disk, directory, setup).read());
+    return new StoppedLog(
+        disk, directory, config, new WalRecovery(disk, directory, setup).read(discardsCorruptEnd));
   }
 
   /**

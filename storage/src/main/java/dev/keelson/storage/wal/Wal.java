@@ -77,7 +77,6 @@ public final class Wal implements LogReader, AutoCloseable {
   /** Makes all appends durable, by one sync. */
   public void sync() throws IOException {
     writer.sync();
-    writer.mark();
   }
 
   /**

@@ -19,10 +19,17 @@ public final class WalAudit implements AutoCloseable {
   private final Path directory;
   private final WalIdentity identity;
   private final SegmentIndex index;
+  private final SyncedEnd.Position synced;
   private final Deque<SegmentName> left;
   private @Nullable SegmentAudit current;
 
-  WalAudit(Disk disk, Path directory, WalIdentity identity, SegmentIndex index) {
+  WalAudit(
+      Disk disk,
+      Path directory,
+      WalIdentity identity,
+      SegmentIndex index,
+      SyncedEnd.Position synced) {
+    this.synced = synced;
     this.disk = disk;
     this.directory = directory;
     this.identity = identity;
@@ -58,7 +65,12 @@ public final class WalAudit implements AutoCloseable {
       try {
         var file = disk.open(path, Disk.Mode.READ);
         return new SegmentAudit(
-            path, name, identity, new SegmentWindow(file), () -> hasSuccessor(name));
+            path,
+            name,
+            identity,
+            new SegmentWindow(file),
+            () -> hasSuccessor(name),
+            synced.offsetIn(name.sequence()));
       } catch (NoSuchFileException e) {
         requireReleased(name);
       }
@@ -72,6 +84,9 @@ public final class WalAudit implements AutoCloseable {
    */
   private void requireReleased(SegmentName name) throws WalException {
     List<SegmentName> live = index.segments();
+    if (live.equals(List.of(name))) {
+      throw new WalException.SegmentMissing(directory, name.sequence(), "it is being written");
+    }
     if (live.indexOf(name) > 0) {
       throw new WalException.SegmentMissing(
           directory, name.sequence(), live.getFirst().fileName() + " exists");

@@ -3,17 +3,9 @@ package dev.keelson.storage.wal;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/**
- * The reason why a log is refused. The log was not changed: the operator decides what to do, and
- * the message lists the options.
- */
+/** The reason why a log is refused. The log was not changed. */
 public abstract sealed class WalException extends IOException {
   private static final long serialVersionUID = 1;
-
-  private static final String WAYS_OUT =
-      " The member cannot safely vote with this WAL. Restore the file from an"
-          + " intact copy, or remove the member from the cluster and add it again with an"
-          + " empty data directory.";
 
   private WalException(String message) {
     super(message);
@@ -24,7 +16,7 @@ public abstract sealed class WalException extends IOException {
     private static final long serialVersionUID = 1;
 
     Corrupt(Path file, long offset, String found) {
-      super(file + " is corrupt at offset " + offset + ": " + found + "." + WAYS_OUT);
+      super(file + " is corrupt at offset " + offset + ": " + found);
     }
   }
 
@@ -39,9 +31,7 @@ public abstract sealed class WalException extends IOException {
 
     SegmentMissing(Path directory, long sequence, String witness) {
       super(
-          String.format(
-              "WAL segment %016x is missing from %s: %s.%s",
-              sequence, directory, witness, WAYS_OUT));
+          String.format("WAL segment %016x is missing from %s: %s", sequence, directory, witness));
     }
   }
 
@@ -50,7 +40,7 @@ public abstract sealed class WalException extends IOException {
     private static final long serialVersionUID = 1;
 
     SegmentMisplaced(Path file, String found) {
-      super(file + " is misplaced or was renamed: " + found + "." + WAYS_OUT);
+      super(file + " is misplaced or was renamed: " + found);
     }
   }
 

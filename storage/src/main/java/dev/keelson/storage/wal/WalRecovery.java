@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,12 +17,12 @@ import org.slf4j.LoggerFactory;
  * Opens a log after any kind of stop. First reads and checks everything, then repairs the
  * directory; a log that is refused stays as it is. Can be interrupted at any point and run again.
  *
- * <p>What is proven to have been durable: every record contains how far its segment was durable
- * when it was written, a segment's header proves the records of the one before, and a seal proves
- * the file after it. So a bad record is the torn end of the last write only if nothing proves that
- * it was durable; otherwise it is damage. Appends that can be read but are not proven durable may
- * be in the page cache alone, after a failed sync: then the segment is written anew before anything
- * is trusted.
+ * <p>What is proven to have been durable: {@link SyncedEnd} records the last sync, every record
+ * contains how far its segment was durable when it was written, a segment's header proves the
+ * records of the one before, and a seal proves the file after it. So a bad record is the torn end
+ * of the last write only if nothing proves that it was durable; otherwise it is damage. Appends
+ * that can be read but are not proven durable may be in the page cache alone, after a failed sync:
+ * then the segment is written anew before anything is trusted.
  */
 final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
@@ -32,6 +33,7 @@ final class WalRecovery {
   private final WalSetup setup;
   private final SegmentIndex index = new SegmentIndex();
   private final SegmentReader reader;
+  private Optional<SyncedEnd.Position> synced = Optional.empty();
 
   /** An opened log: the core's view of it, and its writer. */
   record Opened(LogView view, LogWriter writer) {}
@@ -54,19 +56,20 @@ final class WalRecovery {
   Opened open() throws IOException {
     DataDirectoryLock.createDurably(disk, directory.toAbsolutePath());
     SegmentList segments = SegmentList.read(disk, directory, setup.identity());
-    return segments.live().isEmpty() ? create() : recover(segments).repair().run();
+    return segments.live().isEmpty() ? create() : recover(segments, false).repair().run();
   }
 
   /** Reads and checks a log as {@link #open} does, and changes nothing. */
-  Found read() throws IOException {
+  Found read(boolean discardsCorruptEnd) throws IOException {
     SegmentList segments = SegmentList.read(disk, directory, setup.identity());
     if (segments.live().isEmpty()) {
       throw new WalException.SegmentMissing(directory);
     }
-    return recover(segments);
+    return recover(segments, discardsCorruptEnd);
   }
 
   private Opened create() throws IOException {
+    SyncedEnd.delete(disk, directory);
     deleteTemporaries();
     var header =
         new SegmentHeader(setup.identity(), 1, LogPosition.ZERO, HardState.INITIAL, true, 0, 0);
@@ -77,7 +80,8 @@ final class WalRecovery {
     return opened(view, header, output, header.chain(), SegmentHeader.BYTES, header.hardState());
   }
 
-  private Found recover(SegmentList segments) throws IOException {
+  private Found recover(SegmentList segments, boolean discardsCorruptEnd) throws IOException {
+    synced = SyncedEnd.read(disk, directory, setup.identity());
     List<SegmentHeader> live = segments.live();
     SegmentHeader first = live.getFirst();
     var view = new LogView(reader, setup.config().tailBytes(), first.last());
@@ -90,7 +94,7 @@ final class WalRecovery {
         var scan = new SegmentScan(pathOf(header), header, window, replay);
         scan.run();
         if (scan.sealedFor() == 0 && (i == last || isAbortedRoll(scan, live, i + 1))) {
-          judgeTail(scan);
+          checkEnd(header, scan, discardsCorruptEnd);
           List<SegmentHeader> unused = live.subList(i + 1, live.size());
           HardState hardState = replay.hardState();
           // The repair runs when the file is closed, so it cannot scan any further.
@@ -142,9 +146,23 @@ final class WalRecovery {
     }
   }
 
-  private static void judgeTail(SegmentScan scan) throws IOException {
+  private void checkEnd(SegmentHeader header, SegmentScan scan, boolean discardsCorruptEnd)
+      throws IOException {
+    long newest = synced.orElse(SyncedEnd.Position.UNKNOWN).sequence();
+    if (newest > header.sequence()) {
+      throw new WalException.SegmentMissing(directory, newest, "it was synced");
+    }
     if (!scan.isZeroAfter(scan.end())) {
       scan.refuseIfMoreWasDurable();
+    }
+    try {
+      scan.refuseIfEndIsCorrupt(synced);
+    } catch (WalException.Corrupt e) {
+      if (!discardsCorruptEnd) {
+        throw e;
+      }
+      LOG.warn(
+          "discarding the end of the WAL, which may hold acknowledged writes: {}", e.getMessage());
     }
   }
 
@@ -174,12 +192,19 @@ final class WalRecovery {
     var hardState =
         new HardState(
             found.term(), found.votedFor(), Math.max(found.commit(), view.base().index()));
-    boolean oneMark = scan.completeEnd() - scan.dataEnd() <= RecordHeader.BYTES;
-    if (torn || !scan.isProven() || !oneMark) {
+    boolean isUncertain = torn || !scan.isProven(synced.orElse(SyncedEnd.Position.UNKNOWN));
+    if (isUncertain) {
+      LOG.warn(
+          "rewrote the end of the WAL: file={} bytes={} lastIndex={} reason={}",
+          pathOf(header),
+          scan.dataEnd(),
+          view.lastIndex(),
+          torn ? "discarded a torn write" : "not known to be synced");
+    }
+    // An earlier release leaves an unsynced mark at the end, where only zeros may be.
+    if (isUncertain || scan.completeEnd() > scan.dataEnd()) {
       return copyTail(view, header, scan, hardState, torn);
     }
-    // Overwrites a mark at the end. After a failed sync it may be in the page cache alone: records
-    // written after it would be durable, and the mark not.
     var output =
         new SegmentOutput(
             disk.open(pathOf(header), Disk.Mode.WRITE),
@@ -209,7 +234,7 @@ final class WalRecovery {
       copy(sealed, size, output);
       output.sync();
     }
-    verifyCopy(blank.path(), sealed, header.previousEnd(), header.previousChain());
+    verifyCopy(blank.path(), sealed, header.previousEnd(), header.previousChain(), true);
     disk.rename(blank.path(), pathOf(sealed));
     disk.syncDirectory(directory);
   }
@@ -220,29 +245,17 @@ final class WalRecovery {
       throws IOException {
     long end = scan.dataEnd();
     Path original = pathOf(header);
-    LOG.warn(
-        "rewrote the end of the WAL: file={} bytes={} lastIndex={} reason={}",
-        original,
-        end,
-        view.lastIndex(),
-        torn ? "discarded a torn write" : "not known to be synced");
     SegmentSource.Blank blank = new SegmentsOnDemand(disk, directory).take();
     var output = new SegmentOutput(blank.file(), 0, setup.buffers(), setup.config());
     copy(header, end, output);
-    // The mark is true as soon as it can be read: the file gets the segment's name only after the
-    // sync.
-    var codec = new RecordCodec(header.identity(), header.sequence());
-    codec.begin(RecordType.DURABLE_MARK, 0, 0, 0);
-    int chain = codec.end(end, scan.dataChain(), end);
-    output.put(codec.headerBytes(), 0, RecordHeader.BYTES);
     output.sync();
-    verifyCopy(blank.path(), header, end, scan.dataChain());
+    verifyCopy(blank.path(), header, end, scan.dataChain(), false);
     if (torn) {
       keepAside(original);
     }
     disk.rename(blank.path(), original);
     disk.syncDirectory(directory);
-    return opened(view, header, output, chain, end, hardState);
+    return opened(view, header, output, scan.dataChain(), end, hardState);
   }
 
   private void copy(SegmentHeader header, long end, SegmentOutput output) throws IOException {
@@ -264,7 +277,8 @@ final class WalRecovery {
    *
    * @param chain checksum of the last record before the end
    */
-  private void verifyCopy(Path copy, SegmentHeader header, long end, int chain) throws IOException {
+  private void verifyCopy(Path copy, SegmentHeader header, long end, int chain, boolean isSealed)
+      throws IOException {
     try (var window = new SegmentWindow(disk.open(copy, Disk.Mode.READ))) {
       var codec = new RecordCodec(header.identity(), header.sequence());
       var reader = new RecordReader(window, codec, SegmentHeader.BYTES);
@@ -276,8 +290,7 @@ final class WalRecovery {
         last = record.get().checksum();
         reader.skip(record.get());
       }
-      // After the end there is a mark or a seal.
-      if (reader.offset() != end || last != chain || reader.peek().isEmpty()) {
+      if (reader.offset() != end || last != chain || (isSealed && reader.peek().isEmpty())) {
         throw new IOException(
             "failed to read %s a second time at offset %d"
                 .formatted(pathOf(header), reader.offset()));
@@ -309,7 +322,8 @@ final class WalRecovery {
       SegmentOutput output,
       int chain,
       long durableEnd,
-      HardState hardState) {
+      HardState hardState)
+      throws IOException {
     var tail =
         new LogWriter.Tail(header.sequence(), output, chain, durableEnd, view.last(), hardState);
     return new Opened(view, new LogWriter(disk, directory, setup, index, tail));

@@ -26,6 +26,10 @@ import java.util.concurrent.CompletionException;
  * touched again.
  */
 public final class WalWriter implements AutoCloseable {
+  public static final String END_WORKER = "keelson-wal-end";
+
+  private static final long END_SYNC_NANOS = 1_000_000_000;
+
   private final Wal wal;
   private final LogWriter writer;
   private final WalListener listener;
@@ -33,6 +37,7 @@ public final class WalWriter implements AutoCloseable {
   private final Clock clock;
   private final WriteQueue queue;
   private final Worker worker;
+  private final Worker endWorker;
 
   /** The number of appends in the files; written by the writer's thread for the core's. */
   private volatile long writtenTicket;
@@ -52,7 +57,9 @@ public final class WalWriter implements AutoCloseable {
     writer.takeSegmentsFrom(
         wal.preparedSegments(listener::failed, workers.worker("keelson-wal-prepare")));
     this.worker = workers.worker("keelson-wal");
+    this.endWorker = workers.worker(END_WORKER);
     worker.start(new Rounds());
+    endWorker.start(new EndSyncs());
   }
 
   /** The log with all that was submitted, for the thread that submits. */
@@ -133,6 +140,7 @@ public final class WalWriter implements AutoCloseable {
   @Override
   public void close() throws IOException {
     queue.close();
+    endWorker.close();
     worker.close();
     writer.abandon();
     wal.view().close();
@@ -157,9 +165,6 @@ public final class WalWriter implements AutoCloseable {
       }
     }
     settle(gathered);
-    if (queue.isEmpty()) {
-      writer.mark();
-    }
     busy = false;
   }
 
@@ -223,6 +228,24 @@ public final class WalWriter implements AutoCloseable {
       abandon(batch, failure);
       abandon(queue.drain(), failure);
       listener.failed(failure);
+    }
+  }
+
+  /** Has its own worker, so that no append waits for a second sync. */
+  private final class EndSyncs implements Round {
+    @Override
+    public long run() {
+      try {
+        writer.syncEndRecord();
+        return END_SYNC_NANOS;
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      listener.failed(cause);
     }
   }
 

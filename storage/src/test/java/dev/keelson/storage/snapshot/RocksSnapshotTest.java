@@ -14,6 +14,7 @@ import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.RangeQuery;
 import dev.keelson.storage.mvcc.engine.EngineConfig;
 import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.mvcc.engine.EngineFile;
 import dev.keelson.storage.mvcc.engine.RocksEngines;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,34 @@ class RocksSnapshotTest {
 
   private static long hash(MvccStore store, long revision) {
     return ((HashOutcome.Hashed) store.hashAt(revision)).hash();
+  }
+
+  @Test
+  void corruptBlockNeverBecomesPartOfASnapshot() throws Exception {
+    var state = StateDirectory.open(disk, directory.resolve("leader"));
+    try (var leader = open(state)) {
+      for (long index = 1; index <= 500; index++) {
+        put(leader, index);
+      }
+      leader.flush();
+      var table =
+          leader.files().stream().max(Comparator.comparingLong(EngineFile::bytes)).orElseThrow();
+      byte[] content = Files.readAllBytes(state.live().resolve(table.name()));
+      content[content.length / 2] ^= 1;
+      Files.write(state.live().resolve(table.name()), content);
+
+      assertThatThrownBy(
+              () ->
+                  Checkpoint.take(
+                      leader,
+                      disk,
+                      state.newCheckpoint(),
+                      engines,
+                      RocksSnapshotTest::configuration))
+          .isInstanceOfSatisfying(
+              EngineException.class, failure -> assertThat(failure.isDamage()).isTrue())
+          .hasMessageContaining(table.name());
+    }
   }
 
   @Test

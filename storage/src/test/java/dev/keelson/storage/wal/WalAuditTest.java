@@ -63,10 +63,7 @@ class WalAuditTest {
   void everyFlippedByteOfWhatIsProvenIsFound() throws IOException {
     try (Wal wal = written()) {
       for (Path segment : segments()) {
-        // The last record contains the durable end before itself, and no record does so for the
-        // last one.
-        boolean last = segment.equals(segments().getLast());
-        int end = endOfData(disk.contents(segment)) - (last ? RecordHeader.BYTES : 0);
+        int end = endOfData(disk.contents(segment));
         for (int at = 0; at < end; at++) {
           disk.flipBit(segment, at * 8L + at % 8);
           assertThatThrownBy(() -> readAll(wal))
@@ -105,8 +102,7 @@ class WalAuditTest {
 
       assertThatThrownBy(() -> readAll(wal))
           .hasMessageContaining(first + " is corrupt at offset " + SegmentHeader.BYTES)
-          .hasMessageContaining("intact up to entry 0")
-          .hasMessageContaining("add it again with an empty data directory");
+          .hasMessageContaining("intact up to entry 0");
     }
   }
 
@@ -147,7 +143,7 @@ class WalAuditTest {
       var grown = new AtomicBoolean();
       try (var audit =
           new SegmentAudit(
-              path, name, IDENTITY, window, () -> grown.getAndSet(true) || isFilled(wal))) {
+              path, name, IDENTITY, window, () -> grown.getAndSet(true) || isFilled(wal), 0)) {
         long read = 0;
         for (long bytes = audit.step(); bytes > 0; bytes = audit.step()) {
           read += bytes;

@@ -258,7 +258,7 @@ class WalTest {
     wal.sync();
     List<Entry> replacing = entries(2, 20, 34, 10);
     wal.append(replacing, new HardState(2, 0, 0));
-    assertThat(disk.list(DIRECTORY)).hasSize(2);
+    assertThat(disk.list(DIRECTORY)).filteredOn(name -> name.endsWith(".wal")).hasSize(2);
 
     wal.release(34);
 
@@ -314,7 +314,7 @@ class WalTest {
   }
 
   private byte[] segment() throws IOException {
-    assertThat(disk.list(DIRECTORY)).hasSize(1);
+    assertThat(disk.list(DIRECTORY)).hasSize(2).endsWith(SyncedEnd.FILE_NAME);
     return disk.contents(DIRECTORY.resolve(disk.list(DIRECTORY).getFirst()));
   }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -126,6 +127,31 @@ final class DiskFaults {
       }
     } catch (IOException e) {
       throw new UncheckedIOException("a simulated disk that cannot be read", e);
+    }
+  }
+
+  /** Flips one of the last bits of the WAL, or erases its last bytes. */
+  static void corruptWalEnd(SimulatedMember victim, boolean zeros, Chance chance) {
+    var disk = victim.disk();
+    Path wal = victim.config().identity().dataDir().resolve("member/wal");
+    try {
+      Path file =
+          wal.resolve(
+              disk.list(wal).stream().filter(name -> name.endsWith(".wal")).toList().getLast());
+      byte[] content = disk.contents(file);
+      int end = content.length;
+      while (content[end - 1] == 0) {
+        end--;
+      }
+      int at = Math.max(0, end - chance.between(2, 200));
+      if (zeros) {
+        Arrays.fill(content, at, end, (byte) 0);
+      } else {
+        content[at] ^= (byte) (1 << chance.nextInt(Byte.SIZE));
+      }
+      disk.plant(file, content);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

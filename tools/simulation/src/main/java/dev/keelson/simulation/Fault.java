@@ -100,6 +100,8 @@ record Fault(long atNanos, Kind kind, Victim victim, int choice, long durationNa
     TWIN,
     /** The victim loses its disk, and again during or after its rejoin. */
     WIPE_TWICE,
+    /** The victim loses power, and the last synced write of its WAL is corrupt afterwards. */
+    CORRUPT_WAL_END,
     /** A cluster of one member grows to three; then its founder loses its disk. */
     GROW;
 

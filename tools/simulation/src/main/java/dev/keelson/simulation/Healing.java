@@ -126,7 +126,13 @@ final class Healing {
         !(refusal instanceof RemovedException),
         "%s exits as removed, though no operator removed it",
         member.name());
-    if (!hit.contains(member) || refusal.exitCode() != START_AGAIN) {
+    // A server waits instead of exiting then.
+    boolean awaitsRepair =
+        String.valueOf(refusal.getMessage())
+            .matches(
+                ".*; (no other member responds|a repair requires \\d+ other|member \\S+ must"
+                    + " finish).*");
+    if (!hit.contains(member) || (refusal.exitCode() != START_AGAIN && !awaitsRepair)) {
       return false;
     }
     world.log("%s failed to start: %s", member.name(), String.valueOf(refusal.getMessage()));

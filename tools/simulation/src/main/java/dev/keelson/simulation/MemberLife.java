@@ -19,6 +19,7 @@ import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.replication.ClusterVersionUpdater;
 import dev.keelson.server.replication.snapshot.IncomingSnapshots;
 import dev.keelson.server.replication.transport.PeerListener;
+import dev.keelson.storage.wal.WalWriter;
 import io.grpc.MethodDescriptor;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -85,7 +86,11 @@ public final class MemberLife {
           case "keelson-disk" -> all || world.lowDisks().areWatched();
           case "keelson-quota" -> all || world.quotas().isActive();
           case ClusterVersionUpdater.WORKER -> world.upgrades().runsVersionTask(member, all);
-          case PeerDataWatch.WORKER, SpaceReclaimer.WORKER, SpaceScan.WORKER -> all;
+          case PeerDataWatch.WORKER,
+              SpaceReclaimer.WORKER,
+              SpaceScan.WORKER,
+              WalWriter.END_WORKER ->
+              all;
           default -> true;
         };
     if (starts) {

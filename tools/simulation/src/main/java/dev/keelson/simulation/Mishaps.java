@@ -1,6 +1,7 @@
 package dev.keelson.simulation;
 
 import dev.keelson.machine.testing.SimulatedDisk;
+import dev.keelson.machine.testing.Survival;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.server.cluster.Member;
 import java.io.IOException;
@@ -27,6 +28,9 @@ final class Mishaps {
   /** Long enough for the others to replace a member that is away. */
   private static final long REPLACEMENT_NANOS = 10 * SECOND;
 
+  /** After more, a member waits for its operator. */
+  private static final int MAX_CORRUPTIONS = 3;
+
   private static final long SETTLE_NANOS = 5 * SECOND;
 
   private final World world;
@@ -45,6 +49,7 @@ final class Mishaps {
   private @Nullable SimulatedMember last;
 
   private boolean inProgress;
+  private int corruptions;
 
   Mishaps(World world, List<Fault> faults) {
     this.world = world;
@@ -101,6 +106,8 @@ final class Mishaps {
       takeCopy(victim, fault);
     } else if (fault.kind() == Fault.Kind.TWIN) {
       startTwin(victim, fault);
+    } else if (fault.kind() == Fault.Kind.CORRUPT_WAL_END) {
+      corruptWalEnd(victim, fault);
     } else if (fault.kind() == Fault.Kind.WIPE_TWICE) {
       wipeTwice(victim, fault);
     } else {
@@ -155,6 +162,19 @@ final class Mishaps {
           victim.restartOn(volume, POLL_NANOS);
           end("volumes that returned");
         });
+  }
+
+  /** Zeros look like a torn write, so only a record of the sync that has survived reveals them. */
+  private void corruptWalEnd(SimulatedMember victim, Fault fault) {
+    if (!healing.isVoter(victim) || corruptions >= MAX_CORRUPTIONS) {
+      end("WALs left intact");
+      return;
+    }
+    corruptions++;
+    boolean zeros = isSet(fault, 0);
+    victim.powerLoss(zeros ? Survival.EVERYTHING : Survival.NOTHING, POLL_NANOS);
+    DiskFaults.corruptWalEnd(victim, zeros, new Chance(fault.choice()));
+    when(() -> victim.life().isPresent(), () -> end("corrupt WAL ends"));
   }
 
   private void takeCopy(SimulatedMember victim, Fault fault) {

@@ -101,7 +101,8 @@ final class Nemesis {
         world.handshakes().hang(victim.id(), fault.durationNanos());
         breakConnections(victim);
       }
-      case UNMOUNT, OLD_COPY, TWIN, WIPE_TWICE, GROW -> world.mishaps().strike(victim, fault);
+      case UNMOUNT, OLD_COPY, TWIN, WIPE_TWICE, CORRUPT_WAL_END, GROW ->
+          world.mishaps().strike(victim, fault);
       case LONELY_LEADER -> world.monitor().whenElected(id -> leaveAlone(id, fault));
     }
   }

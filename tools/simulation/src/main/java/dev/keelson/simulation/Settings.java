@@ -267,9 +267,13 @@ public record Settings(
 
   private static void drawMishaps(Chance chance, int voters, Map<Fault.Kind, Double> faults) {
     for (var kind : Fault.Kind.MISHAPS) {
-      if (kind != Fault.Kind.GROW && chance.happens(0.5)) {
+      if (kind != Fault.Kind.GROW && kind != Fault.Kind.CORRUPT_WAL_END && chance.happens(0.5)) {
         faults.put(kind, chance.between(3, 12) / 100.0);
       }
+    }
+    // Without a draw of its own, which would change all later draws.
+    if (!faults.containsKey(Fault.Kind.TWIN)) {
+      faults.put(Fault.Kind.CORRUPT_WAL_END, 0.05);
     }
     if (voters == 1) {
       faults.put(Fault.Kind.GROW, 0.5);

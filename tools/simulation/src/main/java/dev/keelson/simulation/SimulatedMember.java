@@ -496,6 +496,11 @@ public final class SimulatedMember {
     }
 
     @Override
+    public Optional<MemberQuery.Answer> askHealth(String peerUrl, Duration timeout) {
+      return world.askHealth(SimulatedMember.this, peerUrl);
+    }
+
+    @Override
     public List<String> awaitCaller(ServerConfig flags, long clusterId, Duration timeout) {
       // A member keeps dialing the peers that it knows.
       return world.members().stream()

@@ -301,6 +301,14 @@ public enum Template {
     }
   },
 
+  /** A member finds the end of its WAL corrupt after a power loss, and repairs itself. */
+  CORRUPT_LAST_WRITE {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.mishap(3, Kind.CORRUPT_WAL_END, 1);
+    }
+  },
+
   /** A member starts from an old copy of its disk. */
   OLD_DISK_COPY {
     @Override

@@ -517,6 +517,16 @@ public final class World {
         : Optional.empty();
   }
 
+  Optional<MemberQuery.Answer> askHealth(SimulatedMember asking, String url) {
+    return lifeAt(asking, url)
+        .map(
+            life ->
+                new MemberQuery.Answer(
+                    life.id(),
+                    life.core().peerIncarnations().membersAsMet(),
+                    life.router().health()));
+  }
+
   /** The same for one that wants to be a member again. */
   Optional<MemberQuery.Answer> ask(SimulatedMember asking, String url, Returning returning) {
     return lifeAt(asking, url)

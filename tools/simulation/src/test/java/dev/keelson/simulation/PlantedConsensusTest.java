@@ -34,11 +34,11 @@ class PlantedConsensusTest {
     return switch (mutant) {
       case COUNTS_OLD_TERMS ->
           throw new IllegalArgumentException("it takes the speed of the core alone: " + mutant);
-      case VOTES_BEFORE_DURABLE -> by("I2", 1, powerFailures(5).slow(10, 300));
+      case VOTES_BEFORE_DURABLE -> by("I2", 8, powerFailures(5).slow(10, 300));
       case ACKNOWLEDGES_BEFORE_DURABLE -> by("I10", 0, lonelyLeaders());
       case BELIEVES_ITS_DISK -> by("I6", 0, lonelyLeaders());
       case READS_ON_BELIEF -> by("I17", 1, lonelyLeaders());
-      case READS_IN_ANY_TERM -> by("I17", 148, dyingLeaders(3, 2_500, 400).slow(30, 5));
+      case READS_IN_ANY_TERM -> by("I17", 83, dyingLeaders(3, 2_500, 400).slow(30, 5));
       case REUSES_READ_ROUNDS ->
           by("I17", 6, leadersWhoHearOfThePast().withoutPatience(200).withClients(6));
       case KEEPS_WHAT_WAS_BEHIND_A_SNAPSHOT ->
@@ -46,22 +46,22 @@ class PlantedConsensusTest {
       case TRUNCATES_TO_EACH_MESSAGE -> by("I9", 0, dyingLeaders(3, 1_500, 300));
       case ACKNOWLEDGES_ITS_OWN_END -> by("I10", 1, lonelyLeaders());
       case COUNTS_LATE_VOTES -> by("I1", 103, dyingLeaders(3, 2_000, 400).slow(800, 2));
-      case VOTES_FOR_SHORT_LOGS -> by("I7", 0, lonelyLeaders());
+      case VOTES_FOR_SHORT_LOGS -> by("I7", 42, lonelyLeaders());
       case SKIPS_THE_MATCH_CHECK -> by("I3", 37, lonelyLeaders());
-      case COMMITS_UNVERIFIED -> by("I5", 0, leadersThatMissTwoOthers().slow(60, 2));
+      case COMMITS_UNVERIFIED -> by("I5", 3, leadersThatMissTwoOthers().slow(60, 2));
       case VOTES_ONCE_FOR_ALL -> by("liveness", 4, dyingLeaders(3, 3_000, 3_000).slow(5, 5));
-      case FORGETS_ITS_VOTE -> by(Hunt.MEMBER, 7, dyingLeaders(3, 2_000, 400));
+      case FORGETS_ITS_VOTE -> by(Hunt.MEMBER, 1, dyingLeaders(3, 2_000, 400));
       case FORGETS_ITS_TERM -> new Conviction(Hunt.from(5), "I8");
       case ONE_LESS_THAN_A_MAJORITY -> by("I6", 2, lonelyLeaders());
       case APPLIES_THE_LAST_AGAIN -> by(Hunt.MEMBER, 0, dyingLeaders(3, 2_000, 400));
       case APPLIES_UNCOMMITTED -> by("I14", 0, lonelyLeaders());
       case CHANGES_AT_ONCE ->
-          by("I11", 0, dyingLeaders(3, 1_500, 400).slow(50, 2).withChanges(30).withoutPatience(30));
-      case REFUSES_WITHOUT_TEACHING -> by("liveness", 9, powerFailures(3).slow(10, 200));
+          by("I11", 1, dyingLeaders(3, 1_500, 400).slow(50, 2).withChanges(30).withoutPatience(30));
+      case REFUSES_WITHOUT_TEACHING -> by("liveness", 11, powerFailures(3).slow(10, 200));
       case STARTS_WITH_FORMER_MEMBERS ->
-          by("I11", 8, dyingLeaders(3, 1_500, 400).slow(20, 20).withChanges(100));
+          by("I11", 2, dyingLeaders(3, 1_500, 400).slow(20, 20).withChanges(100));
       case NEW_VOTERS_DECIDE_ALONE ->
-          by("I6", 3, dyingLeaders(4, 1_500, 600).slow(20, 20).withChanges(100));
+          by("I6", 9, dyingLeaders(4, 1_500, 600).slow(20, 20).withChanges(100));
       case COUNTS_ITSELF_THOUGH_GONE ->
           by("I6", 2, dyingLeaders(3, 1_500, 600).slow(20, 20).withChanges(100));
       case COUNTS_LEARNERS ->

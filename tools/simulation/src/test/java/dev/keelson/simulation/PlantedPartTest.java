@@ -171,7 +171,7 @@ class PlantedPartTest {
       }
     },
     /** Mutant 59, in reads. */
-    READS_ARE_JUDGED_BY_FORMER_RIGHTS(Hunt.in(Template.RIGHTS, 5), "I21") {
+    READS_ARE_JUDGED_BY_FORMER_RIGHTS(Hunt.in(Template.RIGHTS, 0), "I21") {
       @Override
       public ServiceDependencies parts(MemberLife by, ServiceDependencies sound) {
         return ReadBugs.judgesByFormerRights(sound);

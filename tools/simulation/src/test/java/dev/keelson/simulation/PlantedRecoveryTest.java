@@ -2,6 +2,7 @@ package dev.keelson.simulation;
 
 import dev.keelson.api.command.MemberChange;
 import dev.keelson.api.peer.Ping;
+import dev.keelson.machine.testing.FaultPlan;
 import dev.keelson.raft.Consensus;
 import dev.keelson.raft.role.TamperedLeaders;
 import dev.keelson.server.admin.StoppedMember;
@@ -131,6 +132,22 @@ class PlantedRecoveryTest {
   @Tag("I32")
   void deletedOldDataIsFound() {
     Hunt.in(Template.UNMOUNTED_VOLUME, 0).mustFind(new DeletesItsOldData(), List.of("I32"));
+  }
+
+  /** A member does not record how far its WAL is synced. */
+  private record ForgetsItsSyncs() implements Planted {
+    @Override
+    public FaultPlan disk() {
+      return (_, operation, path) ->
+          operation == FaultPlan.Operation.WRITE && path.endsWith("SYNCED")
+              ? FaultPlan.Verdict.LOSE
+              : FaultPlan.Verdict.PROCEED;
+    }
+  }
+
+  @Test
+  void corruptionThatIsTakenForATornWriteIsFound() {
+    Hunt.in(Template.CORRUPT_LAST_WRITE, 0).mustFind(new ForgetsItsSyncs(), List.of("I25", "I8"));
   }
 
   @Test

@@ -47,11 +47,9 @@ class SavedRunsTest {
     assertThat(result.failure().map(Simulation.Failure::report)).isEmpty();
   }
 
-  /** A known bug: recovery takes a corrupt last WAL record for a torn write, and discards it. */
   @Test
-  void corruptLastRecordStillLosesASyncedEntry() {
-    assertThat(Simulation.run(49008200).failure().map(Simulation.Failure::message))
-        .contains("I25: m1 synced entry 15 is missing after the restart; the log ends at 14");
+  void corruptLastRecordLosesNoSyncedEntry() {
+    assertThat(Simulation.run(49008200).failure()).isEmpty();
   }
 
   @Test

@@ -81,6 +81,7 @@ class TemplateTest {
       case PARTIAL_CONNECTIONS -> List.of("fault BRIDGE");
       case REPLACED_DISK -> List.of("members that vote again after they lost their data");
       case UNMOUNTED_VOLUME -> List.of("volumes that returned", "starts with old data kept aside");
+      case CORRUPT_LAST_WRITE -> List.of("corrupt WAL ends", "starts with old data kept aside");
       case OLD_DISK_COPY -> List.of("old disk copies put back", "starts with old data kept aside");
       case TWO_PROCESSES_WITH_ONE_NAME ->
           List.of("members stopped while another process had their name");

@@ -77,6 +77,15 @@ public interface Disk {
     }
   }
 
+  /** The disk could not read a part of a file. That may be temporary. */
+  final class ReadException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    ReadException(Path file, IOException cause) {
+      super("failed to read " + file + ": " + cause.getMessage(), cause);
+    }
+  }
+
   /** Another process works in this directory. */
   final class DirectoryLockedException extends IOException {
     private static final long serialVersionUID = 1;

@@ -44,7 +44,7 @@ public final class PosixDisk implements Disk {
               Set.of(
                   StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE_NEW);
         };
-    return new PosixFile(pins.at(file, path -> PrivateFiles.open(path, options)));
+    return new PosixFile(file, pins.at(file, path -> PrivateFiles.open(path, options)));
   }
 
   @Override
@@ -242,7 +242,7 @@ public final class PosixDisk implements Disk {
     }
   }
 
-  private record PosixFile(FileChannel channel) implements DiskFile {
+  private record PosixFile(Path path, FileChannel channel) implements DiskFile {
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -252,13 +252,21 @@ public final class PosixDisk implements Disk {
     public int read(ByteBuffer target, long position) throws IOException {
       int total = 0;
       while (target.hasRemaining()) {
-        int read = channel.read(target, position + total);
+        int read = readOnce(target, position + total);
         if (read < 0) {
           break;
         }
         total += read;
       }
       return total;
+    }
+
+    private int readOnce(ByteBuffer target, long position) throws IOException {
+      try {
+        return channel.read(target, position);
+      } catch (IOException e) {
+        throw channel.isOpen() ? new ReadException(path, e) : e;
+      }
     }
 
     @Override

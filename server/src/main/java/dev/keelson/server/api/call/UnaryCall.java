@@ -6,6 +6,7 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ServiceBinder.UnaryCalls;
 import dev.keelson.server.api.fair.Flow;
+import dev.keelson.server.replication.replica.Damage;
 import dev.keelson.server.state.auth.AuthSession;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.Client;
@@ -507,7 +508,11 @@ final class UnaryCall<Q, R> extends ServerCall.Listener<InputStream>
 
   void failUnexpectedly(RuntimeException cause) {
     environment.failures().callFailed(method.name(), cause);
-    fail(EtcdError.INTERNAL_ERROR);
+    if (Damage.isRepairable(cause)) {
+      fail(StatusCode.UNAVAILABLE, "etcdserver: this member's data is corrupt; use another member");
+    } else {
+      fail(EtcdError.INTERNAL_ERROR);
+    }
   }
 
   private void failTooLarge(int size) {

@@ -1,6 +1,7 @@
 package dev.keelson.server.bootstrap.rejoin;
 
 import dev.keelson.machine.time.Clock;
+import dev.keelson.server.cluster.Lineage;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberPlan;
 import dev.keelson.server.cluster.MemberTable;
@@ -38,6 +39,9 @@ public final class ReturningMembers {
 
   /** A process that did not ask for so long has gone. */
   private static final long GONE_NANOS = 2 * SETTLED_NANOS;
+
+  /** How long a replacement waits for another one, which may never catch up. */
+  private static final long TURN_NANOS = 120 * SETTLED_NANOS;
 
   private final Replica replica;
   private final Supplier<MemberTable> members;
@@ -130,7 +134,7 @@ public final class ReturningMembers {
         table.members().stream()
             .filter(member -> member.id() != self.id() && !lost.contains(member))
             .toList();
-    if (lost.stream().anyMatch(one -> !one.name().equals(self.name()))
+    if (lost.stream().anyMatch(one -> one.isStarted() && !one.name().equals(self.name()))
         || lost.stream().anyMatch(one -> !urls.equals(Set.copyOf(one.peerUrls())))
         || others.stream().anyMatch(one -> one.name().equals(self.name()))) {
       return Optional.of(Code.CANNOT_REJOIN.with("another member has its name"));
@@ -167,10 +171,21 @@ public final class ReturningMembers {
     if (settled < 0) {
       return Code.NAME_CONTESTED.with();
     }
-    if (settled >= SETTLED_NANOS && !underWay) {
+    if (settled >= (mustTakeTurns(table, returning) ? TURN_NANOS : SETTLED_NANOS) && !underWay) {
       change(table, returning, former);
     }
     return Code.REJOINING.with();
+  }
+
+  /** Whether the replacement has not begun, while that of another voter is in progress. */
+  private boolean mustTakeTurns(MemberTable table, Returning returning) {
+    return table.find(returning.self().id()).isEmpty()
+        && table.learners().stream()
+            .filter(one -> !returning.wasFormerly(one))
+            .anyMatch(
+                one ->
+                    !Lineage.relatives(table, one.id()).isEmpty()
+                        || (Lineage.replacedVoter(table, one.id()) && isHere(one.id())));
   }
 
   private NotReadyReason refuse(Member recorded, Member process) {

@@ -17,7 +17,8 @@ public final class Diagnosis {
     if (clusters.isEmpty()) {
       found.addAll(withoutMemberList(probes));
     } else {
-      found.addAll(ofClusters(clusters, probes));
+      found.addAll(
+          SplitCluster.of(probes).map(List::of).orElseGet(() -> ofClusters(clusters, probes)));
     }
     probes.stream()
         .flatMap(probe -> probe.failure().stream())

@@ -35,6 +35,7 @@ final class MemberChecks {
     probe.status().ifPresent(checks::checkQuota);
     checks.checkResponses(probe);
     checks.checkBackups(leader);
+    checks.checkCorruption();
     checks.checkAuditLog();
     checks.checkCertificates();
     checks.checkProcess();
@@ -137,6 +138,25 @@ final class MemberChecks {
     return ("If the members share the location, check that the --backup-dir of the leader%s leads"
             + " to it: a mount may be missing. Otherwise check the speed of the location.")
         .formatted(leader.map(one -> ", " + one + ",").orElse(""));
+  }
+
+  private void checkCorruption() {
+    for (var copies : metrics.named("keelson_disk_corrupt_copies")) {
+      String directory = copies.label("directory");
+      if (copies.value() > 0 && copies.label("state").equals("in_use")) {
+        find(
+            Level.ACT_NOW,
+            "has corrupt data in " + directory,
+            NotReadyReason.Code.CORRUPT.advice().orElseThrow());
+      } else if (copies.value() > 0) {
+        find(
+            Level.WARNING,
+            "has replaced corrupt data in %s (repairs: %d)"
+                .formatted(directory, (long) copies.value()),
+            "Check or replace that disk. The file member.lost*/CORRUPT names the cause. Once all"
+                + " members are healthy, delete member.lost* to clear this warning.");
+      }
+    }
   }
 
   private void checkAuditLog() {

@@ -4,6 +4,7 @@ import dev.keelson.server.api.audit.AuditLog;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.backup.Backups;
+import dev.keelson.server.bootstrap.CorruptionWatch;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.lease.LeaseStats;
@@ -45,6 +46,7 @@ public record MetricSources(
     HealthMeasures health,
     Supplier<List<Stall>> stalls,
     Scrub scrub,
+    CorruptionWatch corruption,
     SpaceScan usage,
     Optional<Backups> backups,
     Optional<AuditLog> audit,

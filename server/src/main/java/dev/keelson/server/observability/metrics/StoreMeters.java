@@ -101,6 +101,16 @@ record StoreMeters(MetricSources sources) {
         "Number of completed scrubs, which check all files for corruption.",
         scrub::passes);
     families.counter("keelson_scrub_bytes_total", "Bytes read by scrubs.", scrub::bytes);
+    var corruption = sources.corruption();
+    families.gauges(
+        "keelson_disk_corrupt_copies",
+        "Corrupt copies of the member's data: the one in use, and those that repairs have kept.",
+        List.of("directory", "state"),
+        sink -> {
+          String directory = corruption.dataDir().toString();
+          sink.value(corruption.reason().isPresent() ? 1 : 0, directory, "in_use");
+          sink.value(corruption.keptCopies(), directory, "kept");
+        });
   }
 
   private static void registerBackups(MetricFamilies families, Backups backups) {

@@ -1,7 +1,9 @@
 package dev.keelson.server.replication.replica;
 
+import dev.keelson.machine.disk.Disk;
 import dev.keelson.raft.InvariantViolation;
 import dev.keelson.storage.mvcc.engine.EngineException;
+import dev.keelson.storage.wal.WalException;
 
 /**
  * Tells what a single call may fail with from what a member must not outlive: an engine that cannot
@@ -9,6 +11,20 @@ import dev.keelson.storage.mvcc.engine.EngineException;
  */
 public final class Damage {
   private Damage() {}
+
+  /** Whether a file of the member is corrupt, missing or unreadable, so that a new copy helps. */
+  public static boolean isRepairable(Throwable failure) {
+    for (var cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof WalException.Corrupt
+          || cause instanceof WalException.SegmentMissing
+          || cause instanceof Disk.ReadException
+          || (cause instanceof EngineException engine
+              && (engine.isDamage() || engine.isReadError()))) {
+        return true;
+      }
+    }
+    return false;
+  }
 
   public static boolean isShownBy(Throwable cause) {
     return cause instanceof EngineException || cause instanceof InvariantViolation;

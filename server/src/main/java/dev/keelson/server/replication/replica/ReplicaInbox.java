@@ -59,6 +59,7 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
 
   private final AtomicLong nextRequestId;
   private volatile RaftStatus status;
+  private volatile boolean hasHadLeader;
   private volatile boolean persistedWakes = true;
   private volatile boolean appliedWakes = true;
   private volatile boolean open = true;
@@ -282,6 +283,14 @@ public final class ReplicaInbox implements Replica, MembershipLog, PeerListener 
 
   void publish(RaftStatus newStatus) {
     status = newStatus;
+    if (!hasHadLeader && newStatus.hasLeader()) {
+      hasHadLeader = true;
+    }
+  }
+
+  /** Whether this member has known a leader since its start. */
+  public boolean hasHadLeader() {
+    return hasHadLeader;
   }
 
   /**

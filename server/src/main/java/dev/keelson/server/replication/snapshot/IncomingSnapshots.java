@@ -10,6 +10,7 @@ import dev.keelson.server.replication.transport.SnapshotSink;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
+import dev.keelson.storage.mvcc.engine.EngineException;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
 import dev.keelson.storage.snapshot.Chunk;
 import dev.keelson.storage.snapshot.ChunkPosition;
@@ -99,10 +100,21 @@ public final class IncomingSnapshots implements SnapshotSink, ApplyStage.Snapsho
     try {
       var complete = current().finish();
       closeReceiver();
+      verify(complete);
       received = complete;
       return complete.manifest().descriptor();
     } finally {
       reading = false;
+    }
+  }
+
+  /** An earlier release sends corrupt blocks under valid checksums of the transfer. */
+  private void verify(ReceivedSnapshot snapshot) throws IOException {
+    try {
+      engines.verify(snapshot.files());
+    } catch (EngineException e) {
+      var unused = state.deleteIncomingUpTo(Long.MAX_VALUE);
+      throw new IOException("the received snapshot failed verification: " + e.getMessage(), e);
     }
   }
 

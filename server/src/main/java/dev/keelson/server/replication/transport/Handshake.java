@@ -33,6 +33,7 @@ final class Handshake {
   private final Supplier<ClusterVersion> clusterVersion;
   private final Supplier<RestoredState> restored;
   private final BooleanSupplier hasFormed;
+  private final Supplier<String> timeline;
 
   Handshake(
       ServerIdentity self,
@@ -40,7 +41,9 @@ final class Handshake {
       String serverVersion,
       Supplier<ClusterVersion> clusterVersion,
       Supplier<RestoredState> restored,
-      BooleanSupplier hasFormed) {
+      BooleanSupplier hasFormed,
+      Supplier<String> timeline) {
+    this.timeline = timeline;
     this.restored = restored;
     this.hasFormed = hasFormed;
     this.clusterVersion = clusterVersion;
@@ -62,6 +65,7 @@ final class Handshake {
         .setServerVersion(serverVersion)
         .setPurpose(purpose)
         .setRestored(restored.get())
+        .setTimeline(timeline.get())
         .setSpeaks(ClusterVersion.NEWEST)
         .setCapabilities(Features.OWN)
         .build();
@@ -105,7 +109,32 @@ final class Handshake {
     return judgeVersion(hello.getFromMember(), hello.getSpeaks())
         .or(() -> judgeLevel(hello.getFromMember(), hello.getCapabilities()))
         .or(() -> judgeSender(hello, members))
-        .or(() -> judgeRestored(hello, members));
+        .or(() -> judgeRestored(hello, members))
+        .or(() -> compareTimelines(hello, members));
+  }
+
+  /**
+   * Only the IDs of initial members recur in another timeline. A member that was added later may
+   * still be replaying the log of an earlier one.
+   */
+  private Optional<Refusal> compareTimelines(Hello hello, MemberTable members) {
+    String own = timeline.get();
+    String theirs = hello.getTimeline();
+    var initial = members.birth().stream().map(Member::id).toList();
+    if (own.isEmpty()
+        || !theirs.matches("[0-9a-f]{16}")
+        || own.equals(theirs)
+        || !initial.containsAll(List.of(self.memberId(), hello.getFromMember()))) {
+      return Optional.empty();
+    }
+    return refuse(
+        Refusal.Reason.CLUSTER_ID,
+        "member %s is in timeline %s, but member %s is in timeline %s"
+            .formatted(
+                label(hello.getFromMember(), members),
+                theirs,
+                label(self.memberId(), members),
+                own));
   }
 
   /**
@@ -239,8 +268,9 @@ final class Handshake {
   /** A backup that is restored in one place alone has the same ids as the cluster that goes on. */
   private String whyReplaced(long peer, long incarnation) {
     return ServerIdentity.isRestored(self.clusterId(), incarnation)
-        ? ("member %s was restored from a backup, while its cluster goes on without that: stop and"
-                + " restore all members, or start this one with an empty data directory")
+        ? ("member %s was restored from a backup, but its peer has the data of another timeline."
+                + " Keep both directories. Stop and restore all members, or move the unwanted data"
+                + " aside and start that member again")
             .formatted(label(peer, disks.members()))
         : "member %s has lost its data: its data directory is not the one that the cluster knows"
             .formatted(label(peer, disks.members()));

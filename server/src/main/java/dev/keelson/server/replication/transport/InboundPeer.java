@@ -147,7 +147,7 @@ final class InboundPeer implements FrameHandler {
       throw new FrameException("invalid magic number: " + Integer.toHexString(request.getMagic()));
     }
     Optional<NotReadyReason> waitsFor =
-        request.hasReturning() ? onReturning(connection, request) : Optional.empty();
+        request.hasReturning() ? onReturning(connection, request) : context.listener().health();
     var members = firstContacts.disks().membersAsMet();
     connection.send(
         FrameKind.MEMBERS_ANSWER,

@@ -44,6 +44,11 @@ public final class MemberQuery {
     public Answer(long by, MemberTable members, Optional<NotReadyReason> waitsFor) {
       this(by, members, waitsFor, Optional.empty());
     }
+
+    /** To a plain query, 0.2.0 and earlier never report that they have none. */
+    public boolean hasLeader() {
+      return waitsFor.filter(reason -> reason.code() == NotReadyReason.Code.NO_LEADER).isEmpty();
+    }
   }
 
   /**

@@ -76,6 +76,7 @@ public final class NettyPeerTransport implements MemberTransport {
   private volatile PeerListener listener = NoListener.LISTENS;
   private volatile Supplier<ClusterVersion> clusterVersion = () -> ClusterVersion.UNDECIDED;
   private volatile Supplier<RestoredState> restored = RestoredState::getDefaultInstance;
+  private volatile Supplier<String> timeline = () -> "";
   private volatile BooleanSupplier hasFormed = () -> false;
   private volatile List<InetSocketAddress> boundAddresses = List.of();
 
@@ -123,7 +124,8 @@ public final class NettyPeerTransport implements MemberTransport {
                 config.serverVersion(),
                 () -> clusterVersion.get(),
                 () -> restored.get(),
-                () -> hasFormed.getAsBoolean()),
+                () -> hasFormed.getAsBoolean(),
+                () -> timeline.get()),
             new Dialler(sockets, lookup, config.timing()),
             sockets.loop(),
             members,
@@ -151,6 +153,11 @@ public final class NettyPeerTransport implements MemberTransport {
   public void compareRestores(Supplier<RestoredState> state, BooleanSupplier formed) {
     restored = state;
     hasFormed = formed;
+  }
+
+  /** From now on, refuses initial members of another timeline. The ID may be empty. */
+  public void compareTimelines(Supplier<String> id) {
+    timeline = id;
   }
 
   /**

@@ -63,4 +63,12 @@ public interface PeerListener {
    * @param replaced whether it knows us with another data directory; else we were removed
    */
   default void onExpelled(long peer, List<String> peerUrls, boolean replaced, String detail) {}
+
+  /**
+   * Whether this member lacks a leader, or else has corrupt data or is not ready; empty if it is
+   * healthy.
+   */
+  default Optional<NotReadyReason> health() {
+    return Optional.empty();
+  }
 }

@@ -251,6 +251,7 @@ public final class ApplyLoop implements AutoCloseable {
           var result = applier.apply(command, entry.position(), awaited);
           journal().applied(command, before);
           timeline().applied(entry.position(), command.getRequestId());
+          store.timelineIs(timeline().id());
           if (awaited) {
             answers.add(new Answer.Result(command.getRequestId(), judged(command, entry, result)));
           }

@@ -26,6 +26,7 @@ public final class LiveStore implements AutoCloseable {
   private final VersionRegister version;
   private final QuotaRegister quotas;
   private volatile RestoredState restored;
+  private volatile String timelineId;
   private final Workers workers;
   private final Consumer<Throwable> failed;
   private final boolean journaled;
@@ -67,6 +68,7 @@ public final class LiveStore implements AutoCloseable {
     this.version = VersionRegister.load(store);
     this.quotas = QuotaRegister.load(store);
     this.restored = StoreTimeline.restoredOf(store);
+    this.timelineId = StoreTimeline.timelineIdOf(store);
   }
 
   /** For the apply thread, and for reads of single numbers; a range needs {@link #openView}. */
@@ -144,6 +146,15 @@ public final class LiveStore implements AutoCloseable {
     return restored;
   }
 
+  /** Empty until the timeline has an ID. Never blocks. */
+  public String timelineId() {
+    return timelineId;
+  }
+
+  void timelineIs(String id) {
+    timelineId = id;
+  }
+
   /** The current store, kept open until the holder is closed. */
   public Hold hold() {
     return new Hold(acquire());
@@ -173,6 +184,7 @@ public final class LiveStore implements AutoCloseable {
     version.reload(installed);
     quotas.reload(installed);
     restored = StoreTimeline.restoredOf(installed);
+    timelineId = StoreTimeline.timelineIdOf(installed);
     generation = generation(installed);
     // Last: a new member that finds itself in the table may read the store at once.
     members.reload(installed);

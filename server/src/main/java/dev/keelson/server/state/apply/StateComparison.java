@@ -183,8 +183,8 @@ public final class StateComparison {
     for (var claim : round.claims.entrySet()) {
       if (!claim.getValue().equals(right) && round.reported.add(claim.getKey())) {
         log.error(
-            "member has diverged and will stop member={} index={}: remove it, delete its data"
-                + " directory, and add it again",
+            "member has diverged and will stop member={} index={}: keep its data; its next start"
+                + " rejoins if a majority of the other members is healthy",
             Long.toHexString(claim.getKey()),
             index);
       }

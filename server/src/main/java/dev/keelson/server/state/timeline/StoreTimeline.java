@@ -39,6 +39,10 @@ public record StoreTimeline(TimelineRecord recorded, LogPosition applied, long s
     return read(store.notes()).getRestored();
   }
 
+  public static String timelineIdOf(MvccStore store) {
+    return read(store.notes()).getOrigin().getId();
+  }
+
   static TimelineRecord read(StoredNotes notes) {
     try {
       return TimelineRecord.parseFrom(notes.get(NOTE).map(Bytes::toArray).orElse(new byte[0]));

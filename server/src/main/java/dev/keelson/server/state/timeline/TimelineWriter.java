@@ -48,6 +48,11 @@ public final class TimelineWriter {
     return store == other;
   }
 
+  /** Empty until the timeline has an ID. */
+  public String id() {
+    return recorded.getOriginOrBuilder().getId();
+  }
+
   /** Whether the record has missed nothing in the term of the applied position. */
   static boolean isCurrent(TimelineRecordOrBuilder recorded, LogPosition applied) {
     if (recorded.hasOpenTerm()) {

@@ -87,6 +87,26 @@ class DiagnosisTest {
   }
 
   @Test
+  void twoLeadersUnderOneClusterIdAreUrgent() {
+    var majority = with(2, status -> status.setLeader(2).setRaftTerm(3));
+    assertThat(SplitCluster.of(List.of(well(1), majority))).as("a failover").isEmpty();
+    members = members(1);
+
+    assertThat(Diagnosis.of(List.of(well(1), majority)))
+        .singleElement()
+        .satisfies(finding -> assertThat(finding.problem()).startsWith("is split"));
+  }
+
+  @Test
+  void repairedMemberNamesItsDisk() {
+    String kept = "keelson_disk_corrupt_copies{directory=\"/data\",state=\"kept\"} 1.0";
+
+    assertThat(Diagnosis.of(List.of(well(1), well(2), with(3, kept))))
+        .extracting(Finding::problem)
+        .containsExactly("has replaced corrupt data in /data (repairs: 1)");
+  }
+
+  @Test
   void aHealthyClusterHasNoFinding() {
     assertThat(diagnose(well(1), well(2), well(3))).isEmpty();
   }

@@ -18,12 +18,17 @@ import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
 import dev.keelson.storage.mvcc.engine.MemoryEngines;
 import dev.keelson.storage.snapshot.Checkpoint;
+import dev.keelson.storage.snapshot.Chunk;
+import dev.keelson.storage.snapshot.ChunkPosition;
+import dev.keelson.storage.snapshot.SnapshotManifest;
 import dev.keelson.storage.snapshot.SnapshotSource;
 import dev.keelson.storage.snapshot.StateDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -112,6 +117,34 @@ class IncomingSnapshotsTest {
 
     incoming.install(arrives(leader.snapshotAt(20)));
     assertThat(follower.appliedIndex()).isEqualTo(20);
+  }
+
+  /** As 0.2.0 sends it: the checksums of the transfer are computed from the corrupt bytes. */
+  @Test
+  void corruptSnapshotIsRejectedBeforeItReplacesTheStore() throws IOException {
+    var source = leader.snapshotAt(10);
+    var manifest = source.manifest();
+    var files = new ArrayList<SnapshotManifest.Entry>();
+    var chunks = new ArrayList<Chunk>();
+    for (var file : manifest.files()) {
+      var position = new ChunkPosition(files.size(), 0);
+      byte[] bytes = source.chunk(position, CHUNK_BYTES).bytes().toArray();
+      if (files.isEmpty()) {
+        bytes[bytes.length / 2] ^= 1;
+      }
+      var checksum = new CRC32C();
+      checksum.update(bytes);
+      files.add(new SnapshotManifest.Entry(file.name(), file.size(), (int) checksum.getValue()));
+      chunks.add(new Chunk(position, Bytes.wrap(bytes)));
+    }
+    incoming.begin(
+        LEADER, new SnapshotManifest(manifest.descriptor(), manifest.revision(), files).encode());
+    for (var chunk : chunks) {
+      incoming.accept(chunk);
+    }
+
+    assertThatThrownBy(incoming::complete).hasMessageContaining("failed verification");
+    assertThat(follower.filesOnTheirWayIn()).isZero();
   }
 
   private SnapshotDescriptor arrives(SnapshotSource source) throws IOException {

@@ -29,8 +29,13 @@ public final class EngineException extends RuntimeException {
     return new EngineException(message, cause, true);
   }
 
-  static EngineException damaged(String message) {
+  public static EngineException damaged(String message) {
     return new EngineException(message, new IOException(message), true);
+  }
+
+  /** Whether the disk failed to read a file. RocksDB reports that only in its message. */
+  public boolean isReadError() {
+    return String.valueOf(getMessage()).matches("(?s).*While (pread|reading) .*");
   }
 
   /** Whether files are missing or damaged: another start would not help. */

@@ -11,6 +11,17 @@ public interface EngineFactory {
   KvEngine openReadOnly(Path directory);
 
   /**
+   * Compares every block of a closed engine with the checksum from when it was written.
+   *
+   * @throws EngineException if a file is corrupt, missing or unreadable
+   */
+  default void verify(Path directory) {
+    try (var engine = openReadOnly(directory)) {
+      engine.files().forEach(engine::verify);
+    }
+  }
+
+  /**
    * Whether a file of the directory belongs to the data, unlike locks and texts of a running
    * engine.
    */

@@ -28,8 +28,11 @@ final class RocksCheckpoint {
       linkOrCopy(db, store.path(), path);
       PrivateFiles.restrictTree(path);
     } catch (RocksDBException | IOException e) {
-      throw new EngineException(
-          "failed to create a checkpoint in " + target + ": " + store.readable(e.getMessage()), e);
+      String message =
+          "failed to create a checkpoint in " + target + ": " + store.readable(e.getMessage());
+      throw e instanceof RocksDBException failed && RocksEngine.isDamage(failed)
+          ? EngineException.damaged(message, e)
+          : new EngineException(message, e);
     }
   }
 

@@ -190,14 +190,18 @@ public final class RocksEngine implements KvEngine {
   }
 
   /** RocksDB reports a missing file by its message only, without a code for it. */
-  private static boolean isDamage(RocksDBException e) {
+  static boolean isDamage(RocksDBException e) {
     String said = String.valueOf(e.getMessage());
-    return isCorruption(e) || said.contains("No such file") || said.contains("does not exist");
+    return isCorruption(e)
+        || said.contains("No such file")
+        || said.contains("does not exist")
+        || said.contains("Column family not found");
   }
 
   private static boolean isCorruption(RocksDBException e) {
     var status = e.getStatus();
-    return status != null && status.getCode() == Status.Code.Corruption;
+    return (status != null && status.getCode() == Status.Code.Corruption)
+        || String.valueOf(e.getMessage()).matches("(?s).*for random read.*No such file.*");
   }
 
   /**
@@ -380,6 +384,7 @@ public final class RocksEngine implements KvEngine {
   public void requireSound() {
     if (property("rocksdb.background-errors") > 0) {
       flush(); // if there is anything to flush, this fails with the reason
+      files().forEach(this::verify);
       throw new EngineException(
           "a flush or compaction failed in %s; see the file LOG in that directory for the cause"
               .formatted(directory));

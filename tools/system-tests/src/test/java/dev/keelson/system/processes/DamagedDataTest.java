@@ -8,7 +8,6 @@ import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberAddRequest;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.MemberRemoveRequest;
-import dev.keelson.api.etcdserverpb.MoveLeaderRequest;
 import dev.keelson.conformance.store.Keys;
 import dev.keelson.conformance.store.Store;
 import dev.keelson.machine.disk.PosixDisk;
@@ -127,7 +126,7 @@ class DamagedDataTest {
               String.join("\n", lines.get(0), lines.get(1), "1234abcd", lines.get(3)) + "\n";
           write(file, stranger);
 
-          assertRefused(cluster, member.spec(), member.spec().dataDir().toString());
+          assertDamaged(cluster, member.spec(), member.spec().dataDir().toString());
 
           assertThat(read(file)).isEqualTo(stranger);
           write(file, original);
@@ -181,30 +180,6 @@ class DamagedDataTest {
         });
   }
 
-  /** As after a power loss during a write; the other members have the missing entries. */
-  @Test
-  void aTornTailIsCutAndTheMemberCatchesUp() {
-    Clusters.patient(
-        3,
-        cluster -> {
-          MemberProcess victim = Clusters.follower(cluster);
-          var writers = Writers.start(cluster.endpoints(), 8, "torn");
-          try (writers) {
-            for (int cut : new int[] {1, 7, 40}) {
-              writers.awaitMore(100);
-              victim.kill();
-              Path segment = lastSegment(victim);
-              eraseFrom(segment, endOfData(segment) - cut);
-              handOver(cluster, victim);
-              victim.start();
-              victim.awaitServing();
-            }
-          }
-          StoreCheck.everyAckIsThere(victim.endpoint(), writers.acks());
-          StoreCheck.hashesAgree(cluster);
-        });
-  }
-
   /**
    * The procedure of docs/operate/change-members.md, "Replace", for each kind of file. The other
    * members serve meanwhile, and the new member has every acknowledged write.
@@ -233,7 +208,8 @@ class DamagedDataTest {
             victim.stop();
             Path table = firstTable(victim);
             cutInHalf(table);
-            assertDamaged(cluster, victim.spec(), table.getFileName().toString(), "remove");
+            assertDamaged(
+                cluster, victim.spec(), table.getFileName().toString(), "replace the member");
 
             repair(cluster, victim, id);
 
@@ -242,38 +218,8 @@ class DamagedDataTest {
           StoreCheck.everyAckIsThere(victim.endpoint(), writers.acks());
           StoreCheck.hashesAgree(cluster);
           assertThat(membersOf(cluster)).hasSize(3);
-        });
-  }
-
-  /**
-   * The erased entries may have been acknowledged. The present leader counts them as replicated and
-   * may report them as committed before the member has them again, which would stop it. A new
-   * leader assumes nothing.
-   */
-  private static void handOver(ProcessCluster cluster, MemberProcess victim) {
-    MemberProcess before = Clusters.awaitLeader(cluster);
-    MemberProcess heir =
-        cluster.members().stream()
-            .filter(member -> !member.equals(before) && !member.equals(victim))
-            .findFirst()
-            .orElseThrow();
-    try (Store leader = Store.connect(before.endpoint());
-        Store next = Store.connect(heir.endpoint())) {
-      long target = Clusters.answered(next::memberList).getHeader().getMemberId();
-      var request = MoveLeaderRequest.newBuilder().setTargetID(target).build();
-      await()
-          .atMost(Clusters.PATIENCE)
-          .until(
-              () -> {
-                try {
-                  var _ = leader.maintenance().moveLeader(request);
-                } catch (StatusRuntimeException e) {
-                  // The transfer came too late, or this member no longer leads: only the present
-                  // leader counts.
-                }
-                return Clusters.awaitLeader(cluster).equals(heir);
-              });
-    }
+        },
+        "--rejoin=false");
   }
 
   private static long idOf(ProcessCluster cluster, MemberProcess member) {
@@ -406,7 +352,7 @@ class DamagedDataTest {
   private static Path lastSegment(MemberProcess member) {
     List<Path> segments =
         filesIn(member.spec().dataDir().resolve("member/wal")).stream()
-            .filter(file -> endOfData(file) > 0)
+            .filter(file -> file.toString().endsWith(".wal"))
             .sorted()
             .toList();
     assertThat(segments).isNotEmpty();
@@ -424,20 +370,7 @@ class DamagedDataTest {
   /** The offset after the last byte that is not zero: segments are allocated in advance. */
   private static long endOfData(Path file) {
     try {
-      byte[] bytes = Files.readAllBytes(file);
-      int end = bytes.length;
-      while (end > 0 && bytes[end - 1] == 0) {
-        end--;
-      }
-      return end;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  private static void eraseFrom(Path file, long offset) {
-    try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      channel.write(ByteBuffer.allocate((int) (endOfData(file) - offset)), offset);
+      return FileDamage.endOf(Files.readAllBytes(file));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,0 +1,90 @@
+package dev.keelson.server.bootstrap;
+
+import dev.keelson.server.cluster.Lineage;
+import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.MemberTable;
+import dev.keelson.server.cluster.NotReadyReason;
+import dev.keelson.server.replication.transport.MemberQuery;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** What the other processes of a cluster report about themselves, by peer URL. */
+public record PeerHealth(Map<String, MemberQuery.Answer> responses) {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** Asks at these URLs, and then the other members that the responses list. Blocks. */
+  static PeerHealth query(MemberLookup lookup, long clusterId, List<String> urls) {
+    var responses = new TreeMap<String, MemberQuery.Answer>();
+    Consumer<String> ask =
+        url ->
+            lookup
+                .askHealth(url, TIMEOUT)
+                .filter(response -> response.members().clusterId() == clusterId)
+                .ifPresent(response -> responses.put(url, response));
+    urls.stream().distinct().forEach(ask);
+    var health = new PeerHealth(responses);
+    health.members().stream()
+        .flatMap(table -> table.peerUrls().stream())
+        .filter(url -> !urls.contains(url))
+        .forEach(ask);
+    return health;
+  }
+
+  /** The newest table of the healthy peers, or else of all. An outsider has no leader. */
+  Optional<MemberTable> members() {
+    var healthy = responses.values().stream().filter(one -> one.waitsFor().isEmpty()).toList();
+    var tables =
+        (healthy.isEmpty() ? responses.values() : healthy)
+            .stream().map(MemberQuery.Answer::members).toList();
+    return tables.isEmpty() ? Optional.empty() : Optional.of(StartupFacts.newest(tables));
+  }
+
+  /** Whether the member runs on its own data, has a leader, and knows of no corruption. */
+  boolean isHealthy(Member member) {
+    return of(member)
+        .filter(
+            response ->
+                response.waitsFor().isEmpty() && !Lineage.areRelated(response.by(), member.id()))
+        .flatMap(response -> response.members().find(member.id()).stream())
+        .anyMatch(itself -> itself.isStarted() && itself.incarnation() == member.incarnation());
+  }
+
+  boolean isCorrupt(Member member) {
+    return of(member)
+        .flatMap(response -> response.waitsFor().stream())
+        .anyMatch(reason -> reason.code() == NotReadyReason.Code.CORRUPT);
+  }
+
+  /** Why the member with this ID must not give up its data now; empty if it may. */
+  Optional<String> obstacleToRepair(MemberTable table, long id) {
+    var others =
+        table.members().stream()
+            .filter(one -> one.id() != id && !Lineage.areRelated(one.id(), id))
+            .toList();
+    int needed = table.voters().size() / 2 + 1;
+    long healthy = others.stream().filter(one -> !one.learner() && isHealthy(one)).count();
+    if (healthy < needed) {
+      return Optional.of(
+          "a repair requires %d other healthy voters, but found %d".formatted(needed, healthy));
+    }
+    return others.stream()
+        .filter(one -> isRejoining(table, one))
+        .findFirst()
+        .map(one -> "member " + one.nameOrId() + " must finish its rejoin first");
+  }
+
+  private boolean isRejoining(MemberTable table, Member member) {
+    boolean awaitsPromotion = member.learner() && Lineage.replacedVoter(table, member.id());
+    return of(member)
+        .anyMatch(response -> awaitsPromotion || Lineage.areRelated(response.by(), member.id()));
+  }
+
+  private Stream<MemberQuery.Answer> of(Member member) {
+    return member.peerUrls().stream().flatMap(url -> Stream.ofNullable(responses.get(url)));
+  }
+}

@@ -1,0 +1,138 @@
+package dev.keelson.server.bootstrap;
+
+import dev.keelson.server.bootstrap.StartupPlan.AwaitCaller;
+import dev.keelson.server.bootstrap.StartupPlan.QueryHealth;
+import dev.keelson.server.bootstrap.StartupPlan.ReadCorruptData;
+import dev.keelson.server.bootstrap.StartupPlan.Refuse;
+import dev.keelson.server.bootstrap.StartupPlan.Rejoin;
+import dev.keelson.server.bootstrap.StartupPlan.Repair;
+import dev.keelson.server.cluster.Lineage;
+import dev.keelson.server.cluster.Member;
+import dev.keelson.server.cluster.PeerUrl;
+import dev.keelson.server.cluster.ServerIdentity;
+import dev.keelson.server.datadir.CorruptData;
+import dev.keelson.server.datadir.PreviousIdentity;
+import dev.keelson.server.replication.replica.Damage;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Turns the refusal of corrupt data into a rejoin, if a healthy majority has the data (ADR 33).
+ *
+ * @param refusal applies if no repair is possible
+ */
+record RepairPlanner(StartupFacts facts, Refuse refusal) {
+  private static final int MAX_REPAIRS = 3;
+
+  /** For the WAL, and for compactions of the new store. */
+  private static final long SPARE_BYTES = 256L << 20;
+
+  /** Peers try to connect at least once per second. */
+  private static final Duration LISTEN = Duration.ofSeconds(3);
+
+  static boolean waits(StartupPlan plan) {
+    return plan instanceof Refuse refused && refused.reason() == Refusal.CANNOT_REPAIR_YET;
+  }
+
+  StartupPlan plan() {
+    var flags = facts.config().membership();
+    boolean isCorrupt =
+        List.of(Refusal.CORRUPT, Refusal.DIVERGED, Refusal.WAL_LOST).contains(refusal.reason())
+            || Damage.isRepairable(refusal.exception());
+    if (!isCorrupt
+        || !flags.rejoin()
+        || flags.forceNewCluster()
+        || facts.directory().hasFirstLayout()) {
+      return refusal;
+    }
+    return facts.after(
+        new ReadCorruptData(),
+        data ->
+            data.identity()
+                .filter(unused -> !data.needsOperator())
+                .map(self -> findPeers(data, self))
+                .orElse(refusal));
+  }
+
+  /** The flags of a cluster's first member name no peers, but later members keep calling it. */
+  private StartupPlan findPeers(CorruptData data, ServerIdentity self) {
+    var own = facts.urls().own();
+    var known =
+        Stream.concat(
+                data.members().stream().flatMap(table -> table.peerUrls().stream()),
+                facts.urls().others().stream())
+            .filter(url -> !own.contains(url))
+            .toList();
+    Function<List<String>, StartupPlan> query =
+        urls ->
+            facts.after(
+                new QueryHealth(self.clusterId(), urls), peers -> decide(data, self, peers));
+    boolean needsTls = own.stream().allMatch(PeerUrl::isHttps);
+    return known.isEmpty()
+        ? facts.after(
+            new AwaitCaller(self.clusterId(), LISTEN),
+            claimed ->
+                query.apply(
+                    claimed.stream().filter(url -> !needsTls || PeerUrl.isHttps(url)).toList()))
+        : query.apply(known);
+  }
+
+  private StartupPlan decide(CorruptData data, ServerIdentity self, PeerHealth peers) {
+    if (peers.members().isEmpty()) {
+      boolean isAlone =
+          data.members()
+              .filter(table -> table.find(self.memberId()).isPresent())
+              .map(table -> table.members().size() == 1)
+              .orElse(facts.urls().others().isEmpty());
+      return isAlone ? refusal : refuse(Refusal.CANNOT_REPAIR_YET, "no other member responds");
+    }
+    var table = peers.members().orElseThrow();
+    var obstacle = peers.obstacleToRepair(table, self.memberId());
+    if (obstacle.isPresent()) {
+      return refuse(Refusal.CANNOT_REPAIR_YET, obstacle.get());
+    }
+    var previous =
+        PreviousIdentity.of(table, facts.name(), facts.urls().own())
+            .filter(
+                one ->
+                    one.ids().stream().allMatch(id -> isOwn(table.find(id).orElseThrow(), self)));
+    if (previous.isEmpty()) {
+      return refuse(
+          refusal.reason(), "the cluster does not know this data as member " + facts.name());
+    }
+    if (data.repairs() >= MAX_REPAIRS) {
+      return refuse(
+          refusal.reason(),
+          ("the limit of %d automatic repairs is reached: replace the disk, or move"
+                  + " member.lost* out of %s")
+              .formatted(MAX_REPAIRS, facts.directory().root()));
+    }
+    long needed = data.storeBytes() + SPARE_BYTES;
+    return data.freeBytes() < needed
+        ? refuse(
+            refusal.reason(),
+            "a repair requires %d bytes of disk space, but %d are free"
+                .formatted(needed, data.freeBytes()))
+        : new Repair(cause(), new Rejoin(table, previous.get()));
+  }
+
+  /** Under the same ID, a cluster of another timeline knows another data directory. */
+  private static boolean isOwn(Member known, ServerIdentity self) {
+    return Lineage.areRelated(known.id(), self.memberId())
+        || (known.id() == self.memberId()
+            && (self.incarnation() == 0 || known.incarnation() == self.incarnation()));
+  }
+
+  private String cause() {
+    return String.valueOf(refusal.exception().getMessage()).replace(Refusal.REPLACE_MEMBER, "");
+  }
+
+  private Refuse refuse(Refusal reason, String obstacle) {
+    var refused = reason.because("%s; %s%s", cause(), obstacle, Refusal.REPLACE_MEMBER);
+    refused.exception().initCause(new IOException(cause()));
+    return refused;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.keelson.server.maintenance.diagnosis;
+
+import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.server.maintenance.diagnosis.Finding.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Finds two clusters that serve under one ID. Advice that assumes one cluster would be dangerous
+ * then.
+ */
+final class SplitCluster {
+  private SplitCluster() {}
+
+  static Optional<Finding> of(List<Probe> probes) {
+    var led = probes.stream().filter(probe -> statusOf(probe).getLeader() != 0).toList();
+    if (led.stream().noneMatch(one -> led.stream().anyMatch(other -> disagree(one, other)))) {
+      return Optional.empty();
+    }
+    String leaders =
+        led.stream()
+            .map(
+                probe ->
+                    "%s has the leader %x at revision %d"
+                        .formatted(probe.endpoint(), statusOf(probe).getLeader(), probe.revision()))
+            .collect(Collectors.joining("; "));
+    return Optional.of(
+        new Finding(
+            Level.ACT_NOW,
+            Finding.CLUSTER,
+            "is split into separate clusters with one ID: " + leaders,
+            "Both accept writes and grant locks. A member was started empty, restored or recovered"
+                + " while the others kept running. Stop the side that clients must not use, and"
+                + " keep its data."));
+  }
+
+  /**
+   * During a failover, members also report different leaders, but known ones of different terms.
+   */
+  private static boolean disagree(Probe one, Probe other) {
+    var ours = statusOf(one);
+    var theirs = statusOf(other);
+    boolean isUnknown =
+        !one.members().isEmpty()
+            && one.members().stream().noneMatch(member -> member.getID() == theirs.getLeader());
+    return ours.getHeader().getClusterId() == theirs.getHeader().getClusterId()
+        && ours.getLeader() != theirs.getLeader()
+        && (isUnknown || ours.getRaftTerm() == theirs.getRaftTerm());
+  }
+
+  private static StatusResponse statusOf(Probe probe) {
+    return probe.status().orElse(StatusResponse.getDefaultInstance());
+  }
+}

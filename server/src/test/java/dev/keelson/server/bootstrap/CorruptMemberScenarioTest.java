@@ -1,0 +1,115 @@
+package dev.keelson.server.bootstrap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.keelson.server.Scrape;
+import dev.keelson.server.TestCluster;
+import dev.keelson.server.admin.DirectoryExamination;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Corruption stays on its member, which leaves only when the others can do without it. */
+@Timeout(400)
+@Tag("full")
+@Tag("safety")
+class CorruptMemberScenarioTest {
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int KEYS = 60;
+
+  @TempDir private Path directory;
+
+  @Test
+  void corruptLeaderHelpsToReplaceBothFollowersAndIsRepairedAfterwards() throws Exception {
+    try (var cluster =
+        new TestCluster(
+                directory,
+                3,
+                "--snapshot-count=50",
+                "--snapshot-catchup-entries=1",
+                "--election-timeout=3000")
+            .startAll()) {
+      int leader = cluster.awaitLeader();
+      int wiped = (leader + 1) % 3;
+      fill(cluster, leader);
+      cluster.stop(wiped);
+      cluster.wipe(wiped);
+      await().atMost(PATIENCE).ignoreExceptions().until(() -> corruptValues(cluster.home(leader)));
+      cluster.start(wiped);
+      awaitRejoin(cluster, wiped);
+      int next = 3 - leader - wiped;
+      // The operator continues once the corrupt member has seen a healthy majority.
+      await()
+          .atMost(PATIENCE)
+          .during(Duration.ofSeconds(3))
+          .until(cluster.server(leader)::isRunning);
+      cluster.stop(next);
+      cluster.wipe(next);
+      cluster.start(next);
+
+      await().atMost(PATIENCE).until(() -> !cluster.server(leader).isRunning());
+      assertThat(cluster.server(leader).awaitTermination().exitCode()).isEqualTo(72);
+      assertThat(cluster.client(wiped).put("quorum", "of the other two")).isPositive();
+      assertThat(
+              DirectoryExamination.of(cluster.dataDir(leader).toString(), Optional.empty())
+                  .findings())
+          .anyMatch(finding -> finding.problem().contains(".sst"));
+      await().atMost(PATIENCE).ignoreExceptions().untilAsserted(() -> cluster.start(leader));
+
+      awaitRejoin(cluster, leader);
+      long revision = cluster.client(leader).put("k", "repaired");
+      for (int member = 0; member < 3; member++) {
+        assertThat(cluster.client(member).get("k")).isEqualTo("repaired");
+        assertThat(cluster.client(member).hash(revision).getHash())
+            .isEqualTo(cluster.client(leader).hash(revision).getHash());
+      }
+      assertThat(cluster.dataDir(wiped).resolve("member.lost")).doesNotExist();
+      String kept =
+          "keelson_disk_corrupt_copies{directory=\"%s\",state=\"kept\"}"
+              .formatted(cluster.dataDir(leader));
+      assertThat(Scrape.of(cluster.clientPort(leader)).value(kept)).isOne();
+    }
+  }
+
+  private static void awaitRejoin(TestCluster cluster, int member) {
+    await()
+        .atMost(PATIENCE)
+        .until(() -> !Files.exists(cluster.home(member).resolve("MEMBER.returns")));
+  }
+
+  private static void fill(TestCluster cluster, int member) {
+    var random = new Random(1);
+    for (int i = 0; i < KEYS; i++) {
+      var value = new byte[4_000];
+      random.nextBytes(value);
+      cluster.client(member).put("key-" + i, Base64.getEncoder().encodeToString(value));
+    }
+  }
+
+  /** Returns false until the store has flushed the values. */
+  private static boolean corruptValues(Path home) throws IOException {
+    try (var files = Files.walk(home.resolve("state"))) {
+      var table =
+          files
+              .filter(file -> file.toString().endsWith(".sst") && file.toFile().length() > 100_000)
+              .findFirst();
+      if (table.isPresent()) {
+        try (var file = new RandomAccessFile(table.get().toFile(), "rw")) {
+          file.seek(50_000);
+          file.writeLong(0);
+        }
+      }
+      return table.isPresent();
+    }
+  }
+}

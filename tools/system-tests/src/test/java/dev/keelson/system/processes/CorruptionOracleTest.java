@@ -1,0 +1,206 @@
+package dev.keelson.system.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.keelson.member.testing.MemberProcess;
+import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.testing.Seeds;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Damages one file of one member under load. Without an operator or a supervisor, all members must
+ * end healthy and equal, with every acknowledged write. Also runs on etcd; see {@link Programs}.
+ */
+@Tag("full")
+@Tag("safety")
+class CorruptionOracleTest {
+  @TempDir private static Path scratch;
+
+  /** When the damage happens. */
+  private enum Moment {
+    RUNNING,
+    STOPPED,
+    KILLED,
+    /** Only the victim and one other member have the last writes, and that one starts last. */
+    OTHERS_DOWN
+  }
+
+  static LongStream seeds() {
+    return Seeds.of(CorruptionOracleTest.class, 1, 20);
+  }
+
+  @BeforeAll
+  static void compileLibrary() throws IOException, InterruptedException {
+    Files.writeString(scratch.resolve("reads.c"), FileDamage.FAILING_READS);
+    var compiler = new ProcessBuilder("cc", "-shared", "-fPIC", "-o", "reads.so", "reads.c");
+    assertThat(compiler.directory(scratch.toFile()).start().waitFor()).isZero();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void memberReturnsWithEveryWrite(long seed) {
+    var random = new Random(new SplittableRandom(seed).nextLong());
+    var damage = oneOf(List.of(FileDamage.values()), random);
+    var moment = oneOf(List.of(Moment.values()), random);
+    assumeTrue(!Programs.isEtcd() || damage != FileDamage.READ_ERROR, "etcd bypasses the library");
+    run(
+        moment,
+        random.nextBoolean(),
+        victim -> {
+          Path file = anyFile(victim, random);
+          System.out.printf("seed %d: %s of %s, %s%n", seed, damage, file, moment);
+          damage.apply(file, random);
+        });
+  }
+
+  @Test
+  @Tag("DK-torn")
+  void corruptLastWriteAfterAPowerLossIsNotTakenForATornOne() {
+    run(
+        Moment.OTHERS_DOWN,
+        false,
+        victim -> {
+          // The record of the last sync is not synced itself.
+          Files.deleteIfExists(victim.spec().dataDir().resolve("member/wal/SYNCED"));
+          Path segment =
+              filesOf(victim).stream()
+                  .filter(file -> file.toString().endsWith(".wal"))
+                  .toList()
+                  .getLast();
+          byte[] content = Files.readAllBytes(segment);
+          content[new String(content, StandardCharsets.ISO_8859_1).lastIndexOf("damage")] ^= 1;
+          Files.write(segment, content);
+        });
+  }
+
+  private static void run(Moment moment, boolean onLeader, ThrowingConsumer<MemberProcess> damage) {
+    var flags = new ArrayList<>(List.of("--snapshot-count=100"));
+    if (!Programs.isEtcd()) {
+      flags.addAll(
+          List.of(
+              "--snapshot-catchup-entries=10", "--scrub-interval=1s", "--scrub-rate-bytes=1GiB"));
+    }
+    Clusters.with(
+        Programs.isEtcd()
+            ? Programs.underTest()
+            : Programs.after("export LD_PRELOAD=" + scratch.resolve("reads.so")),
+        3,
+        cluster -> {
+          var victim = onLeader ? Clusters.awaitLeader(cluster) : Clusters.follower(cluster);
+          var writers = Writers.start(cluster.endpoints(), 1, "damage", 200);
+          try (writers) {
+            writers.awaitMore(250);
+            strike(cluster, victim, moment, writers, damage);
+            writers.awaitMore(20);
+          }
+          awaitHealthy(cluster, victim);
+          cluster
+              .endpoints()
+              .forEach(endpoint -> StoreCheck.everyAckIsThere(endpoint, writers.acks()));
+          StoreCheck.hashesAgree(cluster);
+          for (var member : cluster.members()) {
+            boolean wasRepaired = Files.exists(member.spec().dataDir().resolve("member.lost"));
+            assertThat(!wasRepaired || member.equals(victim)).as("the damage has spread").isTrue();
+          }
+        },
+        flags.toArray(String[]::new));
+  }
+
+  private static void strike(
+      ProcessCluster cluster,
+      MemberProcess victim,
+      Moment moment,
+      Writers writers,
+      ThrowingConsumer<MemberProcess> damage) {
+    var others = cluster.members().stream().filter(member -> !member.equals(victim)).toList();
+    switch (moment) {
+      case RUNNING -> {
+        // A compaction may delete the chosen file first.
+        await().ignoreExceptions().untilAsserted(() -> damage.accept(victim));
+        writers.awaitMore(150);
+        awaitHealthy(cluster, victim);
+        victim.stop(); // only a start reads some of the files
+        victim.start();
+        return;
+      }
+      case STOPPED -> victim.stop();
+      case KILLED -> victim.kill();
+      case OTHERS_DOWN -> {
+        others.getFirst().kill();
+        writers.awaitMore(20);
+        victim.kill();
+        others.getLast().kill();
+      }
+    }
+    damage.accept(victim);
+    victim.start();
+    if (moment == Moment.OTHERS_DOWN) {
+      others.getFirst().start();
+      await()
+          .atMost(Clusters.PATIENCE)
+          .until(
+              () ->
+                  !victim.isAlive()
+                      || victim.logText().contains("waiting to repair")
+                      || cluster.leader().isPresent());
+      others.getLast().start();
+    }
+  }
+
+  /** A scrub that begins after the damage shows that none is left. */
+  private static void awaitHealthy(ProcessCluster cluster, MemberProcess victim) {
+    int from = victim.logText().length();
+    await()
+        .atMost(Clusters.PATIENCE)
+        .until(
+            () ->
+                Programs.isEtcd()
+                    || !victim.isAlive()
+                    || victim
+                            .logText()
+                            .substring(from)
+                            .split("scrub found no corruption", -1)
+                            .length
+                        > 2);
+    cluster.members().forEach(MemberProcess::awaitServing);
+  }
+
+  /** The WAL, the tables and all other files each get a third of the damage. */
+  private static Path anyFile(MemberProcess member, Random random) throws IOException {
+    String wanted =
+        oneOf(List.of(".*\\.wal", ".*(\\.sst|/db)", ".*(?<!\\.wal|\\.sst|/db)"), random);
+    var all = filesOf(member);
+    var matching = all.stream().filter(file -> file.toString().matches(wanted)).toList();
+    return oneOf(matching.isEmpty() ? all : matching, random);
+  }
+
+  private static List<Path> filesOf(MemberProcess member) throws IOException {
+    try (var files = Files.walk(member.spec().dataDir())) {
+      return files
+          .filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0)
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static <T> T oneOf(List<T> choices, Random random) {
+    return choices.get(random.nextInt(choices.size()));
+  }
+}
