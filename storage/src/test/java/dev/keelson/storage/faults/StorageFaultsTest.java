@@ -122,7 +122,7 @@ class StorageFaultsTest {
     for (String name : disk.list(directory)) {
       found.add(directory + "/" + name);
       Path child = directory.resolve(name);
-      if (!name.contains(".") && !name.equals("MANIFEST") && !name.equals("CURRENT")) {
+      if (disk.isDirectory(child)) {
         found.addAll(filesOf(disk, child));
       }
     }

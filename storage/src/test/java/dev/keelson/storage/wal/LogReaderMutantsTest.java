@@ -49,7 +49,12 @@ class LogReaderMutantsTest {
     }
     synced = state;
     end = (int) wal.writer().end();
-    segments = disk.list(DIRECTORY).stream().sorted().map(DIRECTORY::resolve).toList();
+    segments =
+        disk.list(DIRECTORY).stream()
+            .filter(name -> name.endsWith(SegmentName.SUFFIX))
+            .sorted()
+            .map(DIRECTORY::resolve)
+            .toList();
   }
 
   private static Wal open(SimulatedDisk on) throws IOException {
@@ -116,11 +121,13 @@ class LogReaderMutantsTest {
     }
     Path newest = segments.getLast();
     for (Path older : segments.subList(0, segments.size() - 1)) {
-      byte[] recycled = disk.contents(newest).clone();
       byte[] before = disk.contents(older);
-      System.arraycopy(before, end, recycled, end, Math.min(recycled.length, before.length) - end);
-      if (isWrong(reader, copyWith(newest, recycled))) {
-        return Optional.of(newest + " written over " + older);
+      for (int length = end; length <= before.length; length += RecordHeader.ALIGNMENT) {
+        byte[] recycled = Arrays.copyOf(before, length);
+        System.arraycopy(disk.contents(newest), 0, recycled, 0, end);
+        if (isWrong(reader, copyWith(newest, recycled))) {
+          return Optional.of(newest + " written over " + length + " bytes of " + older);
+        }
       }
     }
     return Optional.empty();
@@ -155,6 +162,8 @@ class LogReaderMutantsTest {
     for (Path segment : segments) {
       copy.plant(segment, segment.equals(changed) ? bytes : disk.contents(segment));
     }
+    Path syncedEnd = DIRECTORY.resolve(SyncedEnd.FILE_NAME);
+    copy.plant(syncedEnd, disk.contents(syncedEnd));
     return copy;
   }
 }

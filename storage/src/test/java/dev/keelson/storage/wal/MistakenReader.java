@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Reads a log like {@link WalRecovery}, in the simplest way and without repairing anything: returns
@@ -137,10 +138,17 @@ final class MistakenReader {
     return true;
   }
 
-  /** A torn end is one that nothing after it proves to have been durable. */
+  /** A torn end is one that nothing proves to have been durable. */
   private void judge(int number, byte[] bytes, long end, long complete) throws IOException {
     if (number < segments.size() - 1) {
       throw refused(segments.get(number), "no record at " + end + ", but a segment follows");
+    }
+    var synced = SyncedEnd.read(disk, directory, identity).orElseThrow();
+    if (synced.offsetIn(segments.get(number).sequence()) > complete) {
+      throw refused(segments.get(number), "more was synced");
+    }
+    if (headerAt(bytes, segments.get(number), end).isEmpty() && isWrittenInFull(bytes, (int) end)) {
+      throw refused(segments.get(number), "the invalid header at " + end + " is not torn");
     }
     for (long at = end; at + RecordHeader.BYTES <= bytes.length; at += RecordHeader.ALIGNMENT) {
       var later = headerAt(bytes, segments.get(number), at);
@@ -148,6 +156,19 @@ final class MistakenReader {
         throw refused(segments.get(number), "the record at " + at + " proves that more was there");
       }
     }
+  }
+
+  /** Whether neither the end of this header nor its part of any sector is still zero. */
+  private static boolean isWrittenInFull(byte[] bytes, int at) {
+    int end = at + RecordHeader.BYTES;
+    int sector = (at / RecordReader.SECTOR_BYTES + 1) * RecordReader.SECTOR_BYTES;
+    return hasData(bytes, end - 1, bytes.length)
+        && hasData(bytes, at, Math.min(sector, end))
+        && (sector >= end || hasData(bytes, sector, end));
+  }
+
+  private static boolean hasData(byte[] bytes, int from, int to) {
+    return IntStream.range(from, to).anyMatch(i -> bytes[i] != 0);
   }
 
   private Optional<Found> recordAt(byte[] bytes, SegmentHeader segment, long at, int chain)

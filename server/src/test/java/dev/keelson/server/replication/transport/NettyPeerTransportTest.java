@@ -390,7 +390,8 @@ class NettyPeerTransportTest {
   }
 
   private static boolean isBulk(Message message) {
-    return message instanceof Message.AppendRequest
+    return message instanceof Message.TimeoutNow
+        || message instanceof Message.AppendRequest
         || message instanceof Message.ForwardProposals
         || message instanceof Message.ForwardChange;
   }

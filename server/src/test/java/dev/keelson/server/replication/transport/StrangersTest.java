@@ -316,7 +316,8 @@ class StrangersTest {
     try (var peer = new RawPeer(portOfOne)) {
       peer.send(FrameKind.HELLO, RawPeer.hello(3, 1).setIncarnation(restored).build());
       assertThat(Refusal.parseFrom(peer.read().body().toArray()).getDetail())
-          .startsWith("member member-3 (3) was restored from a backup, while its cluster goes on");
+          .startsWith("member member-3 (3) was restored from a backup")
+          .contains("another timeline", "Keep both directories");
     }
   }
 
