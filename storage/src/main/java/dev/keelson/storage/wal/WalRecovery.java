@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * records of the one before, and a seal proves the file after it. So a bad record is the torn end
  * of the last write only if nothing proves that it was durable; otherwise it is damage. Appends
  * that can be read but are not proven durable may be in the page cache alone, after a failed sync:
- * then the segment is written anew before anything is trusted.
+ * then the segment is rewritten before anything is trusted.
  */
 final class WalRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(WalRecovery.class);
