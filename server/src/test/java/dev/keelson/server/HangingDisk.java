@@ -61,7 +61,7 @@ public final class HangingDisk extends ForwardingDisk {
     var opened = super.open(file, mode);
     // A segment is made under another name.
     boolean ofLog = requireNonNull(file.toAbsolutePath().getParent()).endsWith("wal");
-    return ofLog ? new LogFile(opened) : opened;
+    return ofLog && !file.endsWith("SYNCED") ? new LogFile(opened) : opened;
   }
 
   private final class LogFile extends ForwardingFile {

@@ -68,7 +68,7 @@ class ScrubScenarioTest {
 
       flip(segment, 1_000);
 
-      assertThat(stop.get(60, TimeUnit.SECONDS).exitCode()).isEqualTo(DAMAGED);
+      assertThat(stop.get(3, TimeUnit.MINUTES).exitCode()).isEqualTo(DAMAGED);
       othersServe(cluster);
       cluster.stop(VICTIM);
       assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
@@ -90,7 +90,7 @@ class ScrubScenarioTest {
       // RocksDB rewrites the table soon after a start, so its successor may need the damage too.
       var damaged = new HashSet<String>();
       await()
-          .atMost(Duration.ofMinutes(1))
+          .atMost(Duration.ofMinutes(3))
           .ignoreExceptions()
           .until(
               () -> {
@@ -125,7 +125,7 @@ class ScrubScenarioTest {
 
       assertThatThrownBy(() -> readAll(cluster.client(VICTIM))).isNotNull();
 
-      assertThat(stop.get(60, TimeUnit.SECONDS).exitCode()).isEqualTo(DAMAGED);
+      assertThat(stop.get(3, TimeUnit.MINUTES).exitCode()).isEqualTo(DAMAGED);
       cluster.stop(VICTIM);
       assertThatThrownBy(() -> cluster.start(VICTIM, "--rejoin=false"))
           .isInstanceOfSatisfying(

@@ -13,6 +13,7 @@ import dev.keelson.machine.testing.FaultPlan.Operation;
 import dev.keelson.machine.testing.FaultPlan.Verdict;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.machine.testing.Survival;
+import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.raft.Entry;
 import dev.keelson.raft.HardState;
@@ -255,8 +256,24 @@ class WalWriterTest {
   }
 
   private WalWriter start(WalConfig config) throws IOException {
-    return new WalWriter(
-        open(config), listener, (_, _, _) -> {}, System::nanoTime, new WorkerThreads());
+    // The periodic sync of SYNCED would take part in the counts and faults at random.
+    Round idle = new IdleRound();
+    var workers =
+        new WorkerThreads()
+            .wrapping((name, round) -> name.equals(WalWriter.END_WORKER) ? idle : round);
+    return new WalWriter(open(config), listener, (_, _, _) -> {}, System::nanoTime, workers);
+  }
+
+  private static final class IdleRound implements Round {
+    @Override
+    public long run() {
+      return WHEN_WOKEN;
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+      throw new AssertionError(cause);
+    }
   }
 
   private Wal open(WalConfig config) throws IOException {
