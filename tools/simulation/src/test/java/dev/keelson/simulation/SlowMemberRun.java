@@ -249,10 +249,11 @@ final class SlowMemberRun {
     after(FAULT_NANOS, () -> world.network().mend(from, to));
   }
 
-  /** A follower needs no disk for its clients. */
+  /** A member needs no disk for its clients, unless the term changes. */
   private boolean canServe() {
     return trouble == Trouble.SLOW_DISK
-        || (!onLeader && (trouble == Trouble.HUNG_DISK || trouble == Trouble.SHORT_STALLS));
+        || trouble == Trouble.SHORT_STALLS
+        || (!onLeader && trouble == Trouble.HUNG_DISK);
   }
 
   private long bound() {
@@ -327,7 +328,7 @@ final class SlowMemberRun {
 
   private <Q, R> void timed(MemberLife life, MethodDescriptor<Q, R> method, Q request) {
     long began = now();
-    long grace = canServe() ? 0 : bound();
+    long grace = canServe() || trouble == Trouble.HUNG_DISK ? 0 : bound();
     boolean counts = !trouble.isUniform() && began >= FAULT_AT + grace;
     new SimulatedCall<R>(
             world,
@@ -350,10 +351,9 @@ final class SlowMemberRun {
       // A change of the leader delays the calls of a fraction of a second.
       long slow = latencies.stream().filter(nanos -> nanos > FAST).count();
       check(slow * 50 < latencies.size(), slow + " of " + latencies.size() + " calls were slow");
-      check(leader() != victim, "the slow member still leads");
+      check(leader() != victim || trouble == Trouble.SHORT_STALLS, "the slow member still leads");
       check(!hasShed || !canServe(), "the member shed clients that it could serve");
-      check(
-          hasShed || canServe() || trouble == Trouble.SHORT_STALLS, "the member kept its clients");
+      check(hasShed || canServe(), "the member kept its clients");
       check(leader().core().store().current().lease(LEASE).isPresent(), "the lease expired");
       send(
           leader(),

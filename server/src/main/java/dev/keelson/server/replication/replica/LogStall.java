@@ -28,7 +28,7 @@ final class LogStall {
   boolean isStalled(long busyNanos) {
     boolean stalled = busyNanos > patienceNanos;
     if (stalled && !said) {
-      log.error("WAL disk is stalled ms={}: this member cannot be the leader", busyNanos / MILLI);
+      log.error("WAL disk is stalled ms={}", busyNanos / MILLI);
     } else if (!stalled && said) {
       log.warn("WAL disk has recovered");
     }

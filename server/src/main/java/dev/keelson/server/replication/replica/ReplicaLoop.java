@@ -284,7 +284,7 @@ public final class ReplicaLoop implements AutoCloseable {
   }
 
   private void tick(long nowNanos) {
-    boolean cannotWrite = stall.isStalled(log.busyNanos());
+    boolean cannotWrite = stall.isStalled(log.busyNanos()) && !shedding.canLeadWithoutWal(status);
     // Alone it would only elect itself again, at each tick.
     boolean cannotApply =
         applyStall.isStalled(handedToApply, appliedSeen, stateMachine.steps())

@@ -58,6 +58,7 @@ public final class Shedding {
   private long leaderlessTicks;
   private boolean cutOff;
   private long slowLeaderTicks;
+  private long sheddingTicks;
 
   Shedding(ReplicaLimits limits, PeerTransport transport) {
     this.enabled = limits.shedsClients();
@@ -116,12 +117,26 @@ public final class Shedding {
       return Optional.empty();
     }
     decide(status, known, unsyncedBytes);
-    if (status.isLeader()
-        && lag.ticks() > patienceTicks
-        && (reason.isPresent() || (lag.walTicks() > patienceTicks && othersKeepUp(status)))) {
+    sheddingTicks = reason.isPresent() ? sheddingTicks + 1 : 0;
+    if (status.isLeader() && reason.isPresent() && mustStepDown(unsyncedBytes)) {
       return Optional.of(new Input.StepDown());
     }
     return fasterLeader(status, own, known).map(Input.TransferLeadership::new);
+  }
+
+  /**
+   * Whether the followers commit without this leader's WAL. A new term would then be worse than a
+   * short stall, because this member could not serve until it has synced that term.
+   */
+  boolean canLeadWithoutWal(RaftStatus status) {
+    return enabled && hasStarted && lag.walTicks() > 0 && othersKeepUp(status);
+  }
+
+  /** A leader that can still serve first lets the writes of its departing clients finish. */
+  private boolean mustStepDown(long unsyncedBytes) {
+    return millis(lag.applyTicks()) > toleratedMillis()
+        || unsyncedBytes > LEAD_BYTES
+        || sheddingTicks > patienceTicks;
   }
 
   /** A silent peer may be healthy. If that guess is wrong, the clients return. */
@@ -146,7 +161,11 @@ public final class Shedding {
     if (millis(lag.ticks()) > toleratedMillis()) {
       transport.askPaces();
     }
-    boolean waitsForWal = waitsForWal(status, unsyncedBytes);
+    // Between the step-down and the new term, the former leader knows no leader.
+    boolean losesTerm = status.isLeader() || (reason.isPresent() && !status.hasLeader());
+    boolean waitsForWal =
+        waitsForWal(status, unsyncedBytes)
+            || (losesTerm && lag.walTicks() > (long) SLOW_LEADER_PERIOD * patienceTicks);
     if (reason.isEmpty()) {
       if ((waitsForWal || isBehind()) && othersKeepUp(status)) {
         reason = Optional.of(describeLag());

@@ -220,6 +220,26 @@ class SheddingTest {
   }
 
   @Test
+  void leaderWithAHungWalMovesItsClientsBeforeItStepsDown() {
+    role = Role.LEADER;
+    hangWal(50);
+    assertThat(shedding.reason()).isEmpty();
+    hangWal(10);
+    assertThat(shedding.reason()).isPresent();
+    assertThat(orders).isEmpty();
+    hangWal(1);
+    assertThat(orders).containsExactly(new Input.StepDown());
+  }
+
+  @Test
+  void leaderWithAHungWalStepsDownEarlyUnderHeavyLoad() {
+    role = Role.LEADER;
+    entryBytes = 1 << 20;
+    hangWal(11);
+    assertThat(orders).containsExactly(new Input.StepDown());
+  }
+
+  @Test
   void leaderWithASlowDiskTransfersToTheFastestPeerAtMostOnceAMinute() {
     role = Role.LEADER;
     peersAre(WELL, WELL.toBuilder().setWalLatencyMicros(1_000).build());
