@@ -33,8 +33,9 @@ public final class TrainingRun {
   public static void main(String[] args) throws IOException, InterruptedException, StartException {
     Deque<KeelsonServer> members = new ArrayDeque<>();
     try {
-      var console = new ConsoleTraining(Path.of(args[0]));
       LogSetup.level(ServerConfig.LogLevel.INFO);
+      connectWithTls(Path.of(args[0]));
+      var console = new ConsoleTraining(Path.of(args[0]));
       for (List<String> flags : console.memberFlags()) {
         members.push(KeelsonServer.start(config(flags)));
       }
@@ -48,6 +49,22 @@ public final class TrainingRun {
       members.forEach(KeelsonServer::close);
     }
     System.exit(0);
+  }
+
+  /** Loading the TLS classes from their jars would be a large part of each start with TLS. */
+  private static void connectWithTls(Path scratch)
+      throws IOException, InterruptedException, StartException {
+    var members = new ArrayList<KeelsonServer>();
+    try {
+      for (var flags : new ConsoleTraining(scratch.resolve("tls"), "--tls").memberFlags()) {
+        members.add(KeelsonServer.start(config(flags)));
+      }
+      if (!members.getFirst().awaitPublished()) {
+        throw new IOException("the training run failed: the members did not connect with TLS");
+      }
+    } finally {
+      members.forEach(KeelsonServer::kill);
+    }
   }
 
   /** Starts a member that ends with this process, and ends this process if it fails. */

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
@@ -26,15 +27,13 @@ public final class ConsoleTraining {
   private final ClusterDirectory directory;
   private final StatusProbe probe = new StatusProbe(ANSWER_TIMEOUT_MILLIS, Optional.empty());
 
-  public ConsoleTraining(Path scratch) throws IOException {
+  public ConsoleTraining(Path scratch, String... moreOptions) throws IOException {
     try {
-      var options =
-          UpOptions.parse(
-              List.of(
-                  "--members=" + MEMBERS,
-                  "--data-dir=" + scratch.resolve("cluster"),
-                  "--port-base=" + freeBase()));
-      directory = ClusterDirectory.inspect(options);
+      var options = new ArrayList<>(List.of(moreOptions));
+      options.add("--members=" + MEMBERS);
+      options.add("--data-dir=" + scratch.resolve("cluster"));
+      options.add("--port-base=" + freeBase());
+      directory = ClusterDirectory.inspect(UpOptions.parse(options));
       Ports.requireFree(directory.plan());
       directory.lock();
       directory.prepare();
