@@ -17,6 +17,7 @@ import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.PeerUrl;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.datadir.StorageEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -87,7 +89,7 @@ public final class RecoverCommand implements LocalCommand {
       }
       // Also before a refusal: the operator chooses between histories by this table.
       show(session, members);
-      return new Run(session, Survivors.of(members), arguments).run();
+      return new Run(session, compare(session, tools, members), arguments).run();
     } catch (ConfigException e) {
       throw CtlException.failed(e.line());
     } catch (AccessDeniedException e) {
@@ -97,6 +99,42 @@ public final class RecoverCommand implements LocalCommand {
     } finally {
       members.forEach(StoppedMember::close);
     }
+  }
+
+  /** A store with corrupt blocks is used only if the operator offers no intact one. */
+  private static Survivors compare(
+      Session session, StorageEnvironment tools, List<StoppedMember> members)
+      throws IOException, CtlException {
+    var corrupt = new ArrayList<StoppedMember>();
+    for (var member : members) {
+      var error = member.findCorruption(tools);
+      if (error.isPresent()) {
+        corrupt.add(member);
+        session
+            .out()
+            .escapedLine(
+                ("Warning: the store of %s is corrupt: %s. As the only member, it would stop when"
+                        + " it reads that block, and could not add members. Copy its directory,"
+                        + " and prefer an intact member or a backup.")
+                    .formatted(member.name(), error.get()));
+      }
+    }
+    // Of equally new members, the first is chosen.
+    var survivors =
+        Survivors.of(members.stream().sorted(Comparator.comparing(corrupt::contains)).toList());
+    String omit =
+        "omit the corrupt directories to recover from an intact one. This loses the entries after"
+            + " its INDEX";
+    if (!corrupt.isEmpty() && corrupt.size() < members.size()) {
+      if (survivors.areMajority()) {
+        session
+            .out()
+            .line("Only if these members cannot serve after a normal start, " + omit + ".");
+      } else if (corrupt.contains(survivors.newest())) {
+        throw CtlException.failed("the newest data is corrupt: " + omit);
+      }
+    }
+    return survivors;
   }
 
   private static void check(Arguments arguments) throws CtlException {

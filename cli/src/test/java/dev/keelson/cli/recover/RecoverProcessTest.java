@@ -10,9 +10,12 @@ import dev.keelson.member.testing.TestProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +86,55 @@ class RecoverProcessTest {
       survivor.kill();
       environment.put("ETCDCTL_ENDPOINTS", cluster.member(1).endpoint());
       assertThat(run("get greeting")).isEqualTo("greeting\nhello\n");
+    }
+  }
+
+  @Test
+  void refusesWhileTheLostMembersHaveAQuorumAndWarnsOfCorruptBlocks() throws IOException {
+    try (var cluster =
+        ProcessCluster.start(Members.ofThisBuild(), 3, List.of("--election-timeout=5000"))) {
+      var survivor = cluster.member(0);
+      Path dataDir = survivor.spec().dataDir();
+      environment.put("ETCDCTL_ENDPOINTS", survivor.endpoint());
+      var value = new byte[6_000];
+      var random = new Random(1);
+      for (int i = 0; i < 30; i++) {
+        random.nextBytes(value);
+        done("put k%d %s".formatted(i, HexFormat.of().formatHex(value)));
+      }
+      survivor.stop();
+      environment.put("ETCDCTL_ENDPOINTS", cluster.member(1).endpoint());
+      done("get k0");
+
+      String recover = "recover " + dataDir + " --without=m2,m3";
+      var refused = Run.of(recover, environment);
+      assertThat(refused.said()).contains("seems to have a quorum");
+      assertThat(refused.exitCode()).isOne();
+
+      cluster.members().forEach(TestProcess::kill);
+      corruptLargestTable(dataDir);
+      var mixed =
+          Run.of("recover " + dataDir + " " + cluster.member(1).spec().dataDir(), environment);
+      assertThat(mixed.said())
+          .contains("LAST WRITE", "Start them normally", "omit the corrupt directories");
+      var restore =
+          Run.of("snapshot restore %s --data-dir=%s.new".formatted(dataDir, dataDir), environment);
+      assertThat(restore.said()).contains("checksum mismatch");
+      assertThat(restore.exitCode()).isNotZero();
+      assertThat(run(recover)).contains("the store of m1 is corrupt", "now the only member");
+    }
+  }
+
+  private static void corruptLargestTable(Path dataDir) throws IOException {
+    try (var files = Files.walk(dataDir)) {
+      var table =
+          files
+              .filter(file -> file.toString().endsWith(".sst"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+      byte[] content = Files.readAllBytes(table);
+      content[content.length / 2] ^= 1;
+      Files.write(table, content);
     }
   }
 

@@ -71,7 +71,6 @@ public final class StoppedMember implements AutoCloseable {
       var data = new StoredData(directory, member, storage.engines(), WalConfig.DEFAULT, false);
       held.add(data);
       throwIfPresent(data.summary().recoveryError());
-      storage.engines().verify(StateDirectory.find(storage.disk(), directory.store()));
       return new StoppedMember(directory, member.file(), data, held);
     } catch (EngineException e) {
       held.close();
@@ -135,6 +134,16 @@ public final class StoppedMember implements AutoCloseable {
 
   Path storeFiles() throws IOException {
     return StateDirectory.find(directory.disk(), directory.store());
+  }
+
+  /** Reads all blocks of the store, and returns the first error. */
+  public Optional<String> findCorruption(StorageEnvironment storage) throws IOException {
+    try {
+      storage.engines().verify(storeFiles());
+      return Optional.empty();
+    } catch (EngineException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
   }
 
   StoppedLog log() {
