@@ -13,8 +13,9 @@ public final class PeerMembers {
 
   /** Whether the member responds at a peer URL without TLS, and has a leader. */
   public static boolean hasLeader(Member member, long clusterId, Duration timeout) {
+    var probe = Optional.of(MemberQuery.leaderProbe(member.peerUrls()));
     return member.peerUrls().stream()
-        .flatMap(url -> MemberQuery.ask(url, Optional.empty(), timeout, Optional.empty()).stream())
+        .flatMap(url -> MemberQuery.ask(url, probe, timeout, Optional.empty()).stream())
         .anyMatch(
             response ->
                 response.members().clusterId() == clusterId

@@ -1,8 +1,6 @@
 package dev.keelson.server.bootstrap;
 
-import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
-import dev.keelson.server.cluster.Returning;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.datadir.PeerIncarnations;
 import dev.keelson.server.replication.replica.ReplicaInbox;
@@ -44,7 +42,7 @@ final class RejectionCheck {
     var table = storage.store().members().table();
     boolean isAlone = table.hasOnlyFounder(self.memberId());
     boolean isRestored = ServerIdentity.isRestored(self.clusterId(), self.incarnation());
-    boolean isEmpty = !isRestored && storage.store().current().revision() <= 1;
+    boolean isEmpty = !isRestored && !hasClientData();
     if (isEmpty && (knowsOtherData || isAlone)) {
       return true;
     }
@@ -78,9 +76,16 @@ final class RejectionCheck {
     return false;
   }
 
-  /** 0.2.0 reports a missing leader only to a returning process. This one asks for no change. */
+  /** Leases do not count: clients grant them on their own, and without keys they hold nothing. */
+  private boolean hasClientData() {
+    var auth = storage.store().auth().published().current();
+    return storage.store().current().revision() > 1
+        || !auth.users().isEmpty()
+        || !auth.roles().isEmpty();
+  }
+
   private boolean hasLeader(List<String> urls) {
-    var stranger = new Returning(new Member(1, "probe", urls, List.of(), true, 1), List.of());
+    var stranger = MemberQuery.leaderProbe(urls);
     return urls.stream()
         .flatMap(url -> lookup.ask(url, stranger, TIMEOUT).stream())
         .anyMatch(MemberQuery.Answer::hasLeader);

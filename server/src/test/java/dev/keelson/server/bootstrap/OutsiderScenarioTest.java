@@ -1,11 +1,14 @@
 package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import dev.keelson.api.etcdserverpb.AuthGrpc;
+import dev.keelson.api.etcdserverpb.AuthRoleAddRequest;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.server.Machine;
@@ -81,6 +84,48 @@ class OutsiderScenarioTest {
 
       log.awaitIgnored(cluster, 2);
       assertThat(cluster.client(1).get("k")).isEqualTo("majority");
+    }
+  }
+
+  @Test
+  void findsAMemberThatObeysAForcedOne() throws Exception {
+    try (var cluster = new TestCluster(directory, 3);
+        var log = new Rejections()) {
+      var machine = Machine.own(cluster.config(0));
+      cluster.start(0, PlantedBugs.obeysEveryPeer(machine, () -> cluster.server(0).close()));
+      cluster.start(1);
+      cluster.start(2);
+      cluster.client(2).put("k", "before");
+      cluster.stop(2);
+      cluster.start(2, "--force-new-cluster");
+
+      assertThatThrownBy(() -> log.awaitIgnored(cluster, 2))
+          .hasMessageContaining("a member has stopped");
+      cluster.server(0).awaitTermination();
+    }
+  }
+
+  @Test
+  void newClusterWithOnlyARoleIgnoresAnOldMember() throws Exception {
+    try (var cluster = new TestCluster(directory, 3).startAll();
+        var log = new Rejections()) {
+      await().atMost(PATIENCE).until(cluster.server(2)::knowsAll);
+      cluster.client(2).put("k", "old");
+      List.of(2, 1, 0).forEach(cluster::stop);
+      for (int member = 0; member < 2; member++) {
+        cluster.wipe(member);
+        cluster.start(member);
+      }
+      for (int member = 0; member < 2; member++) {
+        assertThat(cluster.server(member).awaitPublished()).isTrue();
+        var _ =
+            AuthGrpc.newBlockingStub(cluster.client(member).channel())
+                .withWaitForReady()
+                .roleAdd(AuthRoleAddRequest.newBuilder().setName("app" + member).build());
+      }
+      cluster.start(2);
+
+      log.awaitIgnored(cluster, 2);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.keelson.api.peer.FrameKind;
 import dev.keelson.api.peer.MembersAnswer;
 import dev.keelson.api.peer.MembersRequest;
 import dev.keelson.server.cluster.EtcdData;
+import dev.keelson.server.cluster.Member;
 import dev.keelson.server.cluster.MemberTable;
 import dev.keelson.server.cluster.MemberTableCodec;
 import dev.keelson.server.cluster.NotReadyReason;
@@ -21,6 +22,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -88,6 +90,11 @@ public final class MemberQuery {
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     }
+  }
+
+  /** 0.2.0 reports a missing leader only to a returning process. This one asks for no change. */
+  public static Returning leaderProbe(List<String> peerUrls) {
+    return new Returning(new Member(1, "probe", peerUrls, List.of(), true, 1), List.of());
   }
 
   private static MembersAnswer overTcp(
