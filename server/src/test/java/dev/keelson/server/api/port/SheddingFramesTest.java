@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import dev.keelson.api.etcdserverpb.AuthenticateRequest;
 import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -26,6 +27,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SheddingFramesTest {
   private static final ByteString KEY = ByteString.copyFromUtf8("k");
   private static final PutRequest PUT = PutRequest.newBuilder().setKey(KEY).build();
+  private static final AuthenticateRequest LOGIN =
+      AuthenticateRequest.newBuilder().setName("app").build();
   private static final String GO = "grpc-go/1.82.1";
   private static final String OK = "200 0";
 
@@ -124,6 +127,49 @@ class SheddingFramesTest {
 
       assertThat(client.awaitEnd(read).outcome()).startsWith("200 14");
     }
+  }
+
+  @Test
+  void returningWriteKeepsItsClientButReturningLoginDoesNot() throws IOException {
+    port.replica.shedding = true;
+    try (var client = returnWith(login(), LOGIN)) {
+      send(client, call("Put", GO), PUT);
+      assertThat(client.awaitGoAway()).startsWith("NO_ERROR");
+    }
+    try (var client = returnWith(call("Put", GO), PUT)) {
+      int other = send(client, call("Put", GO), PUT.toBuilder().setValue(KEY).build());
+      assertThat(client.awaitEnd(other).outcome()).isEqualTo(OK);
+      assertThat(client.goAways).isEmpty();
+    }
+  }
+
+  @Test
+  void stuckLoginOfAClientThatStaysEndsSoThatItIsRetried() throws IOException {
+    port.replica.shedding = true;
+    try (var client = returnWith(call("Put", GO).add("client-api-version", "3.7"), PUT)) {
+      port.replica.hold();
+      assertThat(client.awaitEnd(send(client, login(), LOGIN)).outcome())
+          .startsWith("200 14")
+          .contains("fallen behind");
+    }
+  }
+
+  /** Repeats a refused call on new connections until it is served, as a library does. */
+  private FrameClient returnWith(Http2Headers headers, MessageLite request) throws IOException {
+    for (int attempt = 0; attempt < 50; attempt++) {
+      var client = new FrameClient(port.address());
+      int stream = send(client, headers, request);
+      client.await(() -> !client.goAways.isEmpty() || client.received(stream).ended);
+      if (client.goAways.isEmpty()) {
+        return client;
+      }
+      client.close();
+    }
+    throw new AssertionError("the call was never served");
+  }
+
+  private static Http2Headers login() {
+    return FrameClient.call("/etcdserverpb.Auth/Authenticate").add("user-agent", GO);
   }
 
   private void assertServed(Http2Headers headers, MessageLite request) throws IOException {
