@@ -99,6 +99,7 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
 
   private final class Rounds implements Round {
     private String reported = "";
+    private boolean hasReportedMarkers;
     private int roundsToStay;
 
     @Override
@@ -111,8 +112,11 @@ public final class CorruptionWatch implements MemberFailure, AutoCloseable {
               .write(storage.directory());
         }
       } catch (IOException e) {
-        log.debug(
-            "failed to use the markers of corrupt data", e); // the quorum may need this member
+        // The quorum may need this member, so it continues.
+        if (!hasReportedMarkers) {
+          log.warn("failed to read or write the markers of corrupt data: {}", e.toString());
+        }
+        hasReportedMarkers = true;
       }
       if (failure == null || mustStay(String.valueOf(failure.getMessage()))) {
         return PAUSE_NANOS;
