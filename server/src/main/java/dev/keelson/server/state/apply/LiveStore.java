@@ -152,7 +152,9 @@ public final class LiveStore implements AutoCloseable {
   }
 
   void timelineIs(String id) {
-    timelineId = id;
+    if (!id.equals(timelineId)) { // saves a volatile write for each command
+      timelineId = id;
+    }
   }
 
   /** The current store, kept open until the holder is closed. */
