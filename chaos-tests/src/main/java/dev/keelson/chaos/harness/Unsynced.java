@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * @param deleted links to files that the member has deleted, on the same file system
  * @param notes the state before each change
  */
-record Unsynced(Path root, Path deleted, Path notes) {
+public record Unsynced(Path root, Path deleted, Path notes) {
   private static final String NAMES = "names";
 
   /** The record of one change; {@code unsynced.c} explains the numbers. */
@@ -34,20 +35,25 @@ record Unsynced(Path root, Path deleted, Path notes) {
    *
    * @param root the path that the member will use
    */
-  static Unsynced of(Path root, Path notes) throws IOException {
+  public static Unsynced of(Path root, Path notes) throws IOException {
     return new Unsynced(
         root,
         Files.createDirectory(root.resolveSibling(root.getFileName() + ".deleted")),
         Files.createDirectory(notes));
   }
 
+  /** Compiles the library to preload; empty without a C compiler. */
+  public static Optional<Path> library(Path directory) throws IOException {
+    return Machine.library(directory);
+  }
+
   /** Environment variables for a member's process. */
-  Map<String, String> variables() {
+  public Map<String, String> variables() {
     return Map.of("UNSYNCED_ROOT", root.toString(), "UNSYNCED_NOTES", notes.toString());
   }
 
   /** Undoes all unsynced changes of a stopped member; returns their number. */
-  long lose() throws IOException {
+  public long lose() throws IOException {
     List<Note> names = read(notes.resolve(NAMES));
     for (Note name : names.reversed()) {
       undoName(name);

@@ -4,6 +4,7 @@ import static dev.keelson.cli.pod.FakeStatefulSet.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +53,18 @@ class PodProcessTest {
     set.awaitHealthy(THREE);
     assertThat(set.keys()).containsExactly("first", "second");
     assertThat(directory.resolve("volume-2/member.lost")).isDirectory();
+  }
+
+  @Test
+  void podWithACorruptMemberFileRepairsItself() throws IOException {
+    set.stop(1);
+    Files.writeString(directory.resolve("volume-1/member/MEMBER"), "garbage");
+    set.start(1);
+
+    set.pod(1).awaitLine("this member has rejoined as a voter");
+    set.awaitHealthy(THREE);
+    assertThat(set.keys()).containsExactly("first");
+    assertThat(directory.resolve("volume-1/member.lost/CORRUPT")).exists();
   }
 
   @Test

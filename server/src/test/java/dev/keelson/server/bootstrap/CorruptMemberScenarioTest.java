@@ -1,19 +1,26 @@
 package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.server.Machine;
 import dev.keelson.server.Scrape;
+import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.admin.DirectoryExamination;
+import dev.keelson.storage.snapshot.StateDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,22 +38,9 @@ class CorruptMemberScenarioTest {
 
   @Test
   void corruptLeaderHelpsToReplaceBothFollowersAndIsRepairedAfterwards() throws Exception {
-    try (var cluster =
-        new TestCluster(
-                directory,
-                3,
-                "--snapshot-count=50",
-                "--snapshot-catchup-entries=1",
-                "--election-timeout=3000")
-            .startAll()) {
+    try (var cluster = newCluster().startAll()) {
       int leader = cluster.awaitLeader();
-      int wiped = (leader + 1) % 3;
-      fill(cluster, leader);
-      cluster.stop(wiped);
-      cluster.wipe(wiped);
-      await().atMost(PATIENCE).ignoreExceptions().until(() -> corruptValues(cluster.home(leader)));
-      cluster.start(wiped);
-      awaitRejoin(cluster, wiped);
+      int wiped = replaceFollowerOfCorruptLeader(cluster, leader, machine -> machine);
       int next = 3 - leader - wiped;
       // The operator continues once the corrupt member has seen a healthy majority.
       await()
@@ -79,6 +73,53 @@ class CorruptMemberScenarioTest {
               .formatted(cluster.dataDir(leader));
       assertThat(Scrape.of(cluster.clientPort(leader)).value(kept)).isOne();
     }
+  }
+
+  @Test
+  void findsMembersThatCopyCorruptBlocks() throws Exception {
+    try (var cluster = newCluster()) {
+      for (int member = 0; member < 3; member++) {
+        cluster.start(member, PlantedBugs.verifiesNoBlocks(Machine.own(cluster.config(member))));
+      }
+      int leader = cluster.awaitLeader();
+
+      assertThatThrownBy(
+              () -> replaceFollowerOfCorruptLeader(cluster, leader, PlantedBugs::verifiesNoBlocks))
+          .hasMessageContaining("the corruption has spread");
+    }
+  }
+
+  private TestCluster newCluster() {
+    return new TestCluster(
+        directory,
+        3,
+        "--snapshot-count=50",
+        "--snapshot-catchup-entries=1",
+        "--election-timeout=6000");
+  }
+
+  /** Returns the follower, after checking its blocks. */
+  private static int replaceFollowerOfCorruptLeader(
+      TestCluster cluster, int leader, UnaryOperator<Machine> bug)
+      throws IOException, StartException {
+    int wiped = (leader + 1) % 3;
+    fill(cluster, leader);
+    cluster.stop(wiped);
+    cluster.wipe(wiped);
+    await().atMost(PATIENCE).ignoreExceptions().until(() -> corruptValues(cluster.home(leader)));
+    cluster.start(wiped, bug.apply(Machine.own(cluster.config(wiped))));
+    awaitRejoin(cluster, wiped);
+    var machine = Machine.own(cluster.config(wiped));
+    Path store = StateDirectory.find(machine.disk(), cluster.home(wiped).resolve("state"));
+    // A running store may replace a file during the check.
+    String failure =
+        await()
+            .atMost(PATIENCE)
+            .until(
+                () -> Objects.toString(catchThrowable(() -> machine.engines().verify(store)), ""),
+                text -> text.isEmpty() || text.contains("block checksum mismatch"));
+    assertThat(failure).as("the corruption has spread").isEmpty();
+    return wiped;
   }
 
   private static void awaitRejoin(TestCluster cluster, int member) {

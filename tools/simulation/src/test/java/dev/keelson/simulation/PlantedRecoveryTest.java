@@ -134,7 +134,7 @@ class PlantedRecoveryTest {
     Hunt.in(Template.UNMOUNTED_VOLUME, 0).mustFind(new DeletesItsOldData(), List.of("I32"));
   }
 
-  /** A member does not record how far its WAL is synced. */
+  /** Mutant 68: a member does not record how far its WAL is synced. */
   private record ForgetsItsSyncs() implements Planted {
     @Override
     public FaultPlan disk() {

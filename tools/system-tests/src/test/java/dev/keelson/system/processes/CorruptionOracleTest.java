@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.keelson.chaos.harness.Unsynced;
+import dev.keelson.member.testing.External;
 import dev.keelson.member.testing.MemberProcess;
 import dev.keelson.member.testing.ProcessCluster;
+import dev.keelson.member.testing.Program;
 import dev.keelson.testing.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,11 +42,15 @@ class CorruptionOracleTest {
     STOPPED,
     KILLED,
     /** Only the victim and one other member have the last writes, and that one starts last. */
-    OTHERS_DOWN
+    OTHERS_DOWN,
+    /** The victim runs, and another member returns that needs a snapshot. */
+    BEFORE_SNAPSHOT,
+    /** All members lose their unsynced writes. */
+    POWER_LOSS
   }
 
   static LongStream seeds() {
-    return Seeds.of(CorruptionOracleTest.class, 1, 20);
+    return Seeds.of(CorruptionOracleTest.class, 2, 20);
   }
 
   @BeforeAll
@@ -51,6 +58,7 @@ class CorruptionOracleTest {
     Files.writeString(scratch.resolve("reads.c"), FileDamage.FAILING_READS);
     var compiler = new ProcessBuilder("cc", "-shared", "-fPIC", "-o", "reads.so", "reads.c");
     assertThat(compiler.directory(scratch.toFile()).start().waitFor()).isZero();
+    assertThat(Unsynced.library(scratch)).contains(scratch.resolve("machine.so"));
   }
 
   @ParameterizedTest(name = "seed {0}")
@@ -59,7 +67,8 @@ class CorruptionOracleTest {
     var random = new Random(new SplittableRandom(seed).nextLong());
     var damage = oneOf(List.of(FileDamage.values()), random);
     var moment = oneOf(List.of(Moment.values()), random);
-    assumeTrue(!Programs.isEtcd() || damage != FileDamage.READ_ERROR, "etcd bypasses the library");
+    boolean needsLibrary = damage == FileDamage.READ_ERROR || moment == Moment.POWER_LOSS;
+    assumeTrue(!Programs.isEtcd() || !needsLibrary, "etcd bypasses the C library");
     run(
         moment,
         random.nextBoolean(),
@@ -92,22 +101,35 @@ class CorruptionOracleTest {
 
   private static void run(Moment moment, boolean onLeader, ThrowingConsumer<MemberProcess> damage) {
     var flags = new ArrayList<>(List.of("--snapshot-count=100"));
-    if (!Programs.isEtcd()) {
-      flags.addAll(
-          List.of(
-              "--snapshot-catchup-entries=10", "--scrub-interval=1s", "--scrub-rate-bytes=1GiB"));
+    if (!Programs.isEtcd() || !External.REFERENCE_ETCD.equals(External.ETCD)) {
+      flags.add("--snapshot-catchup-entries=10"); // Debian's etcd 3.4 lacks the flag
     }
-    Clusters.with(
-        Programs.isEtcd()
-            ? Programs.underTest()
-            : Programs.after("export LD_PRELOAD=" + scratch.resolve("reads.so")),
+    if (!Programs.isEtcd()) {
+      flags.addAll(List.of("--scrub-interval=1s", "--scrub-rate-bytes=1GiB"));
+    }
+    Clusters.prepared(
         3,
         cluster -> {
+          var disks = new ArrayList<Unsynced>();
+          ThrowingConsumer<MemberProcess> prepare =
+              member -> member.become(program(member, moment, disks));
+          cluster.members().forEach(prepare);
+          cluster.startAll();
           var victim = onLeader ? Clusters.awaitLeader(cluster) : Clusters.follower(cluster);
           var writers = Writers.start(cluster.endpoints(), 1, "damage", 200);
           try (writers) {
             writers.awaitMore(250);
-            strike(cluster, victim, moment, writers, damage);
+            strike(
+                cluster,
+                victim,
+                moment,
+                writers,
+                member -> {
+                  for (var disk : disks) {
+                    disk.lose();
+                  }
+                  damage.accept(member);
+                });
             writers.awaitMore(20);
           }
           awaitHealthy(cluster, victim);
@@ -123,6 +145,25 @@ class CorruptionOracleTest {
         flags.toArray(String[]::new));
   }
 
+  /** For a power loss, adds the record of the member's unsynced writes to {@code disks}. */
+  private static Program program(MemberProcess member, Moment moment, List<Unsynced> disks)
+      throws IOException {
+    if (Programs.isEtcd()) {
+      return new Program.Etcd(External.REFERENCE_ETCD);
+    }
+    var setup = new StringBuilder("export LD_PRELOAD=" + scratch.resolve("reads.so"));
+    if (moment == Moment.POWER_LOSS) {
+      Path data = Files.createDirectories(member.spec().dataDir());
+      disks.add(Unsynced.of(data, Path.of(data + ".unsynced")));
+      setup.append(':').append(scratch.resolve("machine.so"));
+      disks
+          .getLast()
+          .variables()
+          .forEach((name, value) -> setup.append(" %s='%s'".formatted(name, value)));
+    }
+    return Programs.after(setup.toString());
+  }
+
   private static void strike(
       ProcessCluster cluster,
       MemberProcess victim,
@@ -131,9 +172,16 @@ class CorruptionOracleTest {
       ThrowingConsumer<MemberProcess> damage) {
     var others = cluster.members().stream().filter(member -> !member.equals(victim)).toList();
     switch (moment) {
-      case RUNNING -> {
+      case RUNNING, BEFORE_SNAPSHOT -> {
+        if (moment == Moment.BEFORE_SNAPSHOT) {
+          others.getFirst().kill();
+          writers.awaitMore(250);
+        }
         // A compaction may delete the chosen file first.
         await().ignoreExceptions().untilAsserted(() -> damage.accept(victim));
+        if (moment == Moment.BEFORE_SNAPSHOT) {
+          others.getFirst().start();
+        }
         writers.awaitMore(150);
         awaitHealthy(cluster, victim);
         victim.stop(); // only a start reads some of the files
@@ -142,6 +190,7 @@ class CorruptionOracleTest {
       }
       case STOPPED -> victim.stop();
       case KILLED -> victim.kill();
+      case POWER_LOSS -> cluster.members().forEach(MemberProcess::kill);
       case OTHERS_DOWN -> {
         others.getFirst().kill();
         writers.awaitMore(20);
@@ -150,6 +199,11 @@ class CorruptionOracleTest {
       }
     }
     damage.accept(victim);
+    if (moment == Moment.POWER_LOSS) {
+      // Zeros in the last second's writes look torn (ADR 33), so the victim must not decide.
+      others.forEach(MemberProcess::start);
+      others.forEach(MemberProcess::awaitServing);
+    }
     victim.start();
     if (moment == Moment.OTHERS_DOWN) {
       others.getFirst().start();

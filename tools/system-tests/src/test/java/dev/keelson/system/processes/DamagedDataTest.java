@@ -112,6 +112,27 @@ class DamagedDataTest {
   }
 
   @Test
+  @Tag("DK-torn")
+  void onlyAForcedStartDiscardsACorruptEndOfTheWal() {
+    Clusters.patient(
+        1,
+        cluster -> {
+          MemberProcess member = cluster.member(0);
+          put(member, "a", "1");
+          put(member, "b", "2".repeat(2_000));
+          member.kill();
+          Path segment = lastSegment(member);
+          int inLastValue = (int) endOfData(segment) - 1_000;
+          writeInt(segment, inLastValue, readInt(segment, inLastValue) ^ 1);
+          assertDamaged(cluster, member.spec(), segment.getFileName().toString());
+
+          member.respecify(member.spec().withFlags("--force-new-cluster"));
+          cluster.startAll();
+          assertThat(get(member, "a")).isEqualTo("1");
+        });
+  }
+
+  @Test
   void aMemberFileWithAnotherIdIsRefused() {
     Clusters.patient(
         1,
