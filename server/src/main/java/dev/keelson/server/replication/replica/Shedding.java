@@ -141,9 +141,11 @@ public final class Shedding {
 
   /** A silent peer may be healthy. If that guess is wrong, the clients return. */
   private void decideCutOff(RaftStatus status, Map<Long, Pace> known) {
+    // A member that waits to join has no election to wait for.
+    long periods = status.configuration().members().contains(status.id()) ? CUT_OFF_PERIOD : 0;
     boolean now =
         enabled
-            && leaderlessTicks > (long) CUT_OFF_PERIOD * patienceTicks
+            && leaderlessTicks > periods * patienceTicks
             && isQuorum(
                 status,
                 id ->

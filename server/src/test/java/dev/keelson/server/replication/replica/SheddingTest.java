@@ -7,6 +7,7 @@ import dev.keelson.raft.Input;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
 import dev.keelson.raft.ScriptedMember;
+import dev.keelson.raft.membership.Configuration;
 import dev.keelson.server.replication.transport.RecordingTransport;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ class SheddingTest {
   private final List<Input> orders = new ArrayList<>();
   private Shedding shedding = new Shedding(ReplicaLimits.of(100, 1_000), transport);
   private Role role = Role.FOLLOWER;
+  private Configuration voters = ScriptedMember.votersTo(3);
   private long term = 1;
   private long leader = 2;
   private long entryBytes = 100;
@@ -87,6 +89,14 @@ class SheddingTest {
     leader = 2;
     ticks(1, () -> {});
     assertThat(shedding.isCutOff()).isFalse();
+  }
+
+  @Test
+  void isCutOffFromItsStartWhileItWaitsToJoin() {
+    leader = 0;
+    voters = new Configuration(0, List.of(2L, 3L, 4L), List.of(), List.of(), List.of());
+    ticks(1, () -> {});
+    assertThat(shedding.isCutOff()).isTrue();
   }
 
   @Test
@@ -290,7 +300,6 @@ class SheddingTest {
   }
 
   private void ticks(int count, Runnable before) {
-    var voters = ScriptedMember.votersTo(3);
     for (int i = 0; i < count; i++) {
       before.run();
       var status =

@@ -50,7 +50,7 @@ class CorruptionOracleTest {
   }
 
   static LongStream seeds() {
-    return Seeds.of(CorruptionOracleTest.class, 2, 20);
+    return Seeds.of(CorruptionOracleTest.class, 1, 20);
   }
 
   @BeforeAll

@@ -43,7 +43,10 @@ public final class MemberProcess extends TestProcess {
 
   /** Returns when the member answers a linearizable read, for which it must know a leader. */
   public void awaitServing() {
-    await("does not serve", () -> !isAlive() || MemberCalls.serves(endpoint()));
+    // A joining member completes a read that has waited for it, even if it is then a learner.
+    for (int read = 0; read < 2; read++) {
+      await("does not serve", () -> !isAlive() || MemberCalls.serves(endpoint()));
+    }
     if (!isAlive()) {
       throw new IllegalStateException(spec.name() + " ended while starting\n" + logTail());
     }
