@@ -49,6 +49,10 @@ public final class RecoverCommand implements LocalCommand {
   private static final Flag WAL_DIR =
       Flag.text("wal-dir", "", "WAL directory, if it is outside DATA_DIR");
 
+  private static final String OMIT_CORRUPT =
+      "omit the corrupt directories to recover from an intact one. This loses the entries after its"
+          + " INDEX.";
+
   /** No cluster comes near it by writes, and room for many such is left. */
   private static final long MAX_BUMP = 1_000_000_000_000_000L;
 
@@ -89,7 +93,10 @@ public final class RecoverCommand implements LocalCommand {
       }
       // Also before a refusal: the operator chooses between histories by this table.
       show(session, members);
-      return new Run(session, compare(session, tools, members), arguments).run();
+      var corrupt = findCorrupt(session, tools, members);
+      // Of equally new members, the first is chosen.
+      members.sort(Comparator.comparing(corrupt::contains));
+      return new Run(session, Survivors.of(members), corrupt, arguments).run();
     } catch (ConfigException e) {
       throw CtlException.failed(e.line());
     } catch (AccessDeniedException e) {
@@ -101,10 +108,8 @@ public final class RecoverCommand implements LocalCommand {
     }
   }
 
-  /** A store with corrupt blocks is used only if the operator offers no intact one. */
-  private static Survivors compare(
-      Session session, StorageEnvironment tools, List<StoppedMember> members)
-      throws IOException, CtlException {
+  private static List<StoppedMember> findCorrupt(
+      Session session, StorageEnvironment tools, List<StoppedMember> members) throws IOException {
     var corrupt = new ArrayList<StoppedMember>();
     for (var member : members) {
       var error = member.findCorruption(tools);
@@ -113,28 +118,10 @@ public final class RecoverCommand implements LocalCommand {
         session
             .out()
             .escapedLine(
-                ("Warning: the store of %s is corrupt: %s. As the only member, it would stop when"
-                        + " it reads that block, and could not add members. Copy its directory,"
-                        + " and prefer an intact member or a backup.")
-                    .formatted(member.name(), error.get()));
+                "Warning: the store of %s is corrupt: %s".formatted(member.name(), error.get()));
       }
     }
-    // Of equally new members, the first is chosen.
-    var survivors =
-        Survivors.of(members.stream().sorted(Comparator.comparing(corrupt::contains)).toList());
-    String omit =
-        "omit the corrupt directories to recover from an intact one. This loses the entries after"
-            + " its INDEX";
-    if (!corrupt.isEmpty() && corrupt.size() < members.size()) {
-      if (survivors.areMajority()) {
-        session
-            .out()
-            .line("Only if these members cannot serve after a normal start, " + omit + ".");
-      } else if (corrupt.contains(survivors.newest())) {
-        throw CtlException.failed("the newest data is corrupt: " + omit);
-      }
-    }
-    return survivors;
+    return corrupt;
   }
 
   private static void check(Arguments arguments) throws CtlException {
@@ -190,8 +177,15 @@ public final class RecoverCommand implements LocalCommand {
   }
 
   /** One run on members that can be compared. */
-  private record Run(Session session, Survivors survivors, Arguments arguments) {
+  private record Run(
+      Session session, Survivors survivors, List<StoppedMember> corrupt, Arguments arguments) {
     int run() throws CtlException, IOException {
+      if (survivors.areMajority() && !corrupt.isEmpty()) {
+        return refuse(
+            "These members are a majority. Copy their directories, and start them normally. If they"
+                + " cannot serve, "
+                + (hasIntactMember() ? OMIT_CORRUPT : "restore a backup."));
+      }
       if (survivors.areMajority()) {
         return refuse(
             "A majority of the cluster (%s) has its data. Start %s normally; no data is lost."
@@ -206,14 +200,40 @@ public final class RecoverCommand implements LocalCommand {
                     + " a second cluster with the same ID. Stop those members first.")
                 .formatted(names(running.stream().map(Member::nameOrId).toList())));
       }
+      boolean isSalvage = corrupt.contains(survivors.newest());
+      if (isSalvage) {
+        checkSalvage();
+      }
       if (!arguments.isGiven(WITHOUT.name())) {
         advise();
         return 0;
       }
       requireAllNamed();
       survivors.recover(arguments.number(BUMP_REVISION.name()));
-      tellWhatNow();
+      if (isSalvage) {
+        say(survivors.newest().name() + " is now the only member of the cluster.");
+      } else {
+        tellWhatNow();
+      }
       return 0;
+    }
+
+    private boolean hasIntactMember() {
+      return corrupt.size() < survivors.all().size();
+    }
+
+    /** A store with corrupt blocks is used only if the operator offers no intact one. */
+    private void checkSalvage() throws CtlException {
+      if (hasIntactMember()) {
+        throw CtlException.failed("the newest data is corrupt: " + OMIT_CORRUPT);
+      }
+      if (arguments.number(BUMP_REVISION.name()) > 0) {
+        throw CtlException.failed(
+            "--bump-revision needs an intact store, because its compaction would stop the member");
+      }
+      say("Prefer a backup. You can only read keys from this data, to move them to a new cluster.");
+      say("Start the member on a copy of its directory: after it has read a corrupt block, it");
+      say("stops and refuses that copy.");
     }
 
     /** Without a peer certificate, the open ports of a quorum are the only sign under TLS. */
@@ -255,7 +275,7 @@ public final class RecoverCommand implements LocalCommand {
             "It may lack recent writes that only %s acknowledged. If their data can still"
                     .formatted(names(missing))
                 + " be read, pass those directories too.");
-      } else {
+      } else if (hasIntactMember()) {
         say("It has every acknowledged write.");
       }
       say(

@@ -116,12 +116,19 @@ class RecoverProcessTest {
       var mixed =
           Run.of("recover " + dataDir + " " + cluster.member(1).spec().dataDir(), environment);
       assertThat(mixed.said())
-          .contains("LAST WRITE", "Start them normally", "omit the corrupt directories");
+          .contains("LAST WRITE", "start them normally", "omit the corrupt directories");
       var restore =
           Run.of("snapshot restore %s --data-dir=%s.new".formatted(dataDir, dataDir), environment);
       assertThat(restore.said()).contains("checksum mismatch");
       assertThat(restore.exitCode()).isNotZero();
-      assertThat(run(recover)).contains("the store of m1 is corrupt", "now the only member");
+      assertThat(Run.of(recover + " --bump-revision=9", environment).said())
+          .contains("needs an intact store");
+      assertThat(run(recover))
+          .contains("the store of m1 is corrupt", "now the only member")
+          .doesNotContain("member add");
+      assertThat(run("recover " + dataDir))
+          .contains("restore a backup")
+          .doesNotContain("no data is lost");
     }
   }
 

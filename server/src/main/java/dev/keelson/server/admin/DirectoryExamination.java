@@ -61,9 +61,10 @@ public record DirectoryExamination(List<Finding> findings, Optional<StoredMember
 
   private static final String REPLACE =
       "Do not delete or edit its files. While a majority of the other members is healthy, start the"
-          + " member, and it repairs itself. If it refuses, move the directory aside, with any"
-          + " --wal-dir, and start it empty. Without such a majority, run `keelson recover` on an"
-          + " intact member, or restore a backup.";
+          + " member, and it repairs itself once it reads the corrupt part. To repair it at once,"
+          + " or if it refuses, move the directory aside, with any --wal-dir, and start it empty."
+          + " Without such a majority, run `keelson recover` on an intact member, or restore a"
+          + " backup.";
 
   /**
    * Examines a directory.

@@ -47,8 +47,9 @@ public record NotReadyReason(Code code, String text) {
     CORRUPT(
         "the repair of its corrupt data in %s",
         "Keep its data, and check that disk. It rejoins automatically once a majority of the other"
-            + " members is healthy. If they are lost or corrupt too, run `keelson recover` on an"
-            + " intact member, or restore a backup with `keelson snapshot restore`."),
+            + " members is healthy. While writes still work, replace any lost member. If no quorum"
+            + " remains, run `keelson recover` on an intact member, or restore a backup with"
+            + " `keelson snapshot restore`."),
     NO_PEER("another member to answer", NEEDS_QUORUM),
     NO_LEADER("a leader", NEEDS_QUORUM),
     NO_QUORUM("a majority of the members", NEEDS_QUORUM),
