@@ -35,6 +35,7 @@ public final class Shedding {
   private static final int BUSY_PERIOD = 2;
   private static final int CUT_OFF_PERIOD = 2;
   private static final int SLOW_LEADER_PERIOD = 5;
+  private static final int MAX_PERIOD_WITHOUT_WAL = SLOW_LEADER_PERIOD + 2;
   private static final int BETWEEN_TRANSFERS = 60;
 
   // Half of the lead that a store may have over its WAL. Clients move before the rest is used up.
@@ -129,7 +130,14 @@ public final class Shedding {
    * short stall, because this member could not serve until it has synced that term.
    */
   boolean canLeadWithoutWal(RaftStatus status) {
-    return enabled && hasStarted && lag.walTicks() > 0 && othersKeepUp(status);
+    return enabled
+        && hasStarted
+        && lag.walTicks() > 0
+        && lag.walTicks() <= (long) MAX_PERIOD_WITHOUT_WAL * patienceTicks
+        && isQuorum(
+            status,
+            paces(status, patienceTicks),
+            pace -> !pace.getLeaderless() && pace.getLagMillis() <= millis(patienceTicks));
   }
 
   /** A leader that can still serve first lets the writes of its departing clients finish. */

@@ -242,6 +242,21 @@ class SheddingTest {
   }
 
   @Test
+  void leaderNeedsNoWalForAFewSecondsUnlessAFollowerStallsToo() {
+    role = Role.LEADER;
+    peersAre(WELL, LAGGING);
+    hangWal(20);
+    assertThat(shedding.canLeadWithoutWal(status())).isTrue();
+
+    peersAre(WELL, WELL.toBuilder().setLagMillis(1_100).build());
+    assertThat(shedding.canLeadWithoutWal(status())).isFalse();
+
+    peersAre(WELL, LAGGING);
+    hangWal(51);
+    assertThat(shedding.canLeadWithoutWal(status())).isFalse();
+  }
+
+  @Test
   void leaderWithAHungWalStepsDownEarlyUnderHeavyLoad() {
     role = Role.LEADER;
     entryBytes = 1 << 20;
@@ -299,14 +314,16 @@ class SheddingTest {
     ticks(count, () -> durable = ++commit);
   }
 
+  private RaftStatus status() {
+    return new RaftStatus(1, role, term, leader, commit, applied, commit, durable, voters, false);
+  }
+
   private void ticks(int count, Runnable before) {
     for (int i = 0; i < count; i++) {
       before.run();
-      var status =
-          new RaftStatus(1, role, term, leader, commit, applied, commit, durable, voters, false);
       shedding
           .tick(
-              status,
+              status(),
               steps,
               Math.max(running, applied),
               walLatencyNanos,
