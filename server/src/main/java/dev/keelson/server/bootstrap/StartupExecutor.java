@@ -82,7 +82,7 @@ public final class StartupExecutor {
     var held = new CloseStack();
     try {
       for (int decisions = 0; decisions < MAX_DECISIONS; decisions++) {
-        var opened = new StartupExecutor(config, context, held).run();
+        var opened = new StartupExecutor(config, context, held).run(decisions == 0);
         if (opened.isPresent()) {
           return opened.get();
         }
@@ -104,12 +104,17 @@ public final class StartupExecutor {
     }
   }
 
-  /** Returns empty if the directory has changed, and must be planned for again. */
-  private Optional<MemberStorage> run() throws IOException, StartException {
+  /** Returns empty if the directory must be read and planned for again. */
+  private Optional<MemberStorage> run(boolean isFirstRead) throws IOException, StartException {
     if (observer.state() instanceof MemberData || observer.state() instanceof Empty) {
       new DataPermissions(directory).restrict(); // also if the start then waits or fails
     }
-    var decision = awaitRepair(observer.decide());
+    var planned = observer.decide();
+    if (isFirstRead && (planned instanceof Repair || RepairPlanner.waits(planned))) {
+      log.warn("reading {} again, because it seems to be corrupt", directory.root());
+      return Optional.empty(); // one wrong read must not cost the cluster a copy of its data
+    }
+    var decision = awaitRepair(planned);
     try {
       return act(decision);
     } catch (EngineException e) {

@@ -2,14 +2,18 @@ package dev.keelson.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.machine.testing.ReadFaults;
 import dev.keelson.server.StartException;
 import dev.keelson.server.bootstrap.StartupCase.Flags;
 import dev.keelson.server.bootstrap.StartupCase.Peers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class RepairPlannerTest {
   private final StartupCase start = new StartupCase("corrupt MEMBER", Flags.NEW, Peers.KNOW_A);
@@ -28,6 +32,23 @@ class RepairPlannerTest {
 
     assertThat(start.outcome(disk, root, () -> {}))
         .contains("exits with 72", "limit of 3 automatic repairs");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"FLIP", "FAIL"})
+  void oneWrongReadDiscardsNothing(ReadFaults.Verdict verdict) throws IOException {
+    var intact = new StartupCase("member", Flags.NEW, Peers.KNOW_A);
+    for (int wrong = 0; wrong < 40; wrong++) {
+      int chosen = wrong;
+      var reads = new AtomicInteger();
+      var disk = intact.createDisk(root, wrong);
+      disk.injectReads(
+          (_, _) -> reads.getAndIncrement() == chosen ? verdict : ReadFaults.Verdict.PROCEED);
+
+      assertThat(intact.outcome(disk, root, () -> {}))
+          .as("read " + wrong)
+          .doesNotContain("member.lost");
+    }
   }
 
   @Test
