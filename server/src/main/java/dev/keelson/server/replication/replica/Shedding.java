@@ -153,7 +153,7 @@ public final class Shedding {
     long periods = status.configuration().members().contains(status.id()) ? CUT_OFF_PERIOD : 0;
     boolean now =
         enabled
-            && leaderlessTicks > periods * patienceTicks
+            && (leaderlessTicks > periods * patienceTicks || receivesNoEntries(status))
             && isQuorum(
                 status,
                 id ->
@@ -165,6 +165,13 @@ public final class Shedding {
               : "serving clients again");
     }
     cutOff = now;
+  }
+
+  /** A link that drops only large packets lets this member see its leader from time to time. */
+  private boolean receivesNoEntries(RaftStatus status) {
+    return status.appliedIndex() >= status.commitIndex()
+        && lag.ticksSinceBatch() > patienceTicks
+        && lag.applyTicks() > (cutOff ? 0 : (long) CUT_OFF_PERIOD * patienceTicks);
   }
 
   private void decide(RaftStatus status, Map<Long, Pace> known, long unsyncedBytes) {

@@ -99,6 +99,18 @@ class SheddingTest {
     assertThat(shedding.isCutOff()).isTrue();
   }
 
+  /** As with a wrong MTU: each new connection works until its first large packet. */
+  @Test
+  void staysCutOffWhileItHasALeaderButReceivesNoEntries() {
+    transport.paces.remove(2L);
+    transport.paces.put(3L, WELL.toBuilder().setCommitIndex(commit + 1).build());
+    ticks(22, () -> {});
+    assertThat(shedding.isCutOff()).isTrue();
+
+    keepUp(1);
+    assertThat(shedding.isCutOff()).isFalse();
+  }
+
   @Test
   void shedsIfOnlyItsPeersKnowOfNewCommits() {
     peersAre(WELL.toBuilder().setCommitIndex(commit + 1).build(), WELL);
