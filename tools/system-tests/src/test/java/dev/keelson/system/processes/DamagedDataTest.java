@@ -122,8 +122,11 @@ class DamagedDataTest {
           put(member, "b", "2".repeat(2_000));
           member.kill();
           Path segment = lastSegment(member);
-          int inLastValue = (int) endOfData(segment) - 1_000;
-          writeInt(segment, inLastValue, readInt(segment, inLastValue) ^ 1);
+          // Includes any record of the commit index, which may follow the last put.
+          int end = (int) endOfData(segment);
+          for (int at = end - 1_000; at < end; at += Integer.BYTES) {
+            writeInt(segment, at, -1);
+          }
           assertDamaged(cluster, member.spec(), segment.getFileName().toString());
 
           member.respecify(member.spec().withFlags("--force-new-cluster"));
