@@ -131,11 +131,21 @@ final class SimulatedTransport implements MemberTransport {
   void dial() {
     for (var peer : life.core().store().members().table().members()) {
       var there = world.find(peer.id()).flatMap(SimulatedMember::process);
-      if (peer.id() != life.id() && there.isPresent() && !isConnectedTo(there.get())) {
+      if (peer.id() != life.id()
+          && there.isPresent()
+          && (!isConnectedTo(there.get()) || noticesRemovalBy(there.get()))) {
         dial(peer.id());
       }
     }
     life.plan(DIAL_NANOS, this::dial);
+  }
+
+  /**
+   * A peer closes the connection of a member that it removes. A faulty network can hide that, and a
+   * learner sends nothing by which it would find out.
+   */
+  private boolean noticesRemovalBy(MemberLife peer) {
+    return world.faultsAreOver() && peer.core().store().members().table().isRemoved(life.id());
   }
 
   void dial(long peer) {
