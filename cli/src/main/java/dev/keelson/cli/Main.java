@@ -68,6 +68,8 @@ public final class Main {
     // By name, so that the AWS SDK is not loaded unless a bucket is used.
     properties.putIfAbsent(
         "software.amazon.awssdk.http.service.impl", "dev.keelson.server.backup.s3.AwsHttpService");
+    // Keeps the connections of parallel downloads open. The default is 5.
+    properties.putIfAbsent("http.maxConnections", "32");
     // Allows the password in https_proxy.
     properties.putIfAbsent("jdk.http.auth.tunneling.disabledSchemes", "");
   }

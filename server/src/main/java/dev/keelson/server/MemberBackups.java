@@ -23,6 +23,7 @@ import java.util.function.BooleanSupplier;
 /** Wires the backups of a member. */
 final class MemberBackups {
   private static final String WORKER = "keelson-backup";
+  private static final int WHOLE_STATE_BYTES = 2_048;
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
 
   private MemberBackups() {}
@@ -52,7 +53,8 @@ final class MemberBackups {
             new ReadRate(config.limits().snapshotSaveBytesPerSecond(), machine.clock()),
             machine.clock(),
             replica::epochSeconds,
-            machine.random());
+            machine.random(),
+            WHOLE_STATE_BYTES);
     try {
       var place = BackupPlaces.open(rule.get().location(), machine.disk());
       var trial = new RestoreTrial(place, machine.disk(), config.identity().dataDir());

@@ -5,6 +5,7 @@ import dev.keelson.cli.ctl.print.RawText;
 import dev.keelson.etcd.bolt.BoltException;
 import dev.keelson.server.Machine;
 import dev.keelson.server.admin.DirectoryRestore;
+import dev.keelson.server.admin.RevisionBump;
 import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
@@ -40,7 +41,15 @@ final class SnapshotRestoreCommand implements LocalCommand {
           "skip the checksum check; required for a database copied from a data directory");
   private static final Flag BUMP_REVISION =
       Flag.number(
-          "bump-revision", 0, "increase the revision by this amount; requires --mark-compacted");
+          "bump-revision",
+          0,
+          "increase the revision by this amount, or a multiple that exceeds all backups; requires"
+              + " --mark-compacted");
+  private static final Flag ABOVE_REVISION =
+      Flag.number(
+          "above-revision",
+          0,
+          "with --bump-revision: also exceed this revision, which clients have seen");
   private static final Flag MARK_COMPACTED =
       Flag.on(
           "mark-compacted", "mark all earlier revisions as compacted; requires --bump-revision");
@@ -97,14 +106,15 @@ final class SnapshotRestoreCommand implements LocalCommand {
             SOURCE_WAL_DIR,
             INCLUDE_UNCOMMITTED));
     flags.add(BackupFlags.IDENTITY);
-    flags.addAll(List.of(SKIP_HASH_CHECK, BUMP_REVISION, MARK_COMPACTED, MEMORY_MAP));
+    flags.addAll(
+        List.of(SKIP_HASH_CHECK, BUMP_REVISION, ABOVE_REVISION, MARK_COMPACTED, MEMORY_MAP));
     return flags;
   }
 
   @Override
   public int run(Arguments arguments, Session session) throws CtlException {
     String from = arguments.onlyWord("snapshot restore requires exactly one argument");
-    long bump = bump(arguments);
+    var bump = bump(arguments);
     var request =
         new SavedStore.Request(
             wanted(arguments), timeline(arguments), arguments.isOn(ALLOW_STALE_STATE.name()));
@@ -159,7 +169,11 @@ final class SnapshotRestoreCommand implements LocalCommand {
   }
 
   private static SnapshotRestore.Restored restore(
-      String from, Arguments arguments, SavedStore.Request request, long bump, ServerConfig config)
+      String from,
+      Arguments arguments,
+      SavedStore.Request request,
+      RevisionBump bump,
+      ServerConfig config)
       throws CtlException, IOException {
     var tools = Machine.own(config).storage();
     boolean isPointInTime =
@@ -232,7 +246,7 @@ final class SnapshotRestoreCommand implements LocalCommand {
     }
   }
 
-  private static long bump(Arguments arguments) throws CtlException {
+  private static RevisionBump bump(Arguments arguments) throws CtlException {
     long bump = arguments.number(BUMP_REVISION.name());
     boolean compacted = arguments.isOn(MARK_COMPACTED.name());
     if (bump < 0) {
@@ -244,7 +258,11 @@ final class SnapshotRestoreCommand implements LocalCommand {
               ? "--mark-compacted disallowed if --bump-revision is 0"
               : "--mark-compacted required if --revision-bump > 0");
     }
-    return bump;
+    long issued = arguments.number(ABOVE_REVISION.name());
+    if (issued < 0 || (issued > 0 && bump == 0)) {
+      throw CtlException.badArgs("--above-revision must be positive, and requires --bump-revision");
+    }
+    return new RevisionBump(bump, issued);
   }
 
   /** The member's own settings, read by its own rules. */

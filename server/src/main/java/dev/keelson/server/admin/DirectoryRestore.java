@@ -53,7 +53,7 @@ public final class DirectoryRestore {
    * @throws IOException with one line for the operator
    */
   public static Restored run(
-      StorageEnvironment tools, Source source, long bumpRevision, ServerConfig config)
+      StorageEnvironment tools, Source source, RevisionBump bump, ServerConfig config)
       throws IOException {
     var files = DataDirectory.of(tools.disk(), source.dataDir, source.walDir);
     if (files.inspect() instanceof DirectoryState.MemberData data
@@ -73,7 +73,7 @@ public final class DirectoryRestore {
                   ? replayed(tools, copy(tools, live, scratch), log, last)
                   : MvccStore.open(tools.engines().openReadOnly(live), StorageEnvironment.UNCACHED);
       var warnings = leftOut(source.dataDir, log, last, end);
-      return SnapshotRestore.run(tools, source.dataDir, store, bumpRevision, config).with(warnings);
+      return SnapshotRestore.run(tools, source.dataDir, store, bump, config).with(warnings);
     } catch (EngineException | UncheckedIOException e) {
       throw new RecoveryException(
           "failed to restore from %s: %s".formatted(source.dataDir, e.getMessage()));

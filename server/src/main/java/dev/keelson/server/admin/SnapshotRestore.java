@@ -6,6 +6,7 @@ import dev.keelson.machine.disk.Disk;
 import dev.keelson.machine.disk.SystemEntries;
 import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlace;
+import dev.keelson.server.backup.IssuedRevisions;
 import dev.keelson.server.backup.PlainSnapshot;
 import dev.keelson.server.backup.SavedStore;
 import dev.keelson.server.backup.Wanted;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Makes the data directory of a member from a snapshot. Members that are made of one file with the
@@ -45,20 +47,20 @@ public final class SnapshotRestore {
 
   private final StorageEnvironment tools;
   private final Disk disk;
-  private final long bumpRevision;
   private final ServerConfig config;
+  private final List<String> warnings = new ArrayList<>();
+  private RevisionBump bump;
 
   /**
    * The data to restore.
    *
    * @param path a snapshot, or the data directory of an etcd that was stopped
    * @param skipHashCheck for a database that was copied from a data directory, and has no digest
-   * @param bumpRevision added to the revision; see {@link StateImport#raiseRevision}
    * @param identities decrypt an encrypted snapshot
    */
-  public record Source(Path path, boolean skipHashCheck, long bumpRevision, Identities identities) {
+  public record Source(Path path, boolean skipHashCheck, RevisionBump bump, Identities identities) {
     public Source(Path path, boolean skipHashCheck, long bumpRevision) {
-      this(path, skipHashCheck, bumpRevision, Identities.NONE);
+      this(path, skipHashCheck, new RevisionBump(bumpRevision, 0), Identities.NONE);
     }
   }
 
@@ -73,9 +75,10 @@ public final class SnapshotRestore {
       this(identity, revision, List.of());
     }
 
-    /** The same member with these warnings. */
+    /** The same member with these warnings too. */
     public Restored with(List<String> others) {
-      return new Restored(identity, revision, List.copyOf(others));
+      return new Restored(
+          identity, revision, Stream.concat(warnings.stream(), others.stream()).toList());
     }
   }
 
@@ -101,11 +104,11 @@ public final class SnapshotRestore {
     StateImport fill(MvccStore store, MemberTable members, Path directory) throws IOException;
   }
 
-  private SnapshotRestore(StorageEnvironment tools, long bumpRevision, ServerConfig config)
+  private SnapshotRestore(StorageEnvironment tools, RevisionBump bump, ServerConfig config)
       throws IOException {
     this.tools = tools;
     this.disk = tools.disk();
-    this.bumpRevision = bumpRevision;
+    this.bump = bump;
     this.config = config;
     requireEmpty(config.identity().dataDir(), "data-dir");
     if (config.identity().walDir().isPresent()) {
@@ -121,17 +124,13 @@ public final class SnapshotRestore {
    */
   public static Restored run(StorageEnvironment tools, Source source, ServerConfig config)
       throws IOException {
-    var restore = new SnapshotRestore(tools, source.bumpRevision, config);
+    var restore = new SnapshotRestore(tools, source.bump, config);
     return Files.isDirectory(source.path)
         ? restore.fromMember(source.path)
         : restore.fromFile(source);
   }
 
-  /**
-   * The same from backups of the members and the changes after them.
-   *
-   * @param bumpRevision added to the revision; see {@link StateImport#raiseRevision}
-   */
+  /** The same from backups of the members and the changes after them. */
   public static Restored run(
       StorageEnvironment tools,
       BackupPlace place,
@@ -139,7 +138,8 @@ public final class SnapshotRestore {
       long bumpRevision,
       ServerConfig config)
       throws IOException {
-    return run(tools, place, SavedStore.Request.of(wanted), bumpRevision, config);
+    return run(
+        tools, place, SavedStore.Request.of(wanted), new RevisionBump(bumpRevision, 0), config);
   }
 
   /** The same with a choice of history, or with a state that is not exact. */
@@ -147,19 +147,22 @@ public final class SnapshotRestore {
       StorageEnvironment tools,
       BackupPlace place,
       SavedStore.Request request,
-      long bumpRevision,
+      RevisionBump bump,
       ServerConfig config)
       throws IOException {
-    var warnings = new ArrayList<String>();
+    var restore = new SnapshotRestore(tools, bump, config);
     Content content =
         (store, members, directory) -> {
           var temporary = new BackupDirectory(tools.disk(), directory);
           try (var from = SavedStore.open(place, request, temporary)) {
-            from.warnings().forEach(problem -> warnings.add(problem.line()));
+            from.warnings().forEach(problem -> restore.warnings.add(problem.line()));
+            if (bump.amount() > 0) {
+              restore.exceed(IssuedRevisions.in(place));
+            }
             return EtcdImport.run(place.toString(), new StoreOrigin.Backup(from), store, members);
           }
         };
-    return new SnapshotRestore(tools, bumpRevision, config).write(content).with(warnings);
+    return restore.write(content);
   }
 
   /**
@@ -171,10 +174,10 @@ public final class SnapshotRestore {
       StorageEnvironment tools,
       Path name,
       StoreSource source,
-      long bumpRevision,
+      RevisionBump bump,
       ServerConfig config)
       throws IOException {
-    return new SnapshotRestore(tools, bumpRevision, config)
+    return new SnapshotRestore(tools, bump, config)
         .write(
             (store, members, directory) -> {
               try (var from = source.open(directory);
@@ -185,6 +188,15 @@ public final class SnapshotRestore {
             });
   }
 
+  private void exceed(IssuedRevisions issued) {
+    bump = bump.above(issued.highest());
+    issued
+        .unreadable()
+        .forEach(
+            file ->
+                warnings.add("the highest issued revision is not known exactly: " + file.line()));
+  }
+
   private Restored fromFile(Source source) throws IOException {
     try (var file = PlainSnapshot.open(source.path, source.identities)) {
       if (!source.skipHashCheck) {
@@ -192,6 +204,9 @@ public final class SnapshotRestore {
           throw new RestoreException("snapshot missing hash but --skip-hash-check=false");
         }
         SnapshotDigest.check(file, file.content());
+      }
+      if (bump.amount() > 0) {
+        exceed(IssuedRevisions.around(source.path, disk));
       }
       try (var from = EtcdStore.open(file)) {
         return write((store, members, unused) -> EtcdImport.run(source.path, from, store, members));
@@ -235,14 +250,15 @@ public final class SnapshotRestore {
                     store -> {
                       var copy = content.fill(store, members, download);
                       copy.markRestored();
-                      if (bumpRevision > 0) {
-                        copy.raiseRevision(bumpRevision);
+                      if (bump.amount() > 0) {
+                        bump.warning(store.pendingRevision()).ifPresent(warnings::add);
+                        copy.raiseRevision(bump.from(store.pendingRevision()));
                       }
                       return copy;
                     });
         disk.deleteTree(download);
         directory.complete();
-        return new Restored(member, revision);
+        return new Restored(member, revision).with(warnings);
       } catch (IOException | RuntimeException e) {
         clear(log);
         throw e;

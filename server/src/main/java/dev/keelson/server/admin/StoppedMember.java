@@ -34,6 +34,7 @@ public final class StoppedMember implements AutoCloseable {
   private final StoppedLog log;
   private final LogPosition applied;
   private final LogPosition last;
+  private final long revision;
   private final boolean isAhead;
   private final LatestState latest;
   private final CloseStack held;
@@ -44,6 +45,7 @@ public final class StoppedMember implements AutoCloseable {
     this.self = self;
     this.log = data.log().orElseThrow();
     this.applied = data.summary().applied();
+    this.revision = data.summary().revision();
     this.last = data.last();
     this.isAhead = data.isAhead();
     this.latest = data.latest();
@@ -126,6 +128,11 @@ public final class StoppedMember implements AutoCloseable {
   /** Its last entry, committed or not. */
   public LogPosition last() {
     return last;
+  }
+
+  /** Its revision if each entry that only the WAL has is a write. */
+  public long maxRevision() {
+    return revision + last.index() - applied.index();
   }
 
   public LatestState latest() {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A folder {@code restore-N} of a location, into which the Helm chart of an earlier release put the
@@ -57,6 +58,11 @@ record BackupFolder(BackupPlace parent, String name) implements BackupPlace {
   @Override
   public InputStream read(String file) throws IOException {
     return parent.read(path(file));
+  }
+
+  @Override
+  public void readAhead(Stream<String> files) {
+    parent.readAhead(files.map(this::path));
   }
 
   @Override

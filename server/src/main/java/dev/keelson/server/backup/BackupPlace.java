@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Where backups are kept. Used by one thread. */
 public interface BackupPlace extends AutoCloseable {
@@ -57,6 +58,9 @@ public interface BackupPlace extends AutoCloseable {
   default void checkGrowingFile() throws IOException {}
 
   InputStream read(String name) throws IOException;
+
+  /** Announces the change files that will be read next, in order. */
+  default void readAhead(Stream<String> names) {}
 
   /** The keys with which encrypted files are read. Members have none. */
   default Identities identities() {

@@ -17,22 +17,29 @@ public final class BackupPlaces {
    * @throws IOException if a library is missing
    */
   public static BackupPlace open(BackupLocation location, Disk disk) throws IOException {
-    return open(location, disk, Identities.NONE);
+    return open(location, disk, Identities.NONE, false);
   }
 
-  /** The same, with the keys for encrypted backups. */
+  /** The same for a command, which only reads, and may have the keys for encrypted backups. */
   public static BackupPlace open(BackupLocation location, Disk disk, Identities identities)
+      throws IOException {
+    return open(location, disk, identities, true);
+  }
+
+  private static BackupPlace open(
+      BackupLocation location, Disk disk, Identities identities, boolean cached)
       throws IOException {
     return switch (location) {
       case BackupLocation.Directory(var path) -> new BackupDirectory(disk, path, identities);
-      case BackupLocation.Bucket bucket -> open(bucket, identities);
+      case BackupLocation.Bucket bucket -> open(bucket, identities, cached);
     };
   }
 
-  private static BackupPlace open(BackupLocation.Bucket bucket, Identities identities)
-      throws IOException {
+  private static BackupPlace open(
+      BackupLocation.Bucket bucket, Identities identities, boolean cached) throws IOException {
     try {
-      return new S3Bucket(bucket, S3Connection::open, identities);
+      var opened = new S3Bucket(bucket, S3Connection::open, identities);
+      return cached ? opened.withCache() : opened;
     } catch (NoClassDefFoundError e) {
       throw new IOException(
           "S3 backups require the S3 client of the AWS SDK on the class path; missing"

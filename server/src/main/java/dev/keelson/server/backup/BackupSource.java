@@ -14,6 +14,8 @@ import java.util.function.Supplier;
  * @param followsInTerm the term in which this member follows a leader and has caught up; or 0
  * @param barriers each becomes true once the store has all that was committed before it was made
  * @param epochSeconds the cluster's clock, which labels backups and never orders them
+ * @param wholeStateBytes leases, users and roles up to this size are saved whole at each change,
+ *     which earlier releases can restore too
  */
 public record BackupSource(
     Supplier<ReadView> views,
@@ -25,4 +27,5 @@ public record BackupSource(
     ReadRate rate,
     Clock clock,
     LongSupplier epochSeconds,
-    RandomSource random) {}
+    RandomSource random,
+    int wholeStateBytes) {}

@@ -1,5 +1,6 @@
 package dev.keelson.server.backup;
 
+import dev.keelson.api.backup.PartHead;
 import dev.keelson.api.console.Trial;
 import dev.keelson.machine.work.ReportingRound;
 import dev.keelson.machine.work.Worker;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -61,6 +61,9 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private final BackupSource source;
   private final RestoreTrial trial;
   private final LocationWatch watch;
+  private final BackupSchedule schedule;
+  private final RestorabilityCheck check;
+  private final BackupRequests requests = new BackupRequests();
   private final Worker worker;
   private final CompactionHold hold;
   private final BackupHealth health;
@@ -81,21 +84,16 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   private Optional<StreamChoice> choice = Optional.empty();
   private Optional<ChangeStream> lastUsed = Optional.empty();
   private volatile String written = "";
-  private volatile String timeline = "";
+  private volatile PartHead lastHead = PartHead.getDefaultInstance();
+  private volatile boolean hasBackup = true;
 
   /** The streams of this cluster's timeline. */
   private final Set<String> ours = new HashSet<>();
-
-  /** Taken from the newest backup's time once, so that a step of the clock does not change it. */
-  private OptionalLong backupDueNanos = OptionalLong.empty();
 
   private long changesDueNanos;
 
   /** A location that has never worked is probably misconfigured, and is retried slowly. */
   private long retrySeconds = LONGEST_RETRY_SECONDS;
-
-  /** When a full backup is retried; 0 unless the last attempt failed. */
-  private long backupRetryEpochSeconds;
 
   /**
    * The newest backup.
@@ -147,6 +145,8 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     this.health = new BackupHealth(source.clock(), source.epochSeconds());
     this.store = new StoreAccess(source.views());
     this.context = new ChangeStream.Context(place, source, store, health, rule);
+    this.schedule = new BackupSchedule(rule.intervalSeconds(), source);
+    this.check = new RestorabilityCheck(place, source);
     this.watch = new LocationWatch(context);
     this.lookDueNanos = source.clock().nanoTime();
   }
@@ -160,9 +160,23 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     return written;
   }
 
-  /** The timeline of the files that this member writes; empty while it writes none. */
-  public String timeline() {
-    return written.isEmpty() ? "" : timeline;
+  public BackupStatus status() {
+    var head = lastHead;
+    return written.isEmpty()
+        ? BackupStatus.NONE
+        : new BackupStatus(
+            !hasBackup || check.isDamaged(),
+            check.checkedEpochSeconds(),
+            head.getTimeline(),
+            head.getRolledBackFrom());
+  }
+
+  /** Writes a full backup, and returns its name. That is empty if this member is not a writer. */
+  public CompletableFuture<String> request(boolean acceptRollback) {
+    var file = requests.add(acceptRollback);
+    asked = true;
+    worker.wake();
+    return file;
   }
 
   public Latest latest() {
@@ -237,11 +251,12 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       long nanos = step();
       retrySeconds = 1;
       // Nothing has been written yet while the choice of a stream is open.
-      if (backupRetryEpochSeconds == 0 && choice.isEmpty() && health.recovered()) {
+      if (!schedule.isRetrying() && choice.isEmpty() && health.recovered()) {
         log.info("backups have recovered place={}", place);
       }
       return nanos;
     } catch (CancelledException e) {
+      requests.fail(e);
       log.info("backup cancelled place={} reason={}", place, e.getMessage());
       return SECOND_NANOS;
     } catch (IOException | RuntimeException | LinkageError e) {
@@ -260,6 +275,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
 
   private void report(Throwable cause) {
     health.failed();
+    requests.fail(cause);
     if (cause instanceof EngineException ofStore) {
       throw ofStore;
     }
@@ -283,6 +299,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     var present = presentRole();
     if (!present.equals(role)) {
       role = present;
+      check.reset();
       roleSinceNanos = source.clock().nanoTime();
       lookDueNanos = roleSinceNanos;
       changes = Optional.empty();
@@ -319,7 +336,10 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     changes = Optional.empty();
     choice = Optional.empty();
     written = "";
-    backupRetryEpochSeconds = 0;
+    schedule.cancelRetry();
+    if ((role.term == 0 || sharing == Sharing.SHARED) && requests.begin()) {
+      requests.complete("");
+    }
     health.saved(-1);
     long now = source.clock().nanoTime();
     boolean looks = now - lookDueNanos >= 0;
@@ -341,33 +361,33 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     if (!saveChanges()) {
       return SECOND_NANOS / LOOKS_WHILE_WAITING;
     }
-    String stream = changes.orElseThrow().id();
-    long now = source.epochSeconds().getAsLong();
-    var times =
-        backups(ours::contains).stream()
-            .filter(backup -> backup.stream().equals(stream))
-            .map(BackupFile::epochSeconds)
-            .toList();
-    long nanos = source.clock().nanoTime();
-    if (times.isEmpty() || backupDueNanos.isEmpty()) {
-      long last =
-          times.stream()
-              .filter(time -> time <= now + ChangeStream.SKEW_SECONDS)
-              .reduce(0L, Math::max);
-      backupDueNanos =
-          OptionalLong.of(nanos + Math.max(0, last + rule.intervalSeconds() - now) * SECOND_NANOS);
+    var stream = changes.orElseThrow();
+    var backups =
+        backups(ours::contains).stream().filter(file -> file.stream().equals(stream.id())).toList();
+    hasBackup = !backups.isEmpty();
+    long due = schedule.nanosUntilDue(backups);
+    long untilChanges = place.pace().changesSeconds() * SECOND_NANOS;
+    if (hasBackup && (due > 0 || schedule.isRetrying())) {
+      check.runIfDue(stream, backups, this::pace, unused -> keepUp()).ifPresent(this::reportDamage);
     }
-    long due = backupDueNanos.getAsLong() - nanos;
-    if (due > 0) {
-      backupRetryEpochSeconds = 0;
-      return Math.min(due, place.pace().changesSeconds() * SECOND_NANOS);
+    boolean requested = requests.begin();
+    if (!requested && due > 0 && !check.isDamaged()) {
+      schedule.cancelRetry();
+      return Math.min(due, untilChanges);
     }
-    long untilRetry = backupRetryEpochSeconds - now;
-    if (untilRetry > 0 && untilRetry <= LONGEST_RETRY_SECONDS) {
-      return place.pace().changesSeconds() * SECOND_NANOS;
+    if (!requested && !schedule.mayStart(check.isDamaged())) {
+      return untilChanges;
     }
-    tryBackup(stream, !times.isEmpty(), now);
+    tryBackup(stream, hasBackup && !requested && !check.isDamaged());
     return SECOND_NANOS;
+  }
+
+  private void reportDamage(Problem damage) {
+    health.failedOnce();
+    log.error(
+        "backups are incomplete; writing a new full backup place={} reason={}",
+        place,
+        damage.line());
   }
 
   /** The backups of these streams. One from the future is not the latest: the clock was wrong. */
@@ -417,7 +437,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     var deciding = choice.isPresent() ? choice.get() : new StreamChoice(context, lastUsed);
     changes = deciding.open();
     choice = changes.isPresent() ? Optional.empty() : Optional.of(deciding);
-    backupDueNanos = OptionalLong.empty();
+    schedule.reset();
     ours.clear();
     changes.map(deciding::streamsBefore).ifPresent(ours::addAll);
     return changes.isPresent();
@@ -427,7 +447,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     if (!stream.id().equals(written)) {
       log.info("backups use a timeline place={} timeline={}", place, stream.timeline());
     }
-    timeline = stream.timeline();
+    lastHead = stream.lastHead();
     written = stream.id();
     lastUsed = Optional.of(stream);
     ours.add(stream.id());
@@ -443,17 +463,25 @@ public final class Backups extends ReportingRound implements AutoCloseable {
   }
 
   /** Changes are still saved while full backups fail, as on a nearly full disk. */
-  private void tryBackup(String stream, boolean hasEarlier, long now) throws CancelledException {
+  private void tryBackup(ChangeStream stream, boolean withTrial) throws CancelledException {
     try {
       requireSameWriter();
       // A member cannot read encrypted backups.
-      if (hasEarlier && rule.recipients().isEmpty()) {
-        trial.runIfDue(stream, latest.bytes(), now, this::pace); // now, as most changes follow it
+      if (withTrial && rule.recipients().isEmpty()) {
+        trial.runIfDue(stream.id(), latest.bytes(), source.epochSeconds().getAsLong(), this::pace);
+      }
+      if (requests.acceptRollback()) {
+        stream.acceptRollback();
+        saveChangesDuringBackup();
       }
       long begunNanos = source.clock().nanoTime();
+      var lastFile = stream.file();
+      stream.beginFile(); // the backup must not depend on an earlier file
       var backup = store.read(this::save);
-      backupDueNanos = OptionalLong.of(begunNanos + rule.intervalSeconds() * SECOND_NANOS);
-      backupRetryEpochSeconds = 0;
+      schedule.written(begunNanos, check.isDamaged());
+      hasBackup = true;
+      check.written(backup, lastFile);
+      requests.complete(backup.name());
       log.info("backup written place={} file={}", place, backup.name());
       new Retention(place, rule, ours, this::keepUp).apply(backup);
       var unused = backups(ours::contains);
@@ -461,8 +489,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       throw e;
     } catch (IOException | RuntimeException | LinkageError e) {
       report(e);
-      backupRetryEpochSeconds =
-          source.epochSeconds().getAsLong() + (makeRoom(e) ? 1 : LONGEST_RETRY_SECONDS);
+      schedule.retryAfter(makeRoom(e) ? 1 : BackupSchedule.RETRY_SECONDS);
     }
   }
 
@@ -501,14 +528,18 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     }
     if (asked || source.clock().nanoTime() - changesDueNanos >= 0) {
       asked = false;
-      requireSameWriter();
-      var outcome = append(changes.orElseThrow());
-      if (outcome == Outcome.OVERTAKEN) {
-        throw new CancelledException("another member has added to these backups");
-      }
-      if (outcome != Outcome.SAVED) {
-        throw new IOException("a compaction removed changes that were not saved in time");
-      }
+      saveChangesDuringBackup();
+    }
+  }
+
+  private void saveChangesDuringBackup() throws IOException {
+    requireSameWriter();
+    var outcome = append(changes.orElseThrow());
+    if (outcome == Outcome.OVERTAKEN) {
+      throw new CancelledException("another member has added to these backups");
+    }
+    if (outcome != Outcome.SAVED) {
+      throw new IOException("a compaction removed changes that were not saved in time");
     }
   }
 

@@ -78,6 +78,7 @@ final class ChangeStream {
         PartHead.newBuilder()
             .setTimeline(previous.getTimeline())
             .setStreamNumber(previous.getStreamNumber())
+            .setRolledBackFrom(previous.getRolledBackFrom())
             .setBeforeEpochSeconds(previous.getBeforeEpochSeconds());
     if (previous.hasRepeatedTimes()) {
       carried.setRepeatedTimes(previous.getRepeatedTimes());
@@ -86,7 +87,7 @@ final class ChangeStream {
     this.file = new ChangesFile(id, revision, fileNumber, context.source.disks().own());
     this.revision = revision;
 
-    this.states = new StateRecorder(context.source.clock());
+    this.states = new StateRecorder(context.source.clock(), context.source.wholeStateBytes());
   }
 
   /** A new stream from the newest revision on. It needs a backup. */
@@ -127,6 +128,17 @@ final class ChangeStream {
     return head.setRevision(content.revision())
         .setCompactRevision(Math.max(content.compactRevision(), 0))
         .build();
+  }
+
+  /** Takes effect with the next part. */
+  void acceptRollback() {
+    carried.clearRolledBackFrom();
+    beginFile();
+  }
+
+  /** The file that has the last part. */
+  ChangesFile file() {
+    return file;
   }
 
   String id() {
@@ -189,7 +201,7 @@ final class ChangeStream {
       gathered.write(gathered.lastMain); // a recovery has raised the revision
       return Outcome.DIVERGED;
     }
-    state.ifPresent(gathered.part::setState);
+    state.ifPresent(gathered.part::mergeFrom);
     gathered.write(newest);
     writtenCompaction = head.getCompactRevision();
     if (content.compactRevision() > file.after()) {

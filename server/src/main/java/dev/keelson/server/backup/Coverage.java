@@ -174,8 +174,8 @@ public final class Coverage {
         }
       }
     }
+    stream.scanRest();
     for (ChangesFile file : stream.changes()) {
-      var unused = stream.scan(file);
       if (!stream.hasPredecessor(file) && !file.equals(stream.changes().getFirst())) {
         String hole = "follows a file that is missing or was never written";
         problems.add(new Problem(file.name(), hole, true));

@@ -116,6 +116,7 @@ final class OpenBackup implements Closeable {
     if (file.revision() < revision) {
       stream.forEachPart(
           file.revision(),
+          revision,
           part -> {
             for (SavedChange change : cursor.accept(part).orElse(List.of())) {
               if (change.getMain() <= revision) {

@@ -135,7 +135,7 @@ final class PartReader implements Closeable {
         || (withContent && Parts.crc(content, 0, contentBytes) != contentCrc)) {
       return stopped(Stop.CORRUPT_PART);
     }
-    return Optional.of(new Part(head, parse(format, content)));
+    return Optional.of(new Part(head, Parts.withoutGuard(parse(format, content))));
   }
 
   private PartContent parse(int format, byte[] content) throws IOException {

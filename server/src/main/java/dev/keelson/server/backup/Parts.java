@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import dev.keelson.api.backup.PartContent;
 import dev.keelson.api.backup.PartHead;
+import dev.keelson.api.backup.SavedChange;
+import dev.keelson.api.backup.StateChange;
 import dev.keelson.server.support.age.Recipients;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -24,10 +26,18 @@ final class Parts {
   static final int ENCRYPTED_FORMAT = 2;
 
   /**
-   * Format 3 adds timelines to the head, and names itself only there: earlier releases read its
-   * parts as format 1 or 2. A format that they cannot read must be named in the header too.
+   * Format 3 adds timelines, and format 4 adds deltas of the state. They are named only in the
+   * head, so that a member of an earlier release can continue the files as format 1 or 2.
    */
-  static final int FORMAT = 3;
+  static final int FORMAT = 4;
+
+  /**
+   * The first change of a part with a delta. Earlier releases take it for a gap, and refuse to
+   * restore what follows. They would otherwise ignore the delta, and restore outdated users or
+   * leases.
+   */
+  private static final SavedChange DELTA_GUARD =
+      SavedChange.newBuilder().setMain(Long.MAX_VALUE).setDelete(true).build();
 
   /** Enough to notice another change, and too little to confirm a guessed value. */
   private static final int CHECKSUM_BYTES = 2;
@@ -43,8 +53,10 @@ final class Parts {
 
   static byte[] encode(PartHead head, PartContent content, Recipients recipients)
       throws IOException {
+    var stored =
+        hasDelta(content) ? content.toBuilder().addChanges(0, DELTA_GUARD).build() : content;
     if (recipients.isEmpty()) {
-      return encode(PLAIN_FORMAT, head, content.getSerializedSize(), content::writeTo);
+      return encode(PLAIN_FORMAT, head, stored.getSerializedSize(), stored::writeTo);
     }
     var extended = head.toBuilder().setRecipientsId(idOf(recipients));
     if (content.getChangesCount() > 0) {
@@ -53,7 +65,7 @@ final class Parts {
           last.toBuilder().setKeyValue(checksum(last.getKeyValue().toByteArray(), recipients)));
     }
     var encrypted = ByteString.newOutput();
-    recipients.write(encrypted, content::writeTo);
+    recipients.write(encrypted, stored::writeTo);
     return encode(
         ENCRYPTED_FORMAT,
         extended.build(),
@@ -80,6 +92,15 @@ final class Parts {
         .putInt(crc(part, HEADER_BYTES, headBytes))
         .putInt(contentCrc);
     return part;
+  }
+
+  private static boolean hasDelta(PartContent content) {
+    return content.hasStateDelta()
+        || content.getStateChanges().getChangesList().stream().anyMatch(StateChange::hasAuthDelta);
+  }
+
+  static PartContent withoutGuard(PartContent stored) {
+    return hasDelta(stored) ? stored.toBuilder().removeChanges(0).build() : stored;
   }
 
   /** Never 0. */

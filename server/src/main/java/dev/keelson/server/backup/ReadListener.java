@@ -1,6 +1,7 @@
 package dev.keelson.server.backup;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 
 /** Follows a long read of the store, to slow it down or to end it. */
 @FunctionalInterface
@@ -11,4 +12,15 @@ public interface ReadListener {
    * @throws IOException if the rest is not wanted
    */
   void read(long bytes) throws IOException;
+
+  /** Throws {@link UncheckedIOException}, so that its failure is not taken for one of the file. */
+  default ReadListener unchecked() {
+    return bytes -> {
+      try {
+        read(bytes);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    };
+  }
 }

@@ -12,7 +12,9 @@ import dev.keelson.server.backup.SavedStream.Moment;
 import dev.keelson.server.state.timeline.StoreTimeline;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -35,6 +37,7 @@ final class Replay implements SavedStream.PartConsumer {
   private final long lastIndex;
   private final long baseIndex;
   private final ChangeCursor cursor;
+  private final Map<Long, StateDecoder> decoders = new HashMap<>();
   private final List<Doubt> doubts = new ArrayList<>();
 
   /** Revisions after which unusable changes continue. */
@@ -114,7 +117,7 @@ final class Replay implements SavedStream.PartConsumer {
   static Replay run(SavedStream stream, OpenBackup backup, Moment limit, long lastIndex)
       throws IOException {
     var replay = new Replay(stream, backup, limit, lastIndex);
-    stream.forEachPart(backup.file().revision(), replay);
+    stream.forEachPart(backup.file().revision(), limit.revision(), replay);
     replay.finish();
     return replay;
   }
@@ -177,7 +180,10 @@ final class Replay implements SavedStream.PartConsumer {
   @Override
   public boolean part(Part part) throws IOException {
     var head = part.head();
-    var content = part.content();
+    var content =
+        decoders
+            .computeIfAbsent(file.orElseThrow().writer(), unused -> new StateDecoder())
+            .expand(part.content());
     if (isOfOtherLog(head)) {
       return false;
     }
@@ -210,6 +216,9 @@ final class Replay implements SavedStream.PartConsumer {
     if (content.hasState()) {
       settle(content.getState(), Moment.of(head));
       stateIndex = head.getPoint().getIndex();
+    } else if (content.hasStateDelta()) {
+      // A part that advances the revision also lists its changes one by one.
+      lost |= head.getRevision() == before;
     } else if (!lost && isUnchangedByOmission() && content.getSerializedSize() < SPLIT_BYTES) {
       settleUnchanged(head.getRevision() + 1, head.getBeforeEpochSeconds());
     }
@@ -223,8 +232,9 @@ final class Replay implements SavedStream.PartConsumer {
   }
 
   private boolean changesState(PartContent content) {
-    return content.hasState()
-        && !state.differences(new ReplayedState(content.getState())).isEmpty();
+    return content.hasStateDelta()
+        || (content.hasState()
+            && !state.differences(new ReplayedState(content.getState())).isEmpty());
   }
 
   private void advance(Part part, List<SavedChange> changes) throws IOException {

@@ -1,27 +1,38 @@
 package dev.keelson.server.backup;
 
+import com.google.protobuf.ByteString;
+import dev.keelson.api.authpb.Role;
+import dev.keelson.api.authpb.User;
+import dev.keelson.api.backup.AuthDelta;
 import dev.keelson.api.backup.SavedLease;
 import dev.keelson.api.backup.SavedState;
 import dev.keelson.api.backup.StateChange;
 import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.api.quota.QuotaRuleSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Leases, users, roles, alarms and quotas while changes are replayed. */
 final class ReplayedState {
   static final String LEASES = "leases";
 
   private final Map<Long, SavedLease> leases = new LinkedHashMap<>();
-  private SavedState auth;
+  private final Map<ByteString, User> users =
+      new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+  private final Map<ByteString, Role> roles =
+      new TreeMap<>(ByteString.unsignedLexicographicalComparator());
+  private boolean authEnabled;
+  private long authRevision;
   private SavedState alarms;
   private List<QuotaRule> quotas;
 
   ReplayedState(SavedState state) {
     state.getLeasesList().forEach(lease -> leases.put(lease.getId(), lease));
-    this.auth = state.toBuilder().clearLeases().clearAlarms().clearQuotas().build();
+    replaceAuth(state);
     this.quotas = state.getQuotasList();
     this.alarms = SavedState.newBuilder().addAllAlarms(state.getAlarmsList()).build();
   }
@@ -30,11 +41,79 @@ final class ReplayedState {
     switch (change.getChangeCase()) {
       case GRANTED -> leases.put(change.getGranted().getId(), change.getGranted());
       case REVOKED -> leases.remove(change.getRevoked());
-      case AUTH -> auth = change.getAuth();
+      case AUTH -> replaceAuth(change.getAuth());
+      case AUTH_DELTA -> changeAuth(change.getAuthDelta());
       case ALARMS -> alarms = change.getAlarms();
       case QUOTAS -> quotas = change.getQuotas().getRulesList();
       case CHANGE_NOT_SET -> {}
     }
+  }
+
+  private void replaceAuth(SavedState state) {
+    users.clear();
+    roles.clear();
+    changeAuth(
+        AuthDelta.newBuilder()
+            .setEnabled(state.getAuthEnabled())
+            .setRevision(state.getAuthRevision())
+            .addAllUsers(state.getUsersList())
+            .addAllRoles(state.getRolesList())
+            .build());
+  }
+
+  private void changeAuth(AuthDelta delta) {
+    authEnabled = delta.getEnabled();
+    authRevision = delta.getRevision();
+    delta.getDeletedUsersList().forEach(users::remove);
+    delta.getDeletedRolesList().forEach(roles::remove);
+    delta.getUsersList().forEach(user -> users.put(user.getName(), user));
+    delta.getRolesList().forEach(role -> roles.put(role.getName(), role));
+  }
+
+  /** The changes that turn this state into the next one. */
+  List<StateChange> changesTo(ReplayedState next) {
+    var changes = new ArrayList<StateChange.Builder>();
+    deleted(leases, next.leases)
+        .forEach(id -> changes.add(StateChange.newBuilder().setRevoked(id)));
+    changed(leases, next.leases)
+        .forEach(lease -> changes.add(StateChange.newBuilder().setGranted(lease)));
+    if (hasOtherAuthThan(next)) {
+      changes.add(StateChange.newBuilder().setAuthDelta(authDeltaTo(next)));
+    }
+    if (!alarms.equals(next.alarms)) {
+      changes.add(StateChange.newBuilder().setAlarms(next.alarms));
+    }
+    if (!quotas.equals(next.quotas)) {
+      changes.add(
+          StateChange.newBuilder().setQuotas(QuotaRuleSet.newBuilder().addAllRules(next.quotas)));
+    }
+    return changes.stream().map(StateChange.Builder::build).toList();
+  }
+
+  AuthDelta authDeltaTo(ReplayedState next) {
+    return AuthDelta.newBuilder()
+        .setEnabled(next.authEnabled)
+        .setRevision(next.authRevision)
+        .addAllUsers(changed(users, next.users))
+        .addAllRoles(changed(roles, next.roles))
+        .addAllDeletedUsers(deleted(users, next.users))
+        .addAllDeletedRoles(deleted(roles, next.roles))
+        .build();
+  }
+
+  private static <K, V> List<K> deleted(Map<K, V> before, Map<K, V> after) {
+    return before.keySet().stream().filter(key -> !after.containsKey(key)).toList();
+  }
+
+  private static <K, V> List<V> changed(Map<K, V> before, Map<K, V> after) {
+    return after.entrySet().stream()
+        .filter(entry -> !entry.getValue().equals(before.get(entry.getKey())))
+        .map(Map.Entry::getValue)
+        .toList();
+  }
+
+  private boolean hasOtherAuthThan(ReplayedState other) {
+    return authEnabled != other.authEnabled || authRevision != other.authRevision;
   }
 
   boolean hasLease(long id) {
@@ -44,8 +123,7 @@ final class ReplayedState {
   /** Names the kinds of data in which the states differ. */
   List<String> differences(ReplayedState other) {
     var kinds = new ArrayList<String>();
-    if (auth.getAuthEnabled() != other.auth.getAuthEnabled()
-        || auth.getAuthRevision() != other.auth.getAuthRevision()) {
+    if (hasOtherAuthThan(other)) {
       kinds.add("authentication settings");
     }
     if (!Set.copyOf(alarms.getAlarmsList()).equals(Set.copyOf(other.alarms.getAlarmsList()))) {
@@ -61,7 +139,11 @@ final class ReplayedState {
   }
 
   SavedState saved() {
-    return auth.toBuilder()
+    return SavedState.newBuilder()
+        .setAuthEnabled(authEnabled)
+        .setAuthRevision(authRevision)
+        .addAllUsers(users.values())
+        .addAllRoles(roles.values())
         .addAllAlarms(alarms.getAlarmsList())
         .addAllQuotas(quotas)
         .addAllLeases(leases.values())

@@ -82,7 +82,7 @@ public final class RestoreTrial {
     }
     var result = Trial.newBuilder().setTimeMillis(epochSeconds * 1_000);
     try {
-      long revision = read(stream, bytes -> listen(reading, bytes));
+      long revision = read(stream, reading.unchecked());
       lastEpochSeconds = epochSeconds;
       result.setRevision(revision);
       log.info(
@@ -101,15 +101,6 @@ public final class RestoreTrial {
     }
     last = Optional.of(result.build());
     passes.increment();
-  }
-
-  /** What the listener throws is no fault of the backup. */
-  private static void listen(ReadListener reading, long bytes) {
-    try {
-      reading.read(bytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private long read(String stream, ReadListener reading) throws IOException {

@@ -1,16 +1,11 @@
 package dev.keelson.server.backup;
 
-import com.google.common.io.ByteStreams;
-import dev.keelson.etcd.store.SnapshotDigest;
 import dev.keelson.server.backup.BackupPlace.Stored;
 import dev.keelson.server.config.ServerConfig;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.security.DigestInputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -81,19 +76,12 @@ record Retention(
     if (backup.encrypted()) {
       return true;
     }
-    long bytes =
-        place.list(backup.name()).stream()
-            .filter(file -> file.name().equals(backup.name()))
-            .mapToLong(Stored::bytes)
-            .sum();
-    var digest = SnapshotDigest.sha256();
-    try (var in = new ListenedInput(place.read(backup.name()), unused -> progress.run())) {
-      var data =
-          ByteStreams.limit(
-              new DigestInputStream(in, digest), Math.max(0, bytes - SnapshotDigest.BYTES));
-      var unused = data.transferTo(OutputStream.nullOutputStream());
-      return Arrays.equals(digest.digest(), in.readAllBytes());
+    for (var file : place.list(backup.name())) {
+      if (file.name().equals(backup.name())) {
+        return SnapshotCheck.ofDigest(place, file, unused -> progress.run()).isEmpty();
+      }
     }
+    return false;
   }
 
   /** The newest first. A backup is at least as old as those after it, whatever its name says. */

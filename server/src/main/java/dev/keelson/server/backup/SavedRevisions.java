@@ -88,6 +88,7 @@ public final class SavedRevisions implements Closeable {
     public void lastChanges(ChangeConsumer consumer) throws IOException {
       stream.forEachPart(
           end.revision() - 1,
+          end.revision(),
           part -> {
             for (SavedChange change : part.content().getChangesList()) {
               consumer.change(parse(change));
@@ -179,6 +180,7 @@ public final class SavedRevisions implements Closeable {
       current()
           .forEachPart(
               base,
+              last,
               part -> {
                 for (SavedChange change : cursor.accept(part).orElse(List.of())) {
                   if (change.getMain() > after) {

@@ -225,14 +225,40 @@ final class SavedStream {
     return Set.copyOf(last.values());
   }
 
-  /** Reads the parts after a revision. The first ones may be older, and some may come twice. */
-  void forEachPart(long after, PartConsumer consumer) throws IOException {
+  /**
+   * Reads the parts after a revision. The first ones may be older, and some may come twice.
+   *
+   * @param last the revision at which the consumer is expected to stop
+   */
+  void forEachPart(long after, long last, PartConsumer consumer) throws IOException {
     var earlier = lastOfEachWriter(after);
-    for (ChangesFile file : changes) {
-      boolean needed = file.after() >= after || earlier.contains(file);
-      if (needed && !(consumer.begin(file) && read(file, consumer))) {
+    var needed =
+        changes.stream().filter(file -> file.after() >= after || earlier.contains(file)).toList();
+    for (int i = 0; i < needed.size(); i++) {
+      readAhead(needed, i, last);
+      if (!(consumer.begin(needed.get(i)) && read(needed.get(i), consumer))) {
         return;
       }
+    }
+  }
+
+  /** Announces the files from an index on that begin at or before a revision. */
+  void readAhead(List<ChangesFile> files, int index, long revision) {
+    place.readAhead(
+        files.subList(index, files.size()).stream()
+            .takeWhile(file -> file.after() <= revision)
+            .map(ChangesFile::name));
+  }
+
+  /** Reads the files that were not read to their end yet. */
+  void scanRest() throws IOException {
+    var rest =
+        changes.stream()
+            .filter(file -> !scans.containsKey(file) || !scans.get(file).isFinished())
+            .toList();
+    for (int i = 0; i < rest.size(); i++) {
+      readAhead(rest, i, Long.MAX_VALUE);
+      var unused = scan(rest.get(i));
     }
   }
 

@@ -19,14 +19,15 @@ import dev.keelson.storage.mvcc.StoreContent;
 import dev.keelson.storage.mvcc.StoredLease;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what the parts of one stream say about leases, users, roles and alarms: the whole state
- * if it has changed, and the changes at each revision within a part. Used by one thread.
+ * Decides what the parts of one stream say about leases, users, roles and alarms: the state or its
+ * difference if it has changed, and the changes at each revision within a part. Used by one thread.
  */
 final class StateRecorder {
   /** Limits the share of time spent on reading leases, of which there may be many. */
@@ -43,11 +44,19 @@ final class StateRecorder {
   private boolean wholeStateDue = true;
   private long nextReadNanos;
 
-  StateRecorder(Clock clock) {
+  private final int wholeStateBytes;
+
+  /** The base of the next delta. */
+  private SavedState written = SavedState.getDefaultInstance();
+
+  private long writtenId;
+
+  StateRecorder(Clock clock, int wholeStateBytes) {
+    this.wholeStateBytes = wholeStateBytes;
     this.clock = clock;
   }
 
-  /** The next call of {@link #changedState} returns the state. */
+  /** The next call of {@link #changedState} returns the whole state. */
   void reset() {
     wholeStateDue = true;
   }
@@ -59,7 +68,7 @@ final class StateRecorder {
    * @param after the revision that the part follows
    * @param isLast whether nothing can wait, because the member stops
    */
-  Optional<SavedState> changedState(StoreContent content, long after, boolean isLast)
+  Optional<PartContent> changedState(StoreContent content, long after, boolean isLast)
       throws IOException {
     long start = clock.nanoTime();
     if (content.revision() > after && content.journal().from(after).startRevision() >= after) {
@@ -81,8 +90,18 @@ final class StateRecorder {
       return Optional.empty();
     }
     digest = found;
+    var part = PartContent.newBuilder().setStateId(ByteBuffer.wrap(found).getLong());
+    if (wholeStateDue || state.getSerializedSize() <= wholeStateBytes) {
+      part.setState(state);
+    } else {
+      part.getStateDeltaBuilder()
+          .setBaseId(writtenId)
+          .addAllChanges(new ReplayedState(written).changesTo(new ReplayedState(state)));
+    }
+    written = state;
+    writtenId = part.getStateId();
     wholeStateDue = false;
-    return Optional.of(state);
+    return Optional.of(part.build());
   }
 
   /** Adds the changes up to {@code revision} to a part that is otherwise finished. */
@@ -103,7 +122,7 @@ final class StateRecorder {
           .forEach(changes::addChanges);
     }
     part.setStateChanges(changes);
-    if (changes.getChangesCount() > 0 && !part.hasState()) {
+    if (changes.getChangesCount() > 0 && !part.hasState() && !part.hasStateDelta()) {
       digest = new byte[0];
     }
   }
@@ -121,11 +140,21 @@ final class StateRecorder {
     return state.saved();
   }
 
-  private static Optional<StateChange.Builder> redo(Item item) {
+  private Optional<StateChange.Builder> redo(Item item) {
     return switch (item) {
       case Item.Lease lease -> Optional.of(ofLease(lease.id(), lease.after()));
-      case Item.Meta meta -> ofMeta(meta.key(), Optional.of(meta.after()));
+      case Item.Meta meta ->
+          ofMeta(meta.key(), Optional.of(meta.after())).map(change -> reduced(change, meta));
     };
+  }
+
+  /** The store keeps all users and roles in one record. */
+  private StateChange.Builder reduced(StateChange.Builder change, Item.Meta meta) {
+    if (change.getAuth().getSerializedSize() <= wholeStateBytes) {
+      return change;
+    }
+    var before = new ReplayedState(undo(meta).orElseThrow().getAuth());
+    return change.setAuthDelta(before.authDeltaTo(new ReplayedState(change.getAuth())));
   }
 
   private static Optional<StateChange.Builder> undo(Item item) {

@@ -256,7 +256,17 @@ final class StreamChoice {
         info.getCause(),
         info.getParent().isEmpty() ? "none" : info.getParent(),
         info.getForkRevision());
-    return ChangeStream.begin(context, PartHead.newBuilder().setTimeline(info).build());
+    var head = PartHead.newBuilder().setTimeline(info);
+    var parent = timelines.find(info.getParent());
+    if (info.getCause() == Cause.DISK_COPY && parent.isPresent()) {
+      head.setRolledBackFrom(parent.get().end().revision());
+      log.warn(
+          "the cluster was started from an older copy of its disks, and lacks writes that its"
+              + " backups have; run `keelson doctor` timeline={} lastRevision={}",
+          info.getParent(),
+          head.getRolledBackFrom());
+    }
+    return ChangeStream.begin(context, head.build());
   }
 
   private static boolean isEncrypted(SavedStream stream) {

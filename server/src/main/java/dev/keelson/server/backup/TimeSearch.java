@@ -59,7 +59,9 @@ final class TimeSearch implements SavedStream.PartConsumer {
     for (SavedStream stream : timeline.streams()) {
       search.stream = stream;
       search.lost();
+      int index = 0;
       for (ChangesFile file : stream.changes()) {
+        stream.readAhead(stream.changes(), index++, Long.MAX_VALUE);
         if (!stream.hasPredecessor(file)) {
           search.lost();
         }

@@ -141,7 +141,8 @@ final class BackedUpCluster implements LogReader, AutoCloseable {
                   new ReadRate(0, clock),
                   seen,
                   () -> now,
-                  random),
+                  random,
+                  setup.seed % 4 == 3 ? 200 : 0),
               new RestoreTrial(place, RecordingPlace.unsyncedDisk(), setup.directory),
               cause -> {
                 throw new AssertionError(cause);

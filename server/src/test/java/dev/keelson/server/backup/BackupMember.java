@@ -83,7 +83,8 @@ final class BackupMember {
             new ReadRate(0, clock),
             clock,
             this::now,
-            random);
+            random,
+            0);
     var trial = new RestoreTrial(place, new PosixDisk(), directory);
     var started =
         new Backups(

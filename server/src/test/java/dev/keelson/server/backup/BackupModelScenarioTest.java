@@ -11,6 +11,7 @@ import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
 import dev.keelson.server.TestCluster;
 import dev.keelson.server.admin.DirectoryRestore;
+import dev.keelson.server.admin.RevisionBump;
 import dev.keelson.server.admin.SnapshotRestore;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.StorageEnvironment;
@@ -79,7 +80,10 @@ class BackupModelScenarioTest {
     assertThat(restored.settings()).isIn(model.settingsAt(middle));
     var member = new DirectoryRestore.Source(directory.resolve("old/m0"), Optional.empty(), false);
     model.assertIsNewest(
-        served("from-member", (tools, config) -> DirectoryRestore.run(tools, member, 0, config)));
+        served(
+            "from-member",
+            (tools, config) ->
+                DirectoryRestore.run(tools, member, new RevisionBump(0, 0), config)));
   }
 
   private void run(TestCluster cluster, RandomHistory history, Random random)

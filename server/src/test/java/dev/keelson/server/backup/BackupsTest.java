@@ -72,7 +72,8 @@ class BackupsTest {
                 new ReadRate(0, clock),
                 clock,
                 () -> now,
-                random),
+                random,
+                0),
             new RestoreTrial(place, new PosixDisk(), parent),
             cause -> {
               throw new AssertionError(cause);

@@ -139,7 +139,8 @@ final class OperatedCluster implements LogReader, AutoCloseable {
               new ReadRate(0, site.clock()),
               site.clock(),
               OperatedCluster.this::now,
-              new SeededRandom(site.random().nextLong()));
+              new SeededRandom(site.random().nextLong()),
+              0);
       var place = site.placeOf(this);
       var trial = new RestoreTrial(place, RecordingPlace.unsyncedDisk(), site.scratch());
       var started =
@@ -185,7 +186,9 @@ final class OperatedCluster implements LogReader, AutoCloseable {
     }
 
     boolean reportsProblem() {
-      return backups.failingSinceEpochSeconds() != 0 || backups.lastSavedChangeAgeSeconds() > 0;
+      return backups.status().incomplete()
+          || backups.failingSinceEpochSeconds() != 0
+          || backups.lastSavedChangeAgeSeconds() > 0;
     }
   }
 

@@ -7,6 +7,7 @@ import dev.keelson.api.backup.PartHead;
 import dev.keelson.etcd.store.ChangeConsumer;
 import dev.keelson.etcd.store.StoreState;
 import dev.keelson.machine.testing.ManualClock;
+import dev.keelson.server.admin.RevisionBump;
 import dev.keelson.server.backup.OperatedCluster.Member;
 import dev.keelson.server.bootstrap.restore.StoreOrigin;
 import dev.keelson.server.model.StoreImage;
@@ -43,6 +44,10 @@ import java.util.stream.IntStream;
  */
 public final class OperatorModel implements OperatedCluster.Site {
   private static final int MAX_CLUSTERS = 3;
+
+  /** They come last, because a restore of an earlier state cannot be exact without its files. */
+  private static final int DAMAGES = 4;
+
   private static final List<Long> CLOCK_ERRORS =
       List.of(0L, 0L, -40L, -600L, 30L * 86_400, -30L * 86_400);
 
@@ -120,6 +125,9 @@ public final class OperatorModel implements OperatedCluster.Site {
     try {
       for (int i = 0; i < actions; i++) {
         act(running.get(random.nextInt(running.size())));
+      }
+      for (int i = 0; i < DAMAGES; i++) {
+        damage(any(running));
       }
       running.forEach(OperatedCluster::close);
       for (String timeline : saved.keySet()) {
@@ -219,6 +227,56 @@ public final class OperatorModel implements OperatedCluster.Site {
     }
   }
 
+  /** A writer that reports no problem after the loss of any file can restore its newest state. */
+  private void damage(OperatedCluster cluster) throws IOException {
+    isFull = false;
+    for (int i = random.nextInt(6); i > 0; i--) {
+      cluster.write();
+      pass(1);
+    }
+    pass(60);
+    if (!settle(cluster)
+        || !cluster.members.stream().allMatch(member -> member.hasMount && member.hasKey)) {
+      return;
+    }
+    try (var place = location.apply(identities)) {
+      var stream =
+          Timelines.read(place, _ -> {})
+              .find(cluster.leader().backups.stream())
+              .orElseThrow()
+              .newestFirst()
+              .getFirst();
+      String name =
+          random.nextInt(4) == 0
+              ? stream.backups().getLast().name()
+              : any(stream.changes().reversed().stream().limit(5).toList()).name();
+      String how = any(List.of("delete", "flip", "truncate"));
+      events.add(how + " " + name);
+      if (place instanceof RecordingPlace) {
+        BackupRepairTest.damage(Path.of(place.toString(), name), how);
+      } else {
+        place.delete(name);
+      }
+    }
+    pass(60);
+    assertThat(settle(cluster)).as("the backups are repaired").isTrue();
+    requireNewest(cluster);
+    count("repairs");
+  }
+
+  /** Clients of any cluster may still run, with the revisions that they have seen. */
+  private long bump(long restored) throws IOException {
+    try (var place = location.apply(Identities.NONE)) {
+      long bump = new RevisionBump(1_000_000, IssuedRevisions.in(place).highest()).from(restored);
+      for (var timeline : SavedTimeline.list(place)) {
+        assertThat(restored + bump)
+            .as("the next fencing token")
+            .isGreaterThan(last(timeline.id()).cluster.model().last().revision());
+      }
+      return bump;
+    }
+  }
+
   /** The leadership passes on while the members stop. */
   private void stop(OperatedCluster cluster) throws IOException {
     boolean works =
@@ -299,7 +357,7 @@ public final class OperatorModel implements OperatedCluster.Site {
                           && steps.get(at).settings().equals(image.settings()))
               .max()
               .orElseThrow();
-      add(source.restored(step, result.get(), 1_000_000L * random.nextInt(2)));
+      add(source.restored(step, result.get(), random.nextInt(2) == 0 ? 0 : bump(image.revision())));
     }
   }
 

@@ -71,7 +71,8 @@ class SavedStoreTest {
                 new ReadRate(0, clock),
                 clock,
                 () -> now,
-                new SeededRandom(6)),
+                new SeededRandom(6),
+                0),
             new RestoreTrial(place, new PosixDisk(), directory),
             cause -> {
               throw new AssertionError(cause);

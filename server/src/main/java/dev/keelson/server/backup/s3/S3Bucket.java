@@ -14,13 +14,16 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CommonPrefix;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.utils.Md5Utils;
@@ -28,7 +31,7 @@ import software.amazon.awssdk.utils.Md5Utils;
 /** A bucket for backups. Objects are never changed: each part of the changes is one of its own. */
 public final class S3Bucket implements BackupPlace {
   private static final Logger log = LoggerFactory.getLogger(S3Bucket.class);
-  private static final String BACKUP_PREFIX = "keelson-";
+  static final String BACKUP_PREFIX = "keelson-";
 
   /** Each look and each object is a request that is paid for. */
   private static final Pace PACE = new Pace(60, 10);
@@ -36,12 +39,13 @@ public final class S3Bucket implements BackupPlace {
   private final BackupLocation.Bucket bucket;
   private final Supplier<S3Client> connect;
   private final Identities identities;
+  private Optional<ChangeCache> cache = Optional.empty();
   private Optional<S3Client> connected = Optional.empty();
 
   /** After a failure the settings are read again, since an operator may have repaired them. */
-  private boolean stale;
+  private volatile boolean stale;
 
-  /** Changes are saved during an upload, so calls can be nested. */
+  /** Changes are saved during an upload, and read in parallel, so calls can overlap. */
   private int depth;
 
   /** A call of the SDK, which reports failures by exceptions that need not be caught. */
@@ -61,18 +65,20 @@ public final class S3Bucket implements BackupPlace {
     this.connect = connect;
   }
 
+  /** Makes it download each change file once, and in parallel. For commands, which only read. */
+  public S3Bucket withCache() {
+    cache = Optional.of(new ChangeCache(this::download));
+    return this;
+  }
+
   /**
    * Runs a call, and turns every failure into an {@link IOException}.
    *
    * @param name of the object, for messages; or empty
    */
   private <T> T call(String name, Call<T> call) throws IOException {
-    depth++;
     try {
-      if (connected.isEmpty()) {
-        connected = Optional.of(connect.get());
-      }
-      return call.on(connected.get());
+      return call.on(enter());
     } catch (NoSuchKeyException e) {
       throw new NoSuchFileException(this + name, null, "the object does not exist");
     } catch (EngineException e) {
@@ -81,9 +87,21 @@ public final class S3Bucket implements BackupPlace {
       stale = true;
       throw new IOException(this + name + ": " + reason(e), e);
     } finally {
-      if (--depth == 0 && stale) {
-        close();
-      }
+      leave();
+    }
+  }
+
+  private synchronized S3Client enter() {
+    depth++;
+    if (connected.isEmpty()) {
+      connected = Optional.of(connect.get());
+    }
+    return connected.get();
+  }
+
+  private synchronized void leave() {
+    if (--depth == 0 && stale) {
+      disconnect();
     }
   }
 
@@ -107,36 +125,53 @@ public final class S3Bucket implements BackupPlace {
 
   @Override
   public List<Stored> list(String prefix) throws IOException {
+    var objects =
+        list(
+            prefix,
+            page ->
+                page.contents().stream()
+                    .map(
+                        object ->
+                            new Stored(
+                                object.key().substring(bucket.prefix().length()),
+                                object.size(),
+                                object.lastModified())));
+    cache.ifPresent(changes -> objects.forEach(changes::listed));
+    return objects;
+  }
+
+  private <T> List<T> list(String prefix, Function<ListObjectsV2Response, Stream<T>> entries)
+      throws IOException {
     return call(
         "",
         client ->
             client
                 .listObjectsV2Paginator(
                     request -> request.bucket(bucket.name()).prefix(key(prefix)).delimiter("/"))
-                .contents()
                 .stream()
-                .map(
-                    object ->
-                        new Stored(
-                            object.key().substring(bucket.prefix().length()),
-                            object.size(),
-                            object.lastModified()))
+                .map(S3Bucket::requireListing)
+                .flatMap(entries)
                 .toList());
+  }
+
+  /** The SDK parses any XML, and an empty body, as the listing of an empty bucket. */
+  private static ListObjectsV2Response requireListing(ListObjectsV2Response page) {
+    if (page.isTruncated() == null && page.keyCount() == null && page.name() == null) {
+      throw new IllegalStateException(
+          "the response is not an S3 listing: check that the endpoint is the S3 API, and not a web"
+              + " console or a proxy");
+    }
+    return page;
   }
 
   @Override
   public List<String> folders(String prefix) throws IOException {
-    return call(
-        "",
-        client ->
-            client
-                .listObjectsV2Paginator(
-                    request -> request.bucket(bucket.name()).prefix(key(prefix)).delimiter("/"))
-                .commonPrefixes()
-                .stream()
+    return list(
+        prefix,
+        page ->
+            page.commonPrefixes().stream()
                 .map(CommonPrefix::prefix)
-                .map(key -> key.substring(bucket.prefix().length(), key.length() - 1))
-                .toList());
+                .map(key -> key.substring(bucket.prefix().length(), key.length() - 1)));
   }
 
   /** What was sent is deleted if it fails. */
@@ -226,7 +261,16 @@ public final class S3Bucket implements BackupPlace {
   }
 
   @Override
+  public void readAhead(Stream<String> names) {
+    cache.ifPresent(changes -> changes.readAhead(names));
+  }
+
+  @Override
   public InputStream read(String name) throws IOException {
+    return cache.isPresent() ? cache.get().read(name) : download(name);
+  }
+
+  private InputStream download(String name) throws IOException {
     return new Download(
         this + name,
         options ->
@@ -252,6 +296,11 @@ public final class S3Bucket implements BackupPlace {
 
   @Override
   public void close() {
+    cache.ifPresent(ChangeCache::close);
+    disconnect();
+  }
+
+  private synchronized void disconnect() {
     connected.ifPresent(S3Client::close);
     connected = Optional.empty();
     stale = false;

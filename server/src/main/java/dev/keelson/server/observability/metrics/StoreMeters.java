@@ -139,8 +139,35 @@ record StoreMeters(MetricSources sources) {
             + " while it writes none.",
         List.of("timeline"),
         sink -> {
-          String timeline = backups.timeline();
+          String timeline = backups.status().timeline().getId();
           sink.value(timeline.isEmpty() ? 0 : 1, timeline);
+        });
+    families.gauge(
+        "keelson_backup_incomplete",
+        "1 while a file that a restore of the newest state needs is missing or corrupt. Only the"
+            + " member that writes the backups checks them.",
+        () -> backups.status().incomplete() ? 1 : 0);
+    families.gauge(
+        "keelson_backup_checked_timestamp_seconds",
+        "Unix time at which this member last found those files intact; 0 if it has not checked"
+            + " them.",
+        () -> backups.status().checkedEpochSeconds());
+    families.gauges(
+        "keelson_backup_rollback",
+        "1 if the cluster was started from an older copy of its disks, with the timeline and the"
+            + " revisions that it lacks. Otherwise 0, with empty labels.",
+        List.of("timeline", "after_revision", "last_revision"),
+        sink -> {
+          var status = backups.status();
+          if (status.rolledBackFrom() == 0) {
+            sink.value(0, "", "", "");
+          } else {
+            sink.value(
+                1,
+                status.timeline().getParent(),
+                Long.toString(status.timeline().getForkRevision()),
+                Long.toString(status.rolledBackFrom()));
+          }
         });
     families.counter(
         "keelson_backup_trials_total",

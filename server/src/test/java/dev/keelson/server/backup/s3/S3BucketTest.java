@@ -3,12 +3,21 @@ package dev.keelson.server.backup.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.keelson.etcd.store.SnapshotStatus;
+import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.SimulatedDisk;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.LogPosition;
+import dev.keelson.server.backup.BackupDirectory;
 import dev.keelson.server.backup.BackupPlace.Stored;
+import dev.keelson.server.backup.BucketContent;
+import dev.keelson.server.backup.Coverage;
 import dev.keelson.server.backup.EtcdImage;
+import dev.keelson.server.backup.SavedRevisions;
+import dev.keelson.server.backup.SavedStore;
+import dev.keelson.server.backup.SavedTimeline;
+import dev.keelson.server.backup.Wanted;
 import dev.keelson.server.config.BackupLocation;
 import dev.keelson.server.support.age.Identities;
 import dev.keelson.storage.mvcc.MvccConfig;
@@ -17,8 +26,12 @@ import dev.keelson.storage.mvcc.engine.MemoryEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -26,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class S3BucketTest {
@@ -180,6 +194,54 @@ class S3BucketTest {
         .isInstanceOf(IOException.class)
         .hasMessageStartingWith("s3://backups/a/b/: no (Service: S3, Status Code: 403")
         .hasMessageNotContaining("secret");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "<html><body>Sign in</body></html>", "<!doctype html><p>Sign in"})
+  void webPageIsNotAnEmptyBucket(String page) {
+    server.webPage = Optional.of(page);
+    assertThatThrownBy(() -> SavedTimeline.list(bucket)).isInstanceOf(IOException.class);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"status", "restore", "undo"})
+  void commandFetchesEachObjectOnceAndInParallel(String command) throws IOException {
+    BucketContent.generate(folder, 80, 10)
+        .forEach((name, content) -> server.objects().put("backups/a/b/" + name, content));
+    var fetched = new CopyOnWriteArrayList<String>();
+    var together = new CountDownLatch(8);
+    var overlapped = new CopyOnWriteArrayList<Boolean>();
+    server.onRequest =
+        path -> {
+          if (path.contains("/a/b/")) {
+            fetched.add(path);
+          }
+          if (path.matches(".*changes-\\w+-1[0-7]-.*")) {
+            together.countDown();
+            overlapped.add(Uninterruptibles.awaitUninterruptibly(together, Duration.ofSeconds(20)));
+          }
+        };
+    var place = bucket.withCache();
+    var temporary = new BackupDirectory(new PosixDisk(), folder);
+    switch (command) {
+      case "status" ->
+          assertThat(Coverage.of(place).spans().getFirst().lastRevision()).isEqualTo(81);
+      case "restore" -> {
+        try (var saved = SavedStore.open(place, new Wanted.AtRevision(50), temporary)) {
+          saved.changes(_ -> {});
+        }
+        assertThat(fetched).noneMatch(path -> path.matches(".*changes-\\w+-6\\d-.*"));
+      }
+      default -> {
+        try (var saved =
+            SavedRevisions.candidates(place).getFirst().open(5, temporary, _ -> {}).orElseThrow()) {
+          assertThat(saved.read(0, 40, _ -> {}, () -> false)).isEqualTo(40);
+          assertThat(saved.read(40, 81, _ -> {}, () -> false)).isEqualTo(81);
+        }
+      }
+    }
+    assertThat(fetched).doesNotHaveDuplicates();
+    assertThat(overlapped).containsOnly(true);
   }
 
   @AfterEach

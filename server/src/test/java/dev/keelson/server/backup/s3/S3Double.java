@@ -14,12 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -39,6 +43,15 @@ final class S3Double implements AutoCloseable {
   private static final int NOT_FOUND = 404;
   private static final int FORBIDDEN = 403;
 
+  private static final int PAGE = 1_000;
+
+  /** Runs before each response, with the path of the request. */
+  volatile Consumer<String> onRequest = _ -> {};
+
+  /** If present, the response to every request, as from a server that is not S3. */
+  volatile Optional<String> webPage = Optional.empty();
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private final HttpServer server;
   private final SortedMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
   private final SortedMap<Integer, byte[]> parts = new ConcurrentSkipListMap<>();
@@ -61,6 +74,7 @@ final class S3Double implements AutoCloseable {
   private S3Double(HttpServer server) {
     this.server = server;
     server.createContext("/", this::answer);
+    server.setExecutor(threads);
     server.start();
   }
 
@@ -119,6 +133,11 @@ final class S3Double implements AutoCloseable {
       String path = call.getRequestURI().getPath().substring(1);
       var query = query(call.getRequestURI());
       lastHeaders = call.getRequestHeaders();
+      onRequest.accept(path);
+      if (webPage.isPresent()) {
+        send(call, OK, webPage.get());
+        return;
+      }
       if (refusing) {
         send(call, FORBIDDEN, "<Error><Code>AccessDenied</Code><Message>no</Message></Error>");
         return;
@@ -205,9 +224,18 @@ final class S3Double implements AutoCloseable {
     if (query.containsKey("list-type")) {
       String bucket = path.replaceAll("/$", "") + "/";
       String prefix = bucket + query.getOrDefault("prefix", "");
+      var page =
+          objects.tailMap(query.getOrDefault("continuation-token", prefix)).entrySet().stream()
+              .takeWhile(object -> object.getKey().startsWith(prefix))
+              .limit(PAGE + 1)
+              .toList();
+      String next =
+          page.size() > PAGE
+              ? "<NextContinuationToken>" + page.getLast().getKey() + "</NextContinuationToken>"
+              : "";
       String found =
-          objects.entrySet().stream()
-              .filter(object -> object.getKey().startsWith(prefix))
+          page.stream()
+              .limit(PAGE)
               .map(
                   object ->
                       ("<Contents><Key>%s</Key><Size>%d</Size>"
@@ -220,7 +248,12 @@ final class S3Double implements AutoCloseable {
       send(
           call,
           OK,
-          "<ListBucketResult><IsTruncated>false</IsTruncated>" + found + "</ListBucketResult>");
+          "<ListBucketResult><IsTruncated>"
+              + !next.isEmpty()
+              + "</IsTruncated>"
+              + next
+              + found
+              + "</ListBucketResult>");
       return;
     }
     byte[] object = objects.get(path);
@@ -251,5 +284,6 @@ final class S3Double implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+    threads.shutdownNow();
   }
 }

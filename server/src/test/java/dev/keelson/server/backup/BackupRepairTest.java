@@ -1,0 +1,117 @@
+package dev.keelson.server.backup;
+
+import static dev.keelson.server.backup.BackupMember.HOUR;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.keelson.machine.testing.ManualClock;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.Arrays;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A member notices that its newest state cannot be restored, and writes a full backup. */
+class BackupRepairTest {
+  private final Path directory;
+  private final BackupMember member;
+
+  BackupRepairTest(@TempDir Path directory) {
+    this.directory = directory;
+    this.member = new BackupMember(11, directory, new ManualClock(1));
+  }
+
+  /** Each term begins a change file. */
+  @BeforeEach
+  void writeFiles() {
+    member.runAfter(0);
+    for (int i = 0; i < 6; i++) {
+      member.leadsInTerm += i % 2;
+      member.put("key", "value");
+      member.runAfter(1);
+    }
+  }
+
+  static void damage(Path file, String how) throws IOException {
+    byte[] content = Files.readAllBytes(file);
+    var modified = Files.getLastModifiedTime(file);
+    if (how.equals("delete") || content.length == 0) {
+      Files.delete(file);
+      return;
+    }
+    content[content.length / 2] ^= 1;
+    Files.write(file, how.equals("flip") ? content : Arrays.copyOf(content, content.length / 2));
+    // Virtual time is faster than the resolution of the file system's clock.
+    Files.setLastModifiedTime(file, FileTime.fromMillis(modified.toMillis() + 1_000));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "changes-,2,delete",
+    "changes-,2,flip",
+    "changes-,2,truncate",
+    "changes-,4,flip",
+    "keelson-,0,flip",
+    "keelson-,0,truncate",
+    "keelson-,0,delete"
+  })
+  void damageIsReportedUntilANewBackupIsWritten(String prefix, int index, String how)
+      throws IOException {
+    damage(directory.resolve(member.files(prefix).get(index)), how);
+    member.beforeCall =
+        method -> {
+          if (method.equals("save")) {
+            throw new IOException("read-only");
+          }
+        };
+    member.runAfter(5);
+    assertThat(member.backups().status().incomplete()).isTrue();
+
+    member.beforeCall = _ -> {};
+    member.runAfter(60);
+    var backups = member.files("keelson-");
+    member.put("key", "later");
+    member.runAfter(100);
+
+    assertThat(member.restorable().getFirst()).endsWith("-8");
+    assertThat(member.backups().status().incomplete()).isFalse();
+    assertThat(member.files("keelson-")).as("one repair").isEqualTo(backups);
+  }
+
+  @Test
+  void gapFromBeforeARestartIsFound() throws IOException {
+    damage(directory.resolve(member.files("changes-").get(2)), "delete");
+    member.restart();
+    member.leadsInTerm = 9;
+    member.runAfter(1);
+    assertThat(member.restorable().getFirst()).isEqualTo("7-7");
+  }
+
+  @Test
+  void intactFilesAreNotReadAgain() throws IOException {
+    member.runAfter(5);
+    member.beforeCall = method -> assertThat(method).isNotEqualTo("read");
+    member.runAfter(5);
+    assertThat(member.backups().status().checkedEpochSeconds()).isEqualTo(member.now());
+    assertThat(member.files("keelson-")).hasSize(1);
+  }
+
+  @Test
+  void requestReturnsTheFileOrTheFailure() throws IOException {
+    var written = member.backups().request(false);
+    member.runAfter(1);
+    assertThat(written).isCompletedWithValue(member.files("keelson-").get(1));
+
+    member.beforeCall =
+        _ -> {
+          throw new IOException("read-only");
+        };
+    var failed = member.backups().request(false);
+    member.runAfter(HOUR);
+    assertThat(failed).isCompletedExceptionally();
+  }
+}
