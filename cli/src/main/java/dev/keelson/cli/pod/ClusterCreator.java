@@ -7,9 +7,13 @@ import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.socket.SocketTransport;
 import dev.keelson.server.KeelsonServer;
+import dev.keelson.server.Machine;
 import dev.keelson.server.StartException;
+import dev.keelson.server.admin.StoppedMember;
+import dev.keelson.server.backup.IssuedRevisions;
 import dev.keelson.server.config.ConfigException;
 import dev.keelson.server.config.ServerConfig;
+import dev.keelson.server.support.age.Identities;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
@@ -51,7 +56,9 @@ record ClusterCreator(
     if (settings.generation() == 0) {
       backups.requireNone();
     } else {
-      restore(backups.source(settings, replaced), identity);
+      var source = backups.source(settings, replaced);
+      backups.requireNewRequest(settings, replaced, volume.emptyAtGeneration());
+      restore(source, replaced, identity);
     }
     Path key = Files.createTempFile("token", ".key");
     try {
@@ -63,10 +70,14 @@ record ClusterCreator(
     }
   }
 
-  private void restore(OwnBackups.Source source, List<String> identity) throws IOException {
+  private void restore(OwnBackups.Source source, Cluster replaced, List<String> identity)
+      throws IOException {
     log.info("restoring from {}", source.path());
     var words = new ArrayList<>(List.of("snapshot", "restore"));
     words.addAll(settings.restoreFlags());
+    if (settings.restoreFlag("bump-revision").filter(amount -> !amount.equals("0")).isPresent()) {
+      words.add("--above-revision=" + issuedRevision(replaced));
+    }
     source.timeline().ifPresent(id -> words.add("--history=" + id));
     words.addAll(identity);
     words.addAll(List.of("--", source.path()));
@@ -76,6 +87,29 @@ record ClusterCreator(
                   + " listed above, set restore.timeline to one of them")
               .formatted(source.path()));
     }
+  }
+
+  /** The source may be older than the release's own data and backups, or unrelated to them. */
+  private long issuedRevision(Cluster replaced) throws IOException {
+    long issued = 0;
+    if (!flags.backupLocation().isEmpty()) {
+      try (var place = OwnBackups.open(flags.backupLocation(), Identities.NONE)) {
+        issued = IssuedRevisions.in(place).highest();
+      }
+    }
+    if (replaced.exists()) {
+      try (var member =
+          StoppedMember.open(
+              Machine.own(flags.config()).storage(), volume.dataDir(), Optional.empty())) {
+        issued = Math.max(issued, member.maxRevision());
+      } catch (IOException e) {
+        log.warn(
+            "failed to read the revision of the replaced data; unless the backups have it,"
+                + " restore.bumpRevision must exceed it: {}",
+            e.getMessage());
+      }
+    }
+    return issued;
   }
 
   private List<String> identity() {

@@ -55,6 +55,22 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
     }
   }
 
+  /**
+   * Without data and backups, nothing shows whether the restore has run before.
+   *
+   * @param emptyAt the generation that was requested when pod 0 found its volume empty
+   */
+  void requireNewRequest(PodSettings settings, Cluster replaced, int emptyAt) throws IOException {
+    if (!settings.bootstrap()
+        && !replaced.exists()
+        && timelines.isEmpty()
+        && settings.generation() <= emptyAt) {
+      throw new IOException(
+          "no pod has data, and initialClusterState is existing. %s may be left over from an earlier restore. To use it, set restore.generation=%d and restore.confirm=%2$d, or set initialClusterState=new"
+              .formatted(String.join(", ", settings.selection()), settings.generation() + 1));
+    }
+  }
+
   /** Fails if a cluster was created after this one. */
   void requireNotSuperseded(Cluster cluster) throws IOException {
     if (isSuperseded(cluster)) {

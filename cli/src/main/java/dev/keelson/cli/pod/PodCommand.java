@@ -160,6 +160,9 @@ public final class PodCommand {
         volume.promise(settings.generation());
       }
       var plan = plan(settings);
+      if (flags.ordinal() == 0 && !plan.own().cluster().exists()) {
+        volume.noteEmpty(settings.generation());
+      }
       requireNonNull(status).publish(plan.state());
       return plan;
     }

@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** A pod's data directory. Data that is no longer current is renamed, never deleted. */
 record PodVolume(Disk disk, Path dataDir, Pods pods) {
   private static final String PROMISE = "stopped-for-restore-";
   private static final String CANCELLED = "cancelled-restore-";
   private static final String INSTALLATION = "installation-";
+  private static final String EMPTY = "empty-at-restore-";
   private static final String ADDRESS = "address-";
 
   /**
@@ -34,12 +36,7 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
       throw new IOException(
           dataDir + " holds etcd's data. Install Keelson as a new release, and migrate the data");
     }
-    int promised =
-        marks(PROMISE).stream()
-            .filter(number -> number.matches("[0-9]{1,9}"))
-            .mapToInt(Integer::parseInt)
-            .max()
-            .orElse(Pods.NONE);
+    int promised = numbers(PROMISE).max().orElse(Pods.NONE);
     Optional<ServerIdentity> known =
         state instanceof DirectoryState.MemberData member
             ? Optional.of(member.file().identity())
@@ -73,6 +70,22 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
     DataDirectoryLock.createDurably(disk, dataDir.resolve(PROMISE + generation));
   }
 
+  /** Records the lowest generation that the settings have had while the volume had no data. */
+  void noteEmpty(int generation) throws IOException {
+    mark(EMPTY, List.of(Integer.toString(Math.min(generation, emptyAtGeneration()))));
+  }
+
+  /** Only a higher generation is known to be a response to the loss of the data. */
+  int emptyAtGeneration() throws IOException {
+    return numbers(EMPTY).min().orElse(Integer.MAX_VALUE);
+  }
+
+  private IntStream numbers(String prefix) throws IOException {
+    return marks(prefix).stream()
+        .filter(number -> number.matches("[0-9]{1,9}"))
+        .mapToInt(Integer::parseInt);
+  }
+
   /** Records durably that this restore must not complete. */
   void cancel(String request) throws IOException {
     mark(CANCELLED, List.of(request));
@@ -90,6 +103,7 @@ record PodVolume(Disk disk, Path dataDir, Pods pods) {
     mark(ADDRESS, List.of(address()));
     mark(INSTALLATION, List.of(settings.installation()));
     mark(PROMISE, List.of());
+    mark(EMPTY, List.of());
     mark(CANCELLED, List.of());
     disk.deleteTree(staging());
   }

@@ -43,6 +43,7 @@ final class ChartModel {
     Cluster data = Cluster.NONE;
     long memberId;
     int promised = Pods.NONE;
+    int emptyAt = Integer.MAX_VALUE;
     String installation = "";
     List<String> cancelled = List.of();
     boolean isUp;
@@ -59,6 +60,10 @@ final class ChartModel {
   private final SplittableRandom random;
   private final boolean hasBackups;
   private final boolean hasLookup;
+
+  /** Whether the operator sets initialClusterState to existing once a cluster exists. */
+  private final boolean setsExisting;
+
   private final Pod[] pods = new Pod[5];
   private final Map<Cluster, MemberTable> tables = new HashMap<>();
   private final List<SavedTimeline> timelines = new ArrayList<>();
@@ -70,6 +75,7 @@ final class ChartModel {
   private String installation = "";
   private boolean isReadable = true;
   private long lastId;
+  private @Nullable Values lastRestored;
 
   /** The documented limit: neither an installation ID, the backups nor pod 0 exposed old data. */
   private boolean hasStartedFormerData;
@@ -79,6 +85,7 @@ final class ChartModel {
 
   ChartModel(long seed) {
     random = new SplittableRandom(seed);
+    setsExisting = seed % 2 == 0;
     hasBackups = random.nextInt(3) > 0;
     hasLookup = random.nextInt(3) > 0;
     Arrays.setAll(pods, _ -> new Pod());
@@ -215,6 +222,7 @@ final class ChartModel {
     lines.add("installation=" + installation);
     lines.add("template=" + values.template);
     lines.add("rollback=" + isRollback);
+    lines.add("bootstrap=" + !(setsExisting && newest.exists()));
     return PodPlanTest.settings(values.generation, lines.toArray(String[]::new));
   }
 
@@ -364,6 +372,9 @@ final class ChartModel {
     }
     var plan = plan(ordinal, pod);
     pod.published = plan.state();
+    if (!pod.data.exists()) {
+      pod.emptyAt = Math.min(pod.emptyAt, pod.settings.generation());
+    }
     var step = plan.next(IntStream.range(0, Pods.MAX_PODS).mapToObj(this::state).toList());
     pod.isReady = step instanceof PodPlan.Step.Wait wait && wait.ready();
     switch (step) {
@@ -396,6 +407,7 @@ final class ChartModel {
           backups().requireNone();
         } else {
           source = Optional.of(backups().source(pod.settings, replaced));
+          backups().requireNewRequest(pod.settings, replaced, pod.emptyAt);
         }
         pod.staged = new Staged(pod.settings, source);
       }
@@ -407,6 +419,7 @@ final class ChartModel {
     trace.add("pod " + ordinal + " starts " + pod.data);
     pod.installation = pod.settings.installation();
     pod.promised = Pods.NONE;
+    pod.emptyAt = Integer.MAX_VALUE;
     pod.cancelled = List.of();
     pod.isRunning = true;
     pod.published = new PodState.Unknown();
@@ -450,6 +463,10 @@ final class ChartModel {
         .as("Helm's record requests this restore")
         .isTrue();
     assertThat(isRequestedByRollback).as("a rollback has started this restore").isFalse();
+    if (setsExisting && !hasBackups) {
+      assertThat(values).as("the values that created the lost cluster").isNotSameAs(lastRestored);
+    }
+    lastRestored = values;
     if (hasBackups || holdsNewest(staged.settings.replicas())) {
       assertThat(restored.add(values.generation) || (!hasBackups && isAboveNewest(values)))
           .as("a restore runs once")

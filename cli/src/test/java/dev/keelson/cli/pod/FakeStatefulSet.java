@@ -152,6 +152,11 @@ final class FakeStatefulSet implements AutoCloseable {
     return keys.lines().filter(line -> !line.isEmpty()).toList();
   }
 
+  long revision() throws IOException {
+    String json = run(0, "get", "any", "-w=json", endpoints(1), "--command-timeout=1m");
+    return Long.parseLong(json.replaceFirst("(?s).*\"revision\":(\\d+).*", "$1"));
+  }
+
   void saveSnapshot(Path file) throws IOException {
     run(0, "snapshot", "save", file.toString(), endpoints(1));
   }

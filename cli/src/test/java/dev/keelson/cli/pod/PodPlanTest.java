@@ -23,7 +23,9 @@ class PodPlanTest {
 
   static PodSettings settings(int generation, String... more) {
     var lines = new ArrayList<>(List.of(more));
-    lines.add("bootstrap=true");
+    if (lines.stream().noneMatch(line -> line.startsWith("bootstrap="))) {
+      lines.add("bootstrap=true");
+    }
     String replicas = new PodSettings(0, 0, lines).text("replicas");
     return new PodSettings(replicas.isEmpty() ? 3 : Integer.parseInt(replicas), generation, lines);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +165,45 @@ class PodProcessTest {
     set.start(0, 1, 2);
     set.awaitHealthy(chosen);
     assertThat(set.keys()).containsExactly("first", "newer");
+  }
+
+  @Test
+  void repeatedRestoreRaisesTheRevisionAndNeedsTheOperatorAfterATotalLoss() throws IOException {
+    Path snapshot = directory.resolve("snapshot.db");
+    set.saveSnapshot(snapshot);
+    set.stop(1, 2);
+    IntFunction<String> restore =
+        generation ->
+            settings(
+                    1,
+                    generation,
+                    "source=" + snapshot,
+                    "confirm=" + generation,
+                    "restore-flag=--bump-revision=1000000",
+                    "restore-flag=--mark-compacted")
+                .replace("bootstrap=true", "bootstrap=false");
+    for (int generation = 1; generation <= 4; generation++) {
+      set.stop(0);
+      // The second restore has only the old data, the third only the backups, and the last neither.
+      if (generation % 2 == 0) {
+        Files.move(directory.resolve("backups"), directory.resolve("lost" + generation));
+      }
+      if (generation >= 3) {
+        set.deleteVolume(0);
+      }
+      set.apply(restore.apply(Math.min(generation, 3)));
+      set.start(0);
+      if (generation == 4) {
+        set.pod(0).awaitLine("set restore.generation=4 and restore.confirm=4");
+        set.apply(restore.apply(4));
+      }
+      set.awaitHealthy(restore.apply(generation));
+      set.pod(0).awaitLine("backup written");
+      assertThat(set.revision() / 1_000_000)
+          .as(set.pod(0)::logText)
+          .isEqualTo(generation == 4 ? 1 : generation);
+    }
+    assertThat(set.pod(0).logText()).contains("does not show which later revisions were issued");
   }
 
   private String restoredTimeline() throws IOException {
