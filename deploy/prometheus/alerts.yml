@@ -172,6 +172,35 @@ groups:
             A certificate for {{ $labels.for }} on {{ $labels.instance }} has expired, or one of its
             files is unusable. The server log names the file.
           runbook: docs/operate/runbooks.md#keelsoncertificateproblem
+      - alert: KeelsonQuotaRejectsCalls
+        expr: max without (instance) (keelson_quota_rejecting) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A quota is rejecting calls"
+          description: >-
+            The quota {{ $labels.rule }} ({{ $labels.kind }}) has been rejecting calls for 5 minutes.
+          runbook: docs/operate/runbooks.md#keelsonquotarejectscalls
+      - alert: KeelsonAddressNotServed
+        expr: keelson_client_address{state=~"failed|unused"} > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} does not listen on a takeover URL"
+          description: >-
+            Clients of {{ $labels.url }} fail, or read outdated data from the old cluster.
+          runbook: docs/operate/runbooks.md#keelsonaddressnotserved
+      - alert: KeelsonStandbyStale
+        expr: keelson_migration_standby_age_seconds > 60
+        labels:
+          severity: warning
+        annotations:
+          summary: "The standby {{ $labels.instance }} is not following its source"
+          description: >-
+            The migration has stopped, or lags by more than a minute.
+          runbook: docs/operate/runbooks.md#keelsonstandbystale
       - alert: KeelsonBackupFails
         expr: >-
           increase(keelson_backup_failures_total[1h]) > 0
@@ -194,6 +223,26 @@ groups:
             The backup location of {{ $labels.instance }} has lacked changes for more than 2
             minutes. The leader may be writing to another location.
           runbook: docs/operate/runbooks.md#keelsonbackuplags
+      - alert: KeelsonBackupIncomplete
+        expr: keelson_backup_incomplete > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The backups of {{ $labels.instance }} are incomplete"
+          description: >-
+            A file that a restore of the newest state needs is missing or corrupt.
+          runbook: docs/operate/runbooks.md#keelsonbackupincomplete
+      - alert: KeelsonDiskRolledBack
+        expr: keelson_backup_rollback > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "The cluster of {{ $labels.instance }} lacks writes that its backups have"
+          description: >-
+            It lacks the revisions after {{ $labels.after_revision }} up to
+            {{ $labels.last_revision }} of timeline {{ $labels.timeline }}.
+          runbook: docs/operate/runbooks.md#keelsondiskrolledback
       - alert: KeelsonBackupUnreadable
         expr: increase(keelson_backup_trial_failures_total[2h]) > 0
         labels:

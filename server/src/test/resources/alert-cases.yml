@@ -123,3 +123,23 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="KeelsonMemberLags",instance="m3"}', value: 1}
+  # What doctor reports after a restore or a cut-over. m2 is healthy.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="keelson",instance="m1"}', values: 1x20}
+      - {series: 'keelson_backup_incomplete{instance="m1"}', values: 1x20}
+      - {series: 'keelson_backup_rollback{instance="m1"}', values: 1x20}
+      - {series: 'keelson_quota_rejecting{instance="m1",kind="block"}', values: 1x20}
+      - {series: 'keelson_client_address{instance="m1",state="failed"}', values: 1x20}
+      - {series: 'keelson_client_address{instance="m2",state="pending"}', values: 1x20}
+      - {series: 'keelson_migration_standby_age_seconds{instance="m1"}', values: 0+60x20}
+      - {series: 'keelson_migration_standby_age_seconds{instance="m2"}', values: 5x20}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="KeelsonBackupIncomplete"}', value: 1}
+          - {labels: '{alertname="KeelsonDiskRolledBack"}', value: 1}
+          - {labels: '{alertname="KeelsonQuotaRejectsCalls"}', value: 1}
+          - {labels: '{alertname="KeelsonAddressNotServed"}', value: 1}
+          - {labels: '{alertname="KeelsonStandbyStale"}', value: 1}

@@ -34,10 +34,13 @@ import dev.keelson.server.support.CloseStack;
 import dev.keelson.server.support.JavaRuntime;
 import dev.keelson.tls.TlsException;
 import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +67,7 @@ public final class KeelsonServer implements AutoCloseable {
   private final CloseStack closeStack = new CloseStack();
   private final Termination termination;
   private final CompletableFuture<Void> published = new CompletableFuture<>();
+  private final Set<SocketAddress> takenOver = ConcurrentHashMap.newKeySet();
   private volatile boolean killed;
   private @Nullable NettyPeerTransport transport;
   private @Nullable MemberRuntime runtime;
@@ -132,7 +136,7 @@ public final class KeelsonServer implements AutoCloseable {
     var watchdog = watchdog(workers);
     var monitoring =
         new MemberMonitoring(config, environment, runtime(), closeStack)
-            .start(watchdog, transport(), certificates, audit);
+            .start(watchdog, transport(), certificates, audit, takenOver::contains);
     listenToClients(monitoring, certificates);
     runtime().publish(() -> published.complete(null));
     closeStack.add(watchdog);
@@ -230,7 +234,9 @@ public final class KeelsonServer implements AutoCloseable {
       closeStack.add(clientPort());
       clientPort()
           .takeOver(
-              ListenAddress.toTakeOver(config.listeners()), runtime().store()::hasReplacedSource);
+              ListenAddress.toTakeOver(config.listeners()),
+              runtime().store()::hasReplacedSource,
+              takenOver::add);
     } catch (IOException e) {
       throw ListenFailure.ofClients(config.listeners(), e);
     }

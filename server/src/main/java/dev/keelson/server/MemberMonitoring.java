@@ -22,7 +22,9 @@ import dev.keelson.server.observability.overview.OverviewSources;
 import dev.keelson.server.observability.watchdog.Watchdog;
 import dev.keelson.server.replication.transport.NettyPeerTransport;
 import dev.keelson.server.support.CloseStack;
+import java.net.SocketAddress;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Wires the metrics, the health checks and the console's overview of a member. */
@@ -37,7 +39,8 @@ record MemberMonitoring(
       Watchdog watchdog,
       NettyPeerTransport transport,
       CertificateWatch certificates,
-      Optional<AuditLog> audit) {
+      Optional<AuditLog> audit,
+      Predicate<SocketAddress> hasTakenOver) {
     var machine = environment.machine();
     var tasks = runtime.tasks();
     var usage =
@@ -68,6 +71,8 @@ record MemberMonitoring(
             audit,
             certificates,
             machine.epochSeconds(),
+            runtime::clusterEpochSeconds,
+            hasTakenOver,
             config.resources().memoryBytes(Runtime.getRuntime().maxMemory()));
     var metrics = new MemberMetrics(sources);
     closeStack.add(metrics);
@@ -77,7 +82,14 @@ record MemberMonitoring(
     overview.start();
     var audited = audit.isPresent() ? audit.get() : CallAudit.NONE;
     return new Monitoring(
-        calls, health, metrics, notReady, Optional.of(overview), audited, Optional.of(usage));
+        calls,
+        health,
+        metrics,
+        notReady,
+        Optional.of(overview),
+        audited,
+        Optional.of(usage),
+        tasks.backups);
   }
 
   private Overview overview(

@@ -178,7 +178,7 @@ public final class MemberRuntime implements AutoCloseable {
         store().quotas()::rules,
         new JoinProgress(identity(), store(), replica()::status),
         membership.corruption(),
-        new Reconfiguration(membership.rules(), replica(), machine.epochSeconds()),
+        new Reconfiguration(membership.rules(), replica(), this::clusterEpochSeconds),
         watch(),
         machine.clock(),
         monitoring,
@@ -187,7 +187,8 @@ public final class MemberRuntime implements AutoCloseable {
             LeaseDependencies.minTtlSeconds(
                 timing.heartbeatIntervalMillis(), timing.electionTimeoutMillis()),
             machine.random(),
-            new HubKeyWatch(watch())),
+            new HubKeyWatch(watch()),
+            store().standby()::isStandby),
         auth);
   }
 
@@ -243,6 +244,11 @@ public final class MemberRuntime implements AutoCloseable {
   /** How far the followers are, if this member leads. Only for the replica's thread. */
   public List<PeerProgress> progress() {
     return writePath.node.progress();
+  }
+
+  /** The time that most members agree on. */
+  long clusterEpochSeconds() {
+    return writePath.writes.epochSeconds();
   }
 
   public ReplicaInbox replica() {

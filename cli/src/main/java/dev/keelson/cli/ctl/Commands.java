@@ -114,7 +114,8 @@ final class Commands {
               new SnapshotSaveCommand(),
               new SnapshotStatusCommand(),
               new SnapshotRestoreCommand(),
-              new SnapshotVerifyCommand());
+              new SnapshotVerifyCommand(),
+              new SnapshotBackupCommand());
       case "hashkv" -> List.of(new HashKvCommand());
       case "auth" -> AuthCommands.all();
       case "user" -> UserCommands.all();

@@ -57,7 +57,7 @@ public final class Endpoints {
     return askAll(each(endpoints, session), question);
   }
 
-  private static <T> List<Asked<T>> askAll(List<Session> sessions, Question<T> question) {
+  static <T> List<Asked<T>> askAll(List<Session> sessions, Question<T> question) {
     var all = new ArrayList<CompletableFuture<Asked<T>>>();
     for (Session session : sessions) {
       String name = "ask-" + session.settings().endpoints().getFirst();

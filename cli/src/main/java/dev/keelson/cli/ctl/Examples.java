@@ -35,6 +35,7 @@ final class Examples {
       snapshot status backup.db -w table
       snapshot restore backup.db --data-dir=restored
       snapshot verify /var/backups/keelson
+      snapshot backup
       hashkv backup.db
       downgrade validate 3.6
       downgrade enable 3.6

@@ -82,25 +82,33 @@ public record MemberPages(Settings settings) {
     }
   }
 
+  /**
+   * Requests {@code /version} from one address, with the TLS settings and the host name of another.
+   */
+  public Page versionAs(String endpoint, String address) throws IOException, CtlException {
+    return exchange(endpoint, address, "GET /version", "\r\n", settings.commandTimeout());
+  }
+
   /** Calls the JSON API. */
   Page post(String endpoint, String path, String json, Duration timeout)
       throws IOException, CtlException {
     String headers = "Content-Length: " + json.getBytes(UTF_8).length + "\r\n";
-    return exchange(endpoint, "POST " + path, headers + "\r\n" + json, timeout);
+    return exchange(endpoint, endpoint, "POST " + path, headers + "\r\n" + json, timeout);
   }
 
   private Page request(String endpoint, String path, String headers)
       throws IOException, CtlException {
-    return exchange(endpoint, "GET " + path, headers + "\r\n", settings.commandTimeout());
+    return exchange(endpoint, endpoint, "GET " + path, headers + "\r\n", settings.commandTimeout());
   }
 
-  private Page exchange(String endpoint, String target, String rest, Duration timeout)
+  private Page exchange(
+      String endpoint, String address, String target, String rest, Duration timeout)
       throws IOException, CtlException {
     String authority = Security.bare(endpoint);
     if (Address.of(endpoint).socket().isPresent()) {
       throw new ConnectException("HTTP pages are not read through Unix sockets");
     }
-    try (var plain = connect(authority);
+    try (var plain = connect(Security.bare(address));
         var socket = secured(plain, authority, settings.security().of(endpoint))) {
       socket.setSoTimeout(Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
       String request = "%s HTTP/1.0\r\nHost: %s\r\n%s".formatted(target, authority, rest);

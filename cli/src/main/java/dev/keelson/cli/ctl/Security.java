@@ -59,6 +59,10 @@ public record Security(Optional<TlsSockets> sockets, boolean wanted) {
         : why;
   }
 
+  static Security unverified() throws CtlException {
+    return new Security(Optional.of(open(Optional.empty(), Optional.empty(), false)), false);
+  }
+
   private static TlsSockets open(
       Optional<Path> authorities, Optional<CertificateFiles> own, boolean verifies)
       throws CtlException {

@@ -58,6 +58,20 @@ public record Settings(
     return withLogin(Optional.empty());
   }
 
+  /** The settings of a client that has no credentials or certificate, and trusts every server. */
+  public Settings ofStranger() throws CtlException {
+    return new Settings(
+        endpoints,
+        format,
+        hex,
+        dialTimeout,
+        commandTimeout,
+        keepAlive,
+        Security.unverified(),
+        Optional.empty(),
+        proxy);
+  }
+
   Settings withLogin(Optional<Login> other) {
     return new Settings(
         endpoints, format, hex, dialTimeout, commandTimeout, keepAlive, security, other, proxy);

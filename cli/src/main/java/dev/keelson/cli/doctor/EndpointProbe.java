@@ -8,6 +8,10 @@ import dev.keelson.api.etcdserverpb.MemberListRequest;
 import dev.keelson.api.etcdserverpb.MemberListResponse;
 import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.api.inspect.InspectGrpc;
+import dev.keelson.api.quota.QuotaGrpc;
+import dev.keelson.api.quota.QuotaListRequest;
+import dev.keelson.api.quota.QuotaRule;
+import dev.keelson.api.quota.QuotaStatus;
 import dev.keelson.api.usage.Forecast;
 import dev.keelson.api.usage.UsageRequest;
 import dev.keelson.cli.ctl.AnonymousCheck;
@@ -87,22 +91,26 @@ final class EndpointProbe {
     Endpoints.askAll(
             List.copyOf(unused.keySet()),
             session,
-            (url, own) ->
-                new EndpointProbe(url, unused.getOrDefault(url, 0L), own).leadsElsewhere())
-        .stream()
-        .filter(asked -> asked.answer().orElse(false))
-        .forEach(asked -> probes.add(Probe.failed(asked.endpoint(), FOREIGN)));
+            (url, own) -> new EndpointProbe(url, unused.getOrDefault(url, 0L), own).checkAddress())
+        .forEach(
+            asked ->
+                asked
+                    .answer()
+                    .flatMap(failure -> failure)
+                    .ifPresent(failure -> probes.add(Probe.failed(asked.endpoint(), failure))));
     return probes;
   }
 
   /** For a member that was probed at another address. This one need not be reachable from here. */
-  private boolean leadsElsewhere() throws CtlException {
+  private Optional<Failure> checkAddress() throws CtlException {
     try {
       var _ = http.page(endpoint, "/version"); // Fails at once, whereas a call would be retried.
     } catch (IOException e) {
-      return false;
+      return Optional.of(ConnectionFailures.of(e, endpoint, http));
     }
-    return AnonymousCheck.isOfOtherCluster(session, clusterId);
+    return AnonymousCheck.isOfOtherCluster(session, clusterId)
+        ? Optional.of(FOREIGN)
+        : Optional.empty();
   }
 
   /**
@@ -248,13 +256,28 @@ final class EndpointProbe {
           status.getIsLearner() ? List.of() : members(session).getMembersList(),
           pages,
           Optional.empty(),
-          pages.sheds() ? Optional.empty() : forecast()); // It may wait for the disk.
+          pages.sheds() ? Optional.empty() : forecast(), // It may wait for the disk.
+          clientRules(pages));
     } catch (KeelsonException e) {
       failure = ConnectionFailures.of(e);
     } catch (CtlException e) {
       failure = new Failure(Kind.ERROR, e.line());
     }
     return new Probe(endpoint, Optional.empty(), List.of(), pages, Optional.of(failure));
+  }
+
+  private List<QuotaRule> clientRules(Probe.Pages pages) {
+    if (pages.sheds() || pages.metrics().values("keelson_quota_rejecting").sum() == 0) {
+      return List.of();
+    }
+    try {
+      var request = QuotaListRequest.newBuilder().setMaxPrefixes(1).build();
+      return session.read(QuotaGrpc.getListMethod(), request).getClientQuotasList().stream()
+          .map(QuotaStatus::getRule)
+          .toList();
+    } catch (KeelsonException | CtlException e) {
+      return List.of(); // The finding then names no client.
+    }
   }
 
   private Optional<Forecast> forecast() {

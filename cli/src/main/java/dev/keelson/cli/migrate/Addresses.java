@@ -17,4 +17,10 @@ interface Addresses {
 
   /** Whether the process at a URL reports that it belongs to another cluster than this one. */
   boolean isOtherCluster(String url, long clusterId);
+
+  /**
+   * The revision of this cluster's member at a URL, which needs no quorum; empty if it does not
+   * respond.
+   */
+  OptionalLong revisionAt(String url, long clusterId);
 }

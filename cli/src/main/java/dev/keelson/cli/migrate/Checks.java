@@ -164,8 +164,25 @@ public final class Checks {
       DistinctClusters.require(source, target);
       Migration.requireCopy(source, target);
       good("the new cluster is at revision " + Calls.revision(target));
+      ofUsers(target);
     } catch (MigrationException e) {
       bad(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void ofUsers(Cluster target) throws InterruptedException, MigrationException {
+    String difference = Access.of(source).difference(Access.of(target));
+    if (!difference.isEmpty()) {
+      throw new MigrationException(Access.advice(difference));
+    }
+    var passwords = new Passwords(source, target);
+    var differing = passwords.differing();
+    if (!differing.isEmpty()) {
+      passwords.requireCopyable(differing);
+      note(
+          "the passwords of "
+              + Passwords.names(differing)
+              + " differ: the cut-over copies those of the old cluster");
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.etcd.store.StoreState;
 import io.grpc.MethodDescriptor;
 import java.util.Collection;
 import java.util.Map;
@@ -18,4 +19,7 @@ public interface Cluster {
 
   /** Renews leases. Returns their TTL in seconds, which is 0 for those that are gone. */
   Map<Long, Long> renew(Collection<Long> leases) throws InterruptedException;
+
+  /** Reads the users from a new snapshot, because no other call returns their password hashes. */
+  StoreState snapshotState() throws InterruptedException, MigrationException;
 }

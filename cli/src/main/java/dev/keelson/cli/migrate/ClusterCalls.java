@@ -4,11 +4,15 @@ import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveRequest;
 import dev.keelson.api.etcdserverpb.LeaseKeepAliveResponse;
+import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.MemberListRequest;
+import dev.keelson.api.etcdserverpb.SnapshotRequest;
+import dev.keelson.api.etcdserverpb.StatusRequest;
 import dev.keelson.cli.ctl.Advertised;
 import dev.keelson.cli.ctl.AnonymousCheck;
 import dev.keelson.cli.ctl.CtlException;
+import dev.keelson.cli.ctl.Endpoints;
 import dev.keelson.cli.ctl.Failures;
 import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.ctl.Session;
@@ -21,7 +25,19 @@ import dev.keelson.client.RawCalls;
 import dev.keelson.client.SpaceExceededException;
 import dev.keelson.client.UnavailableException;
 import dev.keelson.client.UnsupportedException;
+import dev.keelson.etcd.bolt.OpenFile;
+import dev.keelson.etcd.store.EtcdStore;
+import dev.keelson.etcd.store.SnapshotDigest;
+import dev.keelson.etcd.store.StoreState;
+import dev.keelson.machine.disk.UnlinkedFile;
+import dev.keelson.server.backup.Scratch;
 import io.grpc.MethodDescriptor;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -34,14 +50,20 @@ final class ClusterCalls implements Cluster, Addresses {
   /** While these wait, others are copied. Each may hold as much as a request. */
   private static final int MESSAGES_AHEAD = 32;
 
+  /** A member reads its whole store before it sends the first bytes. */
+  private static final Duration SNAPSHOT_SILENCE = Duration.ofMinutes(30);
+
+  private final Path scratch;
   private final Session session;
   private final RawCalls calls;
   private final String name;
 
   /**
    * @param name "old" or "new", for messages
+   * @param scratch the directory for a temporary snapshot
    */
-  ClusterCalls(Session session, String name) throws CtlException {
+  ClusterCalls(Session session, String name, Path scratch) throws CtlException {
+    this.scratch = scratch;
     this.name = name;
     this.session = session;
     this.calls = session.client().raw();
@@ -106,12 +128,65 @@ final class ClusterCalls implements Cluster, Addresses {
 
   @Override
   public OptionalLong memberAt(String url, long clusterId) {
+    var members = MemberListRequest.getDefaultInstance();
+    return askMember(
+        url,
+        clusterId,
+        (_, one) ->
+            one.readLocally(ClusterGrpc.getMemberListMethod(), members).getHeader().getMemberId());
+  }
+
+  @Override
+  public OptionalLong revisionAt(String url, long clusterId) {
+    var status = StatusRequest.getDefaultInstance();
+    return askMember(
+        url,
+        clusterId,
+        (_, one) ->
+            one.readLocally(MaintenanceGrpc.getStatusMethod(), status).getHeader().getRevision());
+  }
+
+  private OptionalLong askMember(String url, long clusterId, Endpoints.Question<Long> question) {
     try (var one = session.at(new Advertised(url, Member.getDefaultInstance(), clusterId))) {
-      var members = MemberListRequest.getDefaultInstance();
-      return OptionalLong.of(
-          one.readLocally(ClusterGrpc.getMemberListMethod(), members).getHeader().getMemberId());
+      return OptionalLong.of(question.of(url, one));
     } catch (CtlException | KeelsonException e) {
       return OptionalLong.empty();
+    }
+  }
+
+  @Override
+  public StoreState snapshotState() throws InterruptedException, MigrationException {
+    var directory = Files.isWritable(scratch) ? scratch : Scratch.path();
+    try (var channel = UnlinkedFile.create(directory, "keelson-snapshot");
+        var file = new OpenFile(Path.of("snapshot"), channel)) {
+      receiveSnapshot(Channels.newOutputStream(channel));
+      SnapshotDigest.check(file, file.content());
+      try (var store = EtcdStore.open(file)) {
+        return store.state();
+      }
+    } catch (IOException e) {
+      throw new MigrationException(
+          "failed to compare passwords, which needs disk space for a snapshot of the %s cluster in %s: %s"
+              .formatted(name, directory, e.getMessage()));
+    }
+  }
+
+  private void receiveSnapshot(OutputStream out) throws IOException, InterruptedException {
+    try (var stream = open(calls, MaintenanceGrpc.getSnapshotMethod())) {
+      stream.sendLast(SnapshotRequest.getDefaultInstance());
+      while (true) {
+        stream
+            .next(SNAPSHOT_SILENCE)
+            .orElseThrow(() -> new CallFailedException(true, Failures.TOO_LATE))
+            .getBlob()
+            .writeTo(out);
+      }
+    } catch (Stream.Ended e) {
+      if (!e.status().isOk()) {
+        throw new CallFailedException(
+            true,
+            "failed to read a snapshot of the %s cluster: %s".formatted(name, e.getMessage()));
+      }
     }
   }
 

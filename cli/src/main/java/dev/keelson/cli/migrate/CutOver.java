@@ -71,12 +71,18 @@ final class CutOver {
   /** Returns false if this thread was interrupted in time: the migration can then be resumed. */
   boolean run(Migration migration) throws InterruptedException, MigrationException {
     try {
-      Access access = prepare(migration);
+      var access = prepare(migration);
       var target = migration.target();
       var members =
           options.awaitsStop()
               ? OldMembers.find(source, addresses, target.writes())
               : new OldMembers(Calls.await(Calls.header(source)).getClusterId(), 0, List.of());
+      if (options.halts() && options.stopCommand().isEmpty()) {
+        report.accept(
+            News.warning(
+                "writes to the old cluster will now be blocked until you stop all of its members, for up to %d s (--stop-timeout). Scripts must pass --stop-command or --writers-stopped"
+                    .formatted(options.stopTimeout().toSeconds())));
+      }
       catchUp(migration);
       long targetId = Calls.await(Calls.header(target.writes())).getClusterId();
       var record = save(new CutOverRecord(Stage.BEGUN, targetId, 0, members));
@@ -97,12 +103,20 @@ final class CutOver {
     }
   }
 
-  /** Returns the users and roles of the target. */
-  private Access prepare(Migration migration) throws InterruptedException, MigrationException {
+  /** Returns the users and roles of the source and the target, as they were compared. */
+  private List<Access> prepare(Migration migration)
+      throws InterruptedException, MigrationException {
     var target = migration.target();
-    Access access = Access.of(target.writes());
-    requireAtSource(access);
+    var _ = requireSameAccess(target); // fails before the keys are compared
     migration.compareAll();
+    var old = requireSameAccess(target).getFirst();
+    copyPasswords(migration, old);
+    var access = List.of(old, Access.of(target.writes()));
+    if (access.getLast().quotas().isEmpty()
+        && old.quotas().filter(rules -> !rules.isEmpty()).isPresent()) {
+      report.accept(
+          News.warning("the new cluster does not support quotas, so they will not be enforced"));
+    }
     for (AlarmMember alarm : Halt.alarms(source)) {
       if (!alarm.equals(Halt.ALARM)) {
         report.accept(
@@ -123,14 +137,37 @@ final class CutOver {
     }
   }
 
-  private void requireAtSource(Access access) throws InterruptedException, MigrationException {
-    String difference = Access.of(source).difference(access);
+  private List<Access> requireSameAccess(Target target)
+      throws InterruptedException, MigrationException {
+    var both = List.of(Access.of(source), Access.of(target.writes()));
+    String difference = both.getFirst().difference(both.getLast());
     if (!difference.isEmpty()) {
       throw new MigrationException(Access.advice(difference));
     }
+    return both;
   }
 
-  private CutOverRecord copyRest(Migration migration, Access access, CutOverRecord begun)
+  private static List<OptionalLong> changes(List<Access> clusters) {
+    return clusters.stream().map(Access::changes).toList();
+  }
+
+  private void copyPasswords(Migration migration, Access old)
+      throws InterruptedException, MigrationException {
+    if (old.users().isEmpty()) {
+      return;
+    }
+    var copied = migration.whileFollowing(new Passwords(source, migration.target().writes())::copy);
+    if (!copied.isEmpty()) {
+      report.accept(
+          News.warning("copied the old cluster's passwords of " + Passwords.names(copied)));
+    }
+    if (old.changes().isEmpty()) {
+      report.accept(
+          News.warning("etcd 3.4 does not report changes of passwords: make none from now on"));
+    }
+  }
+
+  private CutOverRecord copyRest(Migration migration, List<Access> access, CutOverRecord begun)
       throws InterruptedException, MigrationException {
     var retries = migration.retries();
     retries.limitTo(COPY_TIMEOUT);
@@ -165,13 +202,17 @@ final class CutOver {
     return migration.reached();
   }
 
-  private long copyStateAndCheck(Migration migration, Access access)
+  private long copyStateAndCheck(Migration migration, List<Access> access)
       throws InterruptedException, MigrationException {
     var leases = migration.target().leases();
     leases.reconcile();
     leases.regrantRest();
     migration.copyCompactions();
-    requireAtSource(access); // the alarm does not stop changes of users and roles
+    // The alarm does not stop changes of users and roles.
+    if (!changes(requireSameAccess(migration.target())).equals(changes(access))) {
+      throw new MigrationException(
+          "users or roles have changed during the cut-over: run the command again");
+    }
     long last = Calls.revision(source);
     if (last != migration.reached()) {
       throw new MigrationException(

@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -40,6 +42,7 @@ public final class Migration implements AutoCloseable {
   private final long sourceId;
   private long lookedNanos;
   private int looks;
+  private Optional<ProgressRecord> progress = Optional.empty();
   private boolean isSourceHalted;
 
   private Migration(
@@ -296,6 +299,51 @@ public final class Migration implements AutoCloseable {
     }
   }
 
+  /** Runs slow work on another thread, because the source may compact what is not copied yet. */
+  <T> T whileFollowing(Retries.Work<T> work) throws InterruptedException, MigrationException {
+    var task = new FutureTask<>(work::run);
+    Thread.ofPlatform().name("migrate-check").daemon().start(task);
+    try {
+      try {
+        while (!task.isDone()) {
+          step();
+        }
+      } catch (CallFailedException e) {
+        var _ = task.get(); // its failure may explain this one
+        throw e;
+      }
+      return task.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof MigrationException refusal) {
+        throw refusal;
+      }
+      throw e.getCause() instanceof CallFailedException failure
+          ? failure
+          : new IllegalStateException(e);
+    } finally {
+      task.cancel(true);
+    }
+  }
+
+  /** Records the source's members and the lag, now and from now on. */
+  void recordIn(ProgressRecord record) throws InterruptedException {
+    progress = Optional.of(record);
+    lag.sample(Calls.revision(source), timing.nanos());
+    recordProgress();
+  }
+
+  private void recordProgress() throws InterruptedException {
+    if (progress.isPresent()) {
+      progress
+          .get()
+          .update(
+              sourceId,
+              Calls.members(source),
+              target,
+              lag.seconds(replay.reached(), timing.nanos()));
+    }
+  }
+
   /** Copies the next changes, and returns when the target has them. */
   void copyAndSettle(Duration wait) throws InterruptedException, MigrationException {
     copy(wait);
@@ -341,6 +389,7 @@ public final class Migration implements AutoCloseable {
     if (looks++ % LOOKS_PER_RECONCILIATION == 0) {
       replay.settle();
       target.leases().reconcile();
+      recordProgress();
     }
     if (comparison.isDue() && comparePage()) {
       warnOfChangedUsers();

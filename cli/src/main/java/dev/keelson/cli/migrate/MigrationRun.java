@@ -1,5 +1,6 @@
 package dev.keelson.cli.migrate;
 
+import dev.keelson.api.migration.MigrationState;
 import dev.keelson.cli.ctl.Arguments;
 import dev.keelson.cli.ctl.CtlException;
 import dev.keelson.cli.ctl.PortProbe;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -37,17 +39,20 @@ final class MigrationRun {
   private final Resumption resumption;
   private final Path snapshot;
   private final Path record;
+  private final ProgressRecord progress;
   private final Optional<CutOver.Options> cutOver;
 
   MigrationRun(Arguments arguments, Session session, Session destination) throws CtlException {
     this.arguments = arguments;
     this.session = session;
     this.destination = destination;
-    this.source = new ClusterCalls(session, "old");
-    this.target = new ClusterCalls(destination, "new");
+    this.snapshot = Path.of(arguments.text("snapshot"));
+    var scratch = snapshot.toAbsolutePath().resolveSibling("");
+    this.source = new ClusterCalls(session, "old", scratch);
+    this.target = new ClusterCalls(destination, "new", scratch);
     this.report = new MigrationReport(session);
     this.resumption = new Resumption(source, source, target, report, Timing.REAL);
-    this.snapshot = Path.of(arguments.text("snapshot"));
+    this.progress = new ProgressRecord(snapshot);
     this.record = CutOverRecord.fileOf(snapshot);
     var options =
         new CutOver.Options(
@@ -69,7 +74,11 @@ final class MigrationRun {
       if (arguments.isOn("release")) {
         resumption.release();
       } else if (arguments.isOn("old-cluster-stopped")) {
-        resumption.force(record);
+        if (startupRetries().get(() -> Standby.hasRole(target, MigrationState.Role.STANDBY))) {
+          requireSameService();
+        }
+        resumption.force(record, progress);
+        requireServed();
       } else if (awaitRestored() && !completes()) {
         migrate(metrics == null ? report : report.andThen(metrics));
       }
@@ -109,14 +118,66 @@ final class MigrationRun {
     }
   }
 
-  private int check() throws InterruptedException {
+  private int check() throws InterruptedException, CtlException {
+    var findings = new ArrayList<>(Checks.run(source, target));
+    if (findings.stream().noneMatch(found -> found.level() == Checks.Level.PROBLEM)
+        && Migration.missing(source, target).isEmpty()) {
+      findings.addAll(
+          service(
+                  Calls.members(source).stream()
+                      .flatMap(member -> member.getClientURLsList().stream())
+                      .toList())
+              .before());
+    }
     boolean fits = true;
-    for (Checks.Finding finding : Checks.run(source, target)) {
+    for (Checks.Finding finding : findings) {
       String level = finding.level().name().toLowerCase(Locale.ROOT);
       report.print(level, level + ": " + finding.text());
       fits &= finding.level() != Checks.Level.PROBLEM;
     }
     return fits ? 0 : CtlException.FAILED;
+  }
+
+  private ServiceCheck service(List<String> advertised) {
+    return new ServiceCheck(session, destination.settings(), target, advertised, Timing.REAL);
+  }
+
+  /** The old cluster may be stopped, so its URLs come from the record. */
+  private List<Checks.Finding> checkService(boolean isCutOver)
+      throws InterruptedException, MigrationException {
+    return startupRetries()
+        .get(
+            () -> {
+              var check = service(progress.read(target).getProgress().getClientUrlsList());
+              try {
+                return isCutOver ? check.after() : check.before();
+              } catch (CtlException e) {
+                throw new MigrationException(e.line());
+              }
+            });
+  }
+
+  private void requireSameService() throws InterruptedException, MigrationException {
+    require(checkService(false), "cannot cut over: ");
+  }
+
+  private void requireServed() throws InterruptedException, MigrationException {
+    require(checkService(true), "the cut-over is complete, but ");
+  }
+
+  private void require(List<Checks.Finding> findings, String failure) throws MigrationException {
+    var problems = new ArrayList<String>();
+    for (var finding : findings) {
+      switch (finding.level()) {
+        case OK -> report.print("ok", finding.text());
+        case NOTE -> report.accept(News.warning(finding.text()));
+        case PROBLEM -> problems.add(finding.text());
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new MigrationException(
+          failure + String.join("; ", problems) + ". Then run the same command");
+    }
   }
 
   /** Saves the snapshot if the new members need it. Returns false after an interrupt. */
@@ -221,6 +282,7 @@ final class MigrationRun {
     var interval = arguments.duration("compare-interval");
     try (var migration =
         retries.get(() -> Migration.begin(source, target, news, Timing.REAL, interval))) {
+      prepare(migration);
       if (cutOver.isEmpty()) {
         migration.follow();
       } else if (new CutOver(source, source, cutOver.get(), news, Timing.REAL).run(migration)) {
@@ -228,6 +290,26 @@ final class MigrationRun {
       } else {
         throw canceled();
       }
+    }
+  }
+
+  private void prepare(Migration migration) throws InterruptedException, MigrationException {
+    try {
+      var _ =
+          startupRetries()
+              .get(
+                  () -> {
+                    migration.recordIn(progress);
+                    return true;
+                  });
+      if (cutOver.isPresent()) {
+        requireSameService();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the next step pauses the migration
+    } catch (MigrationException | CallFailedException e) {
+      migration.pauseAfter(e);
+      throw e;
     }
   }
 
@@ -242,7 +324,15 @@ final class MigrationRun {
     return retries;
   }
 
-  private void reportEnd(boolean oldClusterRuns) {
+  private void reportEnd(boolean oldClusterRuns) throws InterruptedException, MigrationException {
+    if (oldClusterRuns && cutOver.filter(options -> !options.awaitsStop()).isPresent()) {
+      report.accept(
+          News.warning(
+              "the client addresses were not called: run the same command after you have stopped"
+                  + " the old cluster"));
+    } else {
+      requireServed();
+    }
     report.print(
         "end",
         oldClusterRuns

@@ -91,6 +91,16 @@ record OldMembers(long clusterId, int voters, List<Found> found) {
         : State.UNKNOWN;
   }
 
+  /** Whether so many members refuse connections that the others are no majority. */
+  boolean lacksQuorum(Addresses addresses) {
+    long stopped =
+        found.stream()
+            .map(member -> state(member, addresses))
+            .filter(state -> state == State.STOPPED || state == State.CLOSING)
+            .count();
+    return stopped > 0 && voters - stopped <= voters / 2;
+  }
+
   /** A member that shuts down closes its client port first, and its peer port last. */
   private State state(Found member, Addresses addresses) {
     var peer = member.peerUrl.isEmpty() ? PortProbe.UNKNOWN : addresses.probe(member.peerUrl);

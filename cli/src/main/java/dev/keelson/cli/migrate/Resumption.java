@@ -6,6 +6,7 @@ import dev.keelson.cli.ctl.PortProbe;
 import dev.keelson.cli.migrate.CutOverRecord.Stage;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -97,6 +98,10 @@ record Resumption(
     if (record.stage() == Stage.STOPPING && !mayRun) {
       return true;
     }
+    if (record.stage() == Stage.STOPPING && members.lacksQuorum(addresses)) {
+      requireNoLaterWrites(record, file);
+      return true;
+    }
     if (record.stage() == Stage.COPIED && !mayRun) {
       throw new MigrationException(
           ("the old cluster was stopped while migrate was not running, so migrate cannot check that"
@@ -121,6 +126,23 @@ record Resumption(
           ("a cut-over is in progress, but the old cluster does not respond: %s. Start its members"
                   + " again, or stop all of them, and run the same command")
               .formatted(e.reason()));
+    }
+  }
+
+  /** The stop command has stopped only some members. The others cannot confirm the alarm. */
+  private void requireNoLaterWrites(CutOverRecord record, Path file) throws MigrationException {
+    for (var member : record.members().found()) {
+      String url = member.clientUrl();
+      long revision =
+          addresses.probe(url) == PortProbe.OPEN
+              ? addresses.revisionAt(url, record.members().clusterId()).orElse(0)
+              : 0;
+      if (revision > record.revision()) {
+        CutOverRecord.delete(file);
+        throw new MigrationException(
+            "the old member at %s has revision %d, but only %d was copied. Start the other old members, and run the same command"
+                .formatted(url, revision, record.revision()));
+      }
     }
   }
 
@@ -165,7 +187,7 @@ record Resumption(
   }
 
   /** Promotes the target on the operator's word that the old cluster is stopped. */
-  void force(Path file) throws InterruptedException, MigrationException {
+  void force(Path file, ProgressRecord progress) throws InterruptedException, MigrationException {
     long targetId = retries().get(() -> Calls.await(Calls.header(target)).getClusterId());
     var state = retries().get(() -> Standby.stateOf(target));
     if (state.isPresent() && state.get().getRole() == Role.PROMOTED) {
@@ -187,6 +209,7 @@ record Resumption(
             "--old-cluster-stopped is set, but a process still listens at " + url);
       }
     }
+    requireStopped(retries().get(() -> progress.read(target)), targetId);
     long last = retries().get(() -> Calls.revision(target));
     try (var kept =
         retries().get(() -> new Target(source, target, timing, new Retries(report, timing)))) {
@@ -204,6 +227,36 @@ record Resumption(
             News.Event.CUT_OVER,
             "switch clients to the new cluster: it accepts writes after revision " + last,
             Map.of("revision", last)));
+  }
+
+  /** Probes every member that the old cluster had, whichever endpoints the operator has named. */
+  private void requireStopped(MigrationState old, long targetId)
+      throws InterruptedException, MigrationException {
+    var members = old.getProgress();
+    if (members.getPeerUrlsCount() == 0) {
+      report.accept(
+          News.warning(
+              "the old cluster's members are not recorded, so only --endpoints were checked"));
+    }
+    var urls = new LinkedHashSet<>(members.getClientUrlsList());
+    urls.addAll(members.getPeerUrlsList());
+    retries()
+        .get(() -> Calls.members(target))
+        .forEach(member -> member.getPeerURLsList().forEach(urls::remove));
+    for (String url : urls) {
+      var state = addresses.probe(url);
+      if (state == PortProbe.UNKNOWN) {
+        report.accept(
+            News.warning("cannot reach %s to check that its old member is stopped".formatted(url)));
+      } else if (state == PortProbe.OPEN
+          && (members.getPeerUrlsList().contains(url)
+              || (!addresses.isOtherCluster(url, old.getSourceClusterId())
+                  && addresses.memberAt(url, targetId).isEmpty()))) {
+        throw new MigrationException(
+            "--old-cluster-stopped is set, but a process still listens at %s, the address of an old member. Stop all old members, or add the running ones to --endpoints and cut over without that flag"
+                .formatted(url));
+      }
+    }
   }
 
   /** Makes a standby an ordinary cluster, which takes over no address. */

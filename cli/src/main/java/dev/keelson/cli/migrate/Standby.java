@@ -14,6 +14,7 @@ import dev.keelson.api.migration.WriteRequest;
 import dev.keelson.api.migration.WriteResponse;
 import dev.keelson.api.timeline.CurrentTimelineRequest;
 import dev.keelson.api.timeline.TimelineGrpc;
+import dev.keelson.etcd.store.StoreState;
 import io.grpc.MethodDescriptor;
 import java.util.Collection;
 import java.util.Map;
@@ -104,5 +105,10 @@ record Standby(Cluster cluster) implements Cluster {
   @Override
   public Map<Long, Long> renew(Collection<Long> leases) throws InterruptedException {
     return cluster.renew(leases);
+  }
+
+  @Override
+  public StoreState snapshotState() throws InterruptedException, MigrationException {
+    return cluster.snapshotState();
   }
 }

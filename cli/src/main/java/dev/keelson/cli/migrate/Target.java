@@ -57,6 +57,9 @@ final class Target implements AutoCloseable {
     }
     if (alarms.isEmpty()) {
       var _ = leases.begin();
+    } else if (isStandby) {
+      Halt.end(cluster);
+      var _ = leases.begin();
     } else {
       new Revival(cluster, leases, timing).run();
     }
@@ -75,6 +78,9 @@ final class Target implements AutoCloseable {
     var state = Standby.following(source).toBuilder().setLastRevision(revision).build();
     for (String reported = ""; !isStandby; ) {
       try {
+        if (!Standby.hasRole(cluster, Role.STANDBY)) {
+          leases.renewAll(); // clears the remaining times that the snapshot has recorded
+        }
         Standby.setState(cluster, state);
         isStandby = true;
       } catch (CallFailedException e) {
@@ -92,7 +98,6 @@ final class Target implements AutoCloseable {
       }
     }
     renewing.interrupt();
-    leases.renewAll(); // clears the remaining times that the snapshot has recorded
   }
 
   private void renew() {

@@ -3,7 +3,9 @@ package dev.keelson.cli.doctor;
 import static dev.keelson.cli.doctor.DrillCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.cli.ctl.Run;
 import dev.keelson.server.KeelsonServer;
+import dev.keelson.server.Machine;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -12,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -169,6 +172,57 @@ class DoctorProtectionTest {
       assertThat(finding.level()).isEqualTo("warning");
       assertThat(finding.text()).contains("most recently at 2");
       soon().untilAsserted(() -> assertThat(console(cluster)).contains("has lost audit log lines"));
+    }
+  }
+
+  @Test
+  void memberWithAWrongClockKeepsTheRulesOfClients() {
+    try (var cluster = new DrillCluster(folder, 3)) {
+      cluster.start(1);
+      cluster.start(2);
+      var ahead = cluster.start(3, config -> aDayAhead(Machine.own(config)));
+      soon().until(ahead::knowsAll);
+      soon()
+          .untilAsserted(
+              () ->
+                  cluster.run(
+                      "quota set --client=127.0.0.1 --block --for=1h --endpoints="
+                          + cluster.endpoint(1)));
+      cluster.run("quota set --client=other --block --endpoints=" + cluster.endpoint(3));
+
+      assertThat(Run.of("get k --endpoints=" + cluster.endpoint(3), Map.of()).said())
+          .contains("blocked by");
+    }
+  }
+
+  private static Machine aDayAhead(Machine own) {
+    return new Machine(
+        own.tuning(),
+        own.clock(),
+        () -> own.epochSeconds().getAsLong() + 86_400,
+        () -> own.epochMillis().getAsLong() + 86_400_000,
+        own.random(),
+        own.workers(),
+        own.disk(),
+        own.engines(),
+        own.space(),
+        own.peers());
+  }
+
+  @Test
+  void twoCopiesOfOneMemberAreASplitCluster() throws Exception {
+    try (var cluster = new DrillCluster(folder, 1).startWithData()) {
+      cluster.stop(1);
+      assertThat(
+              new ProcessBuilder(
+                      "cp", "-a", cluster.dataDir(1).toString(), cluster.dataDir(2).toString())
+                  .start()
+                  .waitFor())
+          .isZero();
+      cluster.start(2, "--initial-cluster=m2=" + cluster.peerUrl(2));
+      cluster.start(1);
+      String both = "--endpoints=" + cluster.endpoint(1) + "," + cluster.endpoint(2);
+      assertThat(cluster.awaitFinding(both, "cluster", "is split").level()).isEqualTo("ACT NOW");
     }
   }
 }

@@ -162,10 +162,11 @@ class OtherClusterTest {
     assertThat(finding.text()).contains(advertised.url());
     assertThat(finding.level()).isEqualTo("note");
 
-    for (String target : List.of(own.endpoint(2), "")) {
-      advertised.leadTo(target);
-      assertThat(DoctorReport.of("", both).run().said()).doesNotContain(advertised.url());
-    }
+    advertised.leadTo(own.endpoint(2));
+    assertThat(DoctorReport.of("", both).run().said()).doesNotContain(advertised.url());
+    advertised.leadTo("");
+    assertThat(DoctorReport.of("", both).about("m2", advertised.url()).level())
+        .isEqualTo("warning");
   }
 
   @Test

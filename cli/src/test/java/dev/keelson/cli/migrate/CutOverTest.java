@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -161,6 +162,64 @@ class CutOverTest {
 
     assertThat(resume()).isFalse();
     assertThat(folder.resolve("record")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,true", "4,false"})
+  void stopCommandThatLeftAMinorityRunsAgainUnlessThatHasLaterWrites(long revision, boolean runs)
+      throws Exception {
+    CutOver.Command partial =
+        () -> {
+          source.isDown = true;
+          return leaving(3, OPEN, OPEN).start().thenApply(_ -> 3);
+        };
+    assertThatThrownBy(() -> cutOver(partial)).hasMessageContaining("exit code 3");
+    addresses.revision = OptionalLong.of(revision);
+    if (runs) {
+      assertThat(resume()).isTrue();
+      assertThat(news).endsWith(Event.CUT_OVER, Event.DONE);
+    } else {
+      assertThatThrownBy(this::resume)
+          .hasMessageContaining("has revision 4, but only 3 was copied");
+    }
+    assertThat(addresses.probe("client3")).isEqualTo(runs ? REFUSED : OPEN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"OPEN,UNKNOWN", "REFUSED,OPEN"})
+  void forcedCutOverProbesMembersThatAreNoEndpoints(PortProbe client, PortProbe peer)
+      throws Exception {
+    var progress = new ProgressRecord(folder.resolve("migrate.db"));
+    try (var migration = Migration.begin(source, target, _ -> {}, timing, Duration.ZERO)) {
+      migration.recordIn(progress);
+    }
+    var _ = leaving(3, client, peer).start();
+    var resumption =
+        new Resumption(source, addresses, target, one -> news.add(one.event()), timing);
+    assertThatThrownBy(() -> resumption.force(folder.resolve("record"), progress))
+        .hasMessageContaining("the address of an old member");
+
+    var _ = addresses.stopAll();
+    resumption.force(folder.resolve("record"), progress);
+    assertThat(news).endsWith(Event.CUT_OVER);
+  }
+
+  @Test
+  void passwordThatChangesDuringTheCutOverCancelsIt() {
+    source.onAlarm = () -> source.authRevision++;
+    assertThatThrownBy(() -> cutOver(addresses::stopAll))
+        .hasMessageContaining("changed during the cut-over");
+    assertThat(source.alarms).isEmpty();
+  }
+
+  @Test
+  void passwordIsNotCopiedToAnEtcdThatWouldClearIt() {
+    source.users.add("alice");
+    target.users.add("alice");
+    target.version = "3.4.23";
+    source.passwordHash = "changed";
+    assertThatThrownBy(() -> cutOver(addresses::stopAll))
+        .hasMessageContainingAll("alice", "cannot be copied to etcd 3.4");
   }
 
   private void record(Stage stage) throws Exception {

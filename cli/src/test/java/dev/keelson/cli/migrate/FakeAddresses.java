@@ -15,6 +15,8 @@ final class FakeAddresses implements Addresses {
   /** Client URLs at which another cluster responds. */
   final Set<String> foreign = ConcurrentHashMap.newKeySet();
 
+  OptionalLong revision = OptionalLong.empty();
+
   void set(int member, PortProbe client, PortProbe peer) {
     ports.put("client" + member, client);
     ports.put("peer" + member + "-of-1", peer);
@@ -39,7 +41,7 @@ final class FakeAddresses implements Addresses {
 
   @Override
   public OptionalLong memberAt(String url, long clusterId) {
-    return foreign.contains(url)
+    return foreign.contains(url) || clusterId != 1
         ? OptionalLong.empty()
         : OptionalLong.of(Long.parseLong(url.substring("client".length())));
   }
@@ -47,5 +49,10 @@ final class FakeAddresses implements Addresses {
   @Override
   public boolean isOtherCluster(String url, long clusterId) {
     return foreign.contains(url);
+  }
+
+  @Override
+  public OptionalLong revisionAt(String url, long clusterId) {
+    return revision;
   }
 }

@@ -1,6 +1,7 @@
 package dev.keelson.cli.migrate;
 
 import com.google.protobuf.ByteString;
+import dev.keelson.api.authpb.User;
 import dev.keelson.api.etcdserverpb.AlarmMember;
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.AlarmResponse;
@@ -44,6 +45,7 @@ import dev.keelson.api.migration.RepeatRequest;
 import dev.keelson.api.migration.RepeatResponse;
 import dev.keelson.api.mvccpb.KeyValue;
 import dev.keelson.api.status.EtcdError;
+import dev.keelson.etcd.store.StoreState;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,6 +75,8 @@ final class FakeCluster implements Cluster {
   final TreeSet<String> users = new TreeSet<>();
   String version = "3.5.1";
   boolean authEnabled;
+  long authRevision;
+  String passwordHash = "hash";
   long id = 1;
 
   /** Whether no member responds. */
@@ -279,7 +283,11 @@ final class FakeCluster implements Cluster {
         yield Optional.of(MoveLeaderResponse.getDefaultInstance());
       }
       case AuthStatusRequest _ when !version.startsWith("3.4") ->
-          Optional.of(AuthStatusResponse.newBuilder().setEnabled(authEnabled).build());
+          Optional.of(
+              AuthStatusResponse.newBuilder()
+                  .setEnabled(authEnabled)
+                  .setAuthRevision(authRevision)
+                  .build());
       case AuthenticateRequest _ ->
           throw new CallFailedException(
               false, (authEnabled ? EtcdError.AUTH_FAILED : EtcdError.AUTH_NOT_ENABLED).message());
@@ -332,5 +340,19 @@ final class FakeCluster implements Cluster {
   /** The alarm of a store that is full. */
   static AlarmMember full() {
     return AlarmMember.newBuilder().setMemberID(1).setAlarm(AlarmType.NOSPACE).build();
+  }
+
+  @Override
+  public synchronized StoreState snapshotState() {
+    var stored =
+        users.stream()
+            .map(
+                name ->
+                    User.newBuilder()
+                        .setName(ByteString.copyFromUtf8(name))
+                        .setPassword(ByteString.copyFromUtf8(passwordHash))
+                        .build());
+    return new StoreState(
+        0, List.of(), authEnabled, authRevision, stored.toList(), List.of(), List.of(), List.of());
   }
 }

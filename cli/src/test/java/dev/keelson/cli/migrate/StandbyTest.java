@@ -13,6 +13,9 @@ import dev.keelson.client.WatchSpec;
 import dev.keelson.machine.net.ReservedPort;
 import java.io.IOException;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -181,6 +184,52 @@ class StandbyTest {
         .doesNotContain("can be stopped");
     fresh.stop();
     assertThat(migrate().awaitEnd().said()).contains("belongs to a completed migration");
+  }
+
+  @Test
+  void standbyConfirmsNoLeaseLockOrLeader() throws Exception {
+    String lease = run(old, "lease grant 600").split(" ", -1)[1];
+    run(old, "put leader/1 x --lease=" + lease);
+    followUntil("leader/1");
+
+    String refusal = "confirms no lease, lock or leader";
+    assertThat(Run.of("lease keep-alive --once " + lease, environment(fresh)).said())
+        .contains(refusal);
+    assertThat(
+            Run.of(List.of("txn"), "version(\"leader/1\") = \"1\"\n\n\n\n", environment(fresh))
+                .said())
+        .contains(refusal);
+    for (String call : List.of("leader", "observe")) {
+      var request =
+          HttpRequest.newBuilder(URI.create(fresh.endpoint() + "/v3/election/" + call))
+              .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"bGVhZGVy\"}"))
+              .build();
+      try (var http = HttpClient.newHttpClient();
+          var lines = http.send(request, HttpResponse.BodyHandlers.ofLines()).body()) {
+        assertThat(lines.findFirst().orElseThrow()).contains(refusal);
+      }
+    }
+  }
+
+  @Test
+  void quotasAndTheOwnPasswordAreCompared() throws Exception {
+    followUntil("k");
+    run(old, "quota set /a/ --keys=5");
+    assertThat(migrate("--dry-run").awaitEnd().said()).containsPattern("problem: .*quota /a/");
+    assertThat(migrate("--cut-over").awaitEnd().said()).containsPattern("Error: .*quota /a/");
+    run(fresh, "quota set /a/ --keys=5");
+    for (var member : List.of(old, fresh)) {
+      run(member, "user add root:" + (member.equals(old) ? "current" : "revoked"));
+      run(member, "user grant-role root root");
+      run(member, "auth enable");
+    }
+    assertThat(
+            migrate("--cut-over", "--user=root:current", "--dest-user=root:revoked")
+                .awaitEnd()
+                .said())
+        .contains("run the command again with that password");
+    assertThat(migrate("--cut-over", "--user=root:current", "--stop-timeout=1s").awaitEnd().said())
+        .containsSubsequence("will now be blocked", "copied the last revision");
   }
 
   @Test

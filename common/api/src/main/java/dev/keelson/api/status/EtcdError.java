@@ -91,6 +91,11 @@ public enum EtcdError {
       StatusCode.FAILED_PRECONDITION,
       "keelson: this cluster is the standby of a migration, and accepts no writes until the"
           + " cut-over"),
+  /** Keelson extension: only the old cluster of a migration knows who holds a lease or a lock. */
+  NOT_OWNER(
+      StatusCode.FAILED_PRECONDITION,
+      "keelson: this cluster is the standby of a migration, and confirms no lease, lock or leader"
+          + " until the cut-over"),
   /** Keelson extension: a migration writes to a cluster that clients may use. */
   NOT_STANDBY(
       StatusCode.FAILED_PRECONDITION, "keelson: this cluster is not the standby of a migration"),

@@ -4,6 +4,7 @@ import static java.util.Map.entry;
 
 import dev.keelson.api.etcdserverpb.AlarmRequest;
 import dev.keelson.api.etcdserverpb.TxnRequest;
+import dev.keelson.api.migration.MigrationState;
 import java.util.Locale;
 import java.util.Map;
 
@@ -70,6 +71,7 @@ enum Event {
     return switch (request) {
       case TxnRequest txn when Operation.all(txn).noneMatch(Operation::writes) -> READ;
       case AlarmRequest alarm when alarm.getAction() == AlarmRequest.AlarmAction.GET -> STATUS;
+      case MigrationState state when state.hasProgress() && state.getLastRevision() < 0 -> STATUS;
       default -> BY_METHOD.getOrDefault(method, ADMIN);
     };
   }

@@ -79,7 +79,7 @@ public final class RateLimits {
    */
   public record Decision(OptionalLong waitNanos, Optional<QuotaRule> clientRule) {}
 
-  /** The wall clock only ends the rules of clients, whose expiry is a time of day. */
+  /** The cluster's clock only ends the rules of clients, whose expiry is a time of day. */
   public RateLimits(
       Supplier<QuotaRules> rules, Clock clock, LongSupplier epochMillis, RateMeasures measures) {
     this.epochMillis = epochMillis;
@@ -246,6 +246,9 @@ public final class RateLimits {
   /** The error for a prefix must be etcd's exact string, so the log has the details. */
   private void report(Limit limit, Action action, Client client) {
     measures.count(limit.rate, action);
+    if (action == Action.REJECTED) {
+      measures.rejected(limit, epochMillis.getAsLong());
+    }
     var rate = limit.rate == Rate.WRITE ? "write" : "read";
     var rule = limit.ofClient;
     if (rule != null) {

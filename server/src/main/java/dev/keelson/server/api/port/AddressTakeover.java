@@ -1,7 +1,9 @@
 package dev.keelson.server.api.port;
 
+import java.net.SocketAddress;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,13 +19,19 @@ final class AddressTakeover implements Runnable {
   private final Listener listener;
   private final PortServers servers;
   private final BooleanSupplier isDue;
+  private final Consumer<SocketAddress> taken;
 
   /** False during an attempt, and after one has succeeded. */
   private volatile boolean isWaiting = true;
 
   private volatile boolean hasFailed;
 
-  AddressTakeover(Listener listener, PortServers servers, BooleanSupplier isDue) {
+  AddressTakeover(
+      Listener listener,
+      PortServers servers,
+      BooleanSupplier isDue,
+      Consumer<SocketAddress> taken) {
+    this.taken = taken;
     this.listener = listener;
     this.servers = servers;
     this.isDue = isDue;
@@ -45,6 +53,7 @@ final class AddressTakeover implements Runnable {
 
   private void attempted(Optional<Throwable> failure) {
     if (failure.isEmpty()) {
+      taken.accept(listener.socket());
       log.info("took over the client address {}", listener.socket());
       return;
     }

@@ -21,6 +21,7 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Where clients are served: gRPC and HTTP on the same addresses, told apart by a connection's first
@@ -144,9 +145,11 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /** Also listens on each of these addresses, once the condition holds and the address is free. */
-  public void takeOver(List<ListenAddress> addresses, BooleanSupplier isDue) {
+  public void takeOver(
+      List<ListenAddress> addresses, BooleanSupplier isDue, Consumer<SocketAddress> taken) {
     for (var listener : Listener.of(addresses)) {
-      loops.repeat(AddressTakeover.POLL_MILLIS, new AddressTakeover(listener, servers, isDue));
+      loops.repeat(
+          AddressTakeover.POLL_MILLIS, new AddressTakeover(listener, servers, isDue, taken));
     }
   }
 

@@ -120,7 +120,8 @@ public final class ClientServices implements AutoCloseable {
                 member.compaction(),
                 headers,
                 new TxnValidator(limits.maxTxnOps()),
-                new RangeStream(replica, headers, access, admission, rates));
+                new RangeStream(replica, headers, access, admission, rates),
+                member.leases().isStandby());
     var kv = kvWith.apply(proposals);
     var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
     var standby = proposals.forStandby();
@@ -133,8 +134,9 @@ public final class ClientServices implements AutoCloseable {
         kv.methods(),
         leases.methods(),
         new MigrationService(kv, kvWith.apply(standby), standbyLeases).methods(),
-        new StandbyService(proposals, reads, headers).methods(),
+        new StandbyService(proposals, reads, headers, epochMillis).methods(),
         new QuotaService(proposals, reads, member.quotas(), epochMillis, headers).methods(),
+        new BackupService(member.monitoring().backups(), headers).methods(),
         new TimelineService(reads, headers).methods(),
         new LockService(kv, sessions, queues).methods(),
         new ElectionService(kv, sessions, queues, reads, headers, access).methods(),

@@ -9,6 +9,7 @@ import dev.keelson.api.etcdserverpb.RangeResponse;
 import dev.keelson.api.etcdserverpb.ResponseHeader;
 import dev.keelson.api.etcdserverpb.TxnRequest;
 import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.api.v3electionpb.CampaignRequest;
 import dev.keelson.api.v3electionpb.CampaignResponse;
@@ -208,7 +209,9 @@ final class ElectionService {
         call,
         new UnknownErrors<RangeResponse>(
             found -> {
-              if (found.getKvsCount() == 0) {
+              if (kv.isStandby()) {
+                answer.fail(EtcdError.NOT_OWNER);
+              } else if (found.getKvsCount() == 0) {
                 answer.fail(StatusCode.UNKNOWN, "election: no leader");
               } else {
                 answer.success(
@@ -223,7 +226,15 @@ final class ElectionService {
 
   /** E7: the leader, all that it proclaims, and then the next. */
   StreamReceiver<LeaderRequest> observe(StreamSink<LeaderResponse> sink) {
+    Consumer<LeaderResponse> send =
+        response -> {
+          if (kv.isStandby()) {
+            sink.fail(EtcdError.NOT_OWNER);
+          } else {
+            sink.send(response);
+          }
+        };
     return new ObserveStream(
-        sink, kv.rates().untilBlocked(sink, sink::send), watch, access, reads, headers);
+        sink, kv.rates().untilBlocked(sink, send), watch, access, reads, headers);
   }
 }

@@ -41,6 +41,7 @@ import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -54,6 +55,7 @@ final class KvService {
   private final ResponseHeaders headers;
   private final TxnValidator txnValidator;
   private final RangeStream rangeStream;
+  private final BooleanSupplier isStandby;
 
   KvService(
       Proposals proposals,
@@ -63,7 +65,9 @@ final class KvService {
       PhysicalCompaction compaction,
       ResponseHeaders headers,
       TxnValidator txnValidator,
-      RangeStream rangeStream) {
+      RangeStream rangeStream,
+      BooleanSupplier isStandby) {
+    this.isStandby = isStandby;
     this.proposals = proposals;
     this.reads = reads;
     this.access = access;
@@ -76,6 +80,11 @@ final class KvService {
 
   RateGate rates() {
     return proposals.rates();
+  }
+
+  /** Up to date after a read index. */
+  boolean isStandby() {
+    return isStandby.getAsBoolean();
   }
 
   Access access() {
@@ -274,6 +283,11 @@ final class KvService {
           call,
           answer,
           guard -> {
+            // Clients compare a key to check that they still hold a lock.
+            if (request.getCompareCount() > 0 && isStandby() && !proposals.onStandby()) {
+              answer.fail(EtcdError.NOT_OWNER);
+              return;
+            }
             var extent = TxnShape.extentOf(request);
             var read = guard.of(view -> evaluate(request, view, answer));
             streamed.ifPresentOrElse(

@@ -6,7 +6,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.lease.LeaseTime;
-import dev.keelson.server.lease.Leases;
+import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +19,18 @@ import org.jspecify.annotations.Nullable;
 final class LeaseKeepAliveStream implements StreamReceiver<LeaseKeepAliveRequest> {
   private static final int MAX_UNDER_WAY = 256;
 
-  private final Leases leases;
+  private final Renewer leases;
   private final ResponseHeaders headers;
   private final LeaseAccess access;
   private final StreamSink<LeaseKeepAliveResponse> sink;
   private final ArrayDeque<Slot> slots = new ArrayDeque<>();
   private boolean halfClosed;
+
+  /** Renews one lease. */
+  @FunctionalInterface
+  interface Renewer {
+    void keepAlive(long lease, Completion<LeaseTime> completion);
+  }
 
   /** A request and what it has come to. */
   private static final class Slot {
@@ -38,7 +44,7 @@ final class LeaseKeepAliveStream implements StreamReceiver<LeaseKeepAliveRequest
   }
 
   private LeaseKeepAliveStream(
-      Leases leases,
+      Renewer leases,
       ResponseHeaders headers,
       LeaseAccess access,
       StreamSink<LeaseKeepAliveResponse> sink) {
@@ -49,7 +55,7 @@ final class LeaseKeepAliveStream implements StreamReceiver<LeaseKeepAliveRequest
   }
 
   static LeaseKeepAliveStream open(
-      Leases leases,
+      Renewer leases,
       ResponseHeaders headers,
       LeaseAccess access,
       StreamSink<LeaseKeepAliveResponse> sink) {

@@ -32,6 +32,8 @@ import dev.keelson.server.api.call.LinearizableReads;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.lease.LeaseTime;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.apply.ApplyResult;
 import dev.keelson.server.state.apply.Charge;
 import dev.keelson.server.state.apply.WireBytes;
@@ -92,8 +94,29 @@ final class LeaseService {
   }
 
   StreamReceiver<LeaseKeepAliveRequest> keepAlive(StreamSink<LeaseKeepAliveResponse> sink) {
-    return LeaseKeepAliveStream.open(
-        leases.leases(), headers, new LeaseAccess(access, reads), sink);
+    return LeaseKeepAliveStream.open(this::renew, headers, new LeaseAccess(access, reads), sink);
+  }
+
+  private void renew(long lease, Completion<LeaseTime> completion) {
+    if (!leases.isStandby().getAsBoolean()) {
+      leases.leases().keepAlive(lease, completion);
+      return;
+    }
+    // This member may not have applied the promotion yet.
+    reads
+        .replica()
+        .awaitReadIndex(
+            outcome -> {
+              if (!leases.isStandby().getAsBoolean()) {
+                leases.leases().keepAlive(lease, completion);
+              } else {
+                completion.complete(
+                    new Outcome.Failure<>(
+                        outcome instanceof Outcome.Failure<Long>(var error)
+                            ? error
+                            : EtcdError.NOT_OWNER));
+              }
+            });
   }
 
   void grant(LeaseGrantRequest request, CallContext call, Answer<LeaseGrantResponse> answer) {

@@ -5,6 +5,7 @@ import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.http.HealthMeasures;
 import dev.keelson.server.api.http.HttpEndpoint;
 import dev.keelson.server.api.inspect.ClusterInsight;
+import dev.keelson.server.backup.Backups;
 import dev.keelson.server.cluster.NotReadyReason;
 import dev.keelson.server.maintenance.usage.MemberUsage;
 import java.util.Optional;
@@ -25,7 +26,8 @@ public record Monitoring(
     Supplier<Optional<NotReadyReason>> standstill,
     Optional<ClusterInsight> cluster,
     CallAudit audit,
-    Optional<MemberUsage> usage) {
+    Optional<MemberUsage> usage,
+    Optional<Backups> backups) {
 
   /** Of a member without a watchdog and an audit log. */
   public Monitoring(CallMeasures calls, HealthMeasures health, HttpEndpoint endpoint) {
@@ -36,6 +38,7 @@ public record Monitoring(
         Optional::empty,
         Optional.empty(),
         CallAudit.NONE,
+        Optional.empty(),
         Optional.empty());
   }
 }

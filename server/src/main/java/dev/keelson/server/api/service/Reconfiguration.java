@@ -7,7 +7,7 @@ import java.util.function.LongSupplier;
 /**
  * What changes of the members stand on.
  *
- * @param epochSeconds the wall clock: it enters IDs, and decides nothing about members
+ * @param epochSeconds the cluster's clock: it enters IDs, and decides nothing about members
  */
 public record Reconfiguration(
     ReconfigurationRules rules, MembershipLog log, LongSupplier epochSeconds) {}

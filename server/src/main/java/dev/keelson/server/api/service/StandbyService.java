@@ -18,9 +18,14 @@ import dev.keelson.server.state.apply.StandbyRegister;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /** Reads and changes the cluster's role in a migration. */
-record StandbyService(Proposals proposals, LinearizableReads reads, ResponseHeaders headers) {
+record StandbyService(
+    Proposals proposals,
+    LinearizableReads reads,
+    ResponseHeaders headers,
+    LongSupplier epochMillis) {
   List<ApiMethod<?, ?>> methods() {
     return List.of(
         unary(MigrationGrpc.getGetStateMethod(), this::get).needs(USER),
@@ -29,13 +34,21 @@ record StandbyService(Proposals proposals, LinearizableReads reads, ResponseHead
 
   private void get(GetStateRequest request, CallContext call, Answer<StateResponse> answer) {
     Consumer<ReadView> respond =
-        view -> answer.success(response(view.revision(), StandbyRegister.of(view.content())));
+        view ->
+            answer.success(
+                response(view.revision(), StandbyRegister.of(view.content())).toBuilder()
+                    .setProgress(StandbyRegister.progressOf(view.content()))
+                    .build());
     reads.begin(call, answer, () -> call.read(CallContext.Extent.RANGE, respond));
   }
 
   private void set(MigrationState state, CallContext call, Answer<StateResponse> answer) {
+    var stamped = state.toBuilder();
+    if (state.hasProgress()) {
+      stamped.getProgressBuilder().setTimeMillis(epochMillis.getAsLong());
+    }
     proposals.propose(
-        Command.newBuilder().setMigration(state),
+        Command.newBuilder().setMigration(stamped),
         call,
         answer,
         ApplyResult.MigrationDone.class,

@@ -15,6 +15,9 @@ final class Alarms {
   private static final Pattern IN_STATUS =
       Pattern.compile("(?:memberID:\\s*(\\d{1,20})\\s+)?alarm:\\s*(NOSPACE|CORRUPT)");
 
+  /** As in the alert KeelsonStandbyStale. */
+  private static final double STALE_STANDBY_SECONDS = 60;
+
   private record Alarm(long member, boolean isCorrupt) {}
 
   private Alarms() {}
@@ -36,15 +39,36 @@ final class Alarms {
         .flatMap(probe -> probe.metrics().named("keelson_migration_standby").stream())
         .filter(sample -> sample.value() > 0)
         .findAny()
-        .map(
-            unused ->
-                new Finding(
-                    Level.WARNING,
-                    Finding.CLUSTER,
-                    "is the standby of a migration, and rejects the writes of clients",
-                    ("Keep `keelson migrate %s --endpoints=OLD_ENDPOINTS` running. Add --cut-over"
-                            + " when you are ready to switch.")
-                        .formatted(cluster.endpoints())));
+        .map(unused -> standbyOfAge(cluster));
+  }
+
+  private static Finding standbyOfAge(ClusterView cluster) {
+    var age =
+        cluster
+            .probes()
+            .flatMapToDouble(
+                probe -> probe.metrics().values("keelson_migration_standby_age_seconds"))
+            .filter(seconds -> seconds >= 0)
+            .min();
+    String migrate =
+        "`keelson migrate %s --endpoints=OLD_ENDPOINTS`".formatted(cluster.endpoints());
+    String problem =
+        "is the standby of a migration, and rejects the writes of clients; "
+            + (age.isEmpty()
+                ? "the age of its data is not known"
+                : "its data was current %d s ago".formatted((long) age.getAsDouble()));
+    return age.orElse(0) > STALE_STANDBY_SECONDS
+        ? new Finding(
+            Level.ACT_NOW,
+            Finding.CLUSTER,
+            problem,
+            "The migration has stopped, or does not keep up. Run %s. If the old cluster has compacted the missing revisions, start over with a new snapshot."
+                .formatted(migrate))
+        : new Finding(
+            Level.WARNING,
+            Finding.CLUSTER,
+            problem,
+            "Keep %s running. Add --cut-over when you are ready to switch.".formatted(migrate));
   }
 
   private static Stream<Alarm> reportedBy(Probe probe) {

@@ -82,7 +82,7 @@ final class ClusterChecks {
   private void noteOutdatedJava() {
     var namesByVersion = new TreeMap<String, String>();
     for (var member : cluster.members()) {
-      var metrics = member.probe().map(Probe::metrics).orElse(MetricsPage.EMPTY);
+      var metrics = member.metrics();
       for (var build : metrics.named("keelson_build_info")) {
         namesByVersion.merge(build.label("java"), member.name(), (a, b) -> a + ", " + b);
       }
@@ -177,7 +177,7 @@ final class ClusterChecks {
   private void checkProtection() {
     var byFlag = new TreeMap<String, Map<String, String>>();
     for (var member : cluster.members()) {
-      var metrics = member.probe().map(Probe::metrics).orElse(MetricsPage.EMPTY);
+      var metrics = member.metrics();
       for (var setting : metrics.named("keelson_protection_setting")) {
         byFlag
             .computeIfAbsent(setting.label("flag"), unused -> new HashMap<>())
@@ -204,7 +204,7 @@ final class ClusterChecks {
   private void noteTimelines() {
     var writers = new TreeMap<String, List<ExaminedMember>>();
     for (var member : cluster.members()) {
-      var metrics = member.probe().map(Probe::metrics).orElse(MetricsPage.EMPTY);
+      var metrics = member.metrics();
       for (var sample : metrics.named("keelson_backup_timeline")) {
         if (sample.value() > 0) {
           writers

@@ -71,6 +71,9 @@ public final class Diagnosis {
     found.addAll(SlowMembers.of(cluster));
     found.addAll(ClusterChecks.of(cluster));
     found.addAll(QuotaChecks.of(cluster));
+    found.addAll(QuotaChecks.rejecting(cluster));
+    found.addAll(BackupChecks.of(cluster));
+    found.addAll(AddressChecks.ofTakeovers(cluster));
     Growth.of(cluster).ifPresent(found::add);
     var leader = cluster.leader().map(ExaminedMember::name);
     for (var member : cluster.members()) {
@@ -151,11 +154,15 @@ public final class Diagnosis {
             "Clients here that use the member list reach the wrong cluster. Correct its"
                 + " --advertise-client-urls, unless you reach this member through a tunnel.");
       }
+      if (member.member().getClientURLsList().stream().anyMatch(probe::isAt)) {
+        return AddressChecks.ofAdvertised(member, probe.endpoint(), failure);
+      }
     }
     return new Finding(
-        Level.NOTE,
+        Level.WARNING,
         probe.endpoint(),
         failure.problem(),
-        "No member advertises this address. Correct it, or remove it from --endpoints.");
+        "No member advertises this address. If clients use it, add it to --listen-client-urls."
+            + " Otherwise remove it from --endpoints.");
   }
 }

@@ -24,6 +24,10 @@ public record ExaminedMember(Member member, Optional<Probe> probe) {
     return Long.toHexString(member.getID());
   }
 
+  MetricsPage metrics() {
+    return probe.map(Probe::metrics).orElse(MetricsPage.EMPTY);
+  }
+
   boolean votes() {
     return !member.getIsLearner();
   }

@@ -46,6 +46,10 @@ final class MemberChecks {
     found.add(new Finding(level, name, problem, advice));
   }
 
+  private void impaired(String problem, String advice) {
+    found.add(Finding.impairment(name, problem, advice));
+  }
+
   private void checkResponses(Probe probe) {
     if (probe.status().isPresent() && metrics.samples().isEmpty()) {
       find(
@@ -105,14 +109,12 @@ final class MemberChecks {
     double lag = metrics.values("keelson_backup_last_saved_change_age_seconds").sum();
     String newest = last > 0 ? "; the newest full backup is from " + Words.time(last) : "";
     if (since.orElse(0) > 0) {
-      find(
-          Level.WARNING,
+      impaired(
           "has been failing to write backups since %s%s"
               .formatted(Words.time(since.getAsDouble()), newest),
           advice);
     } else if (lag > lagLimit.orElse(BACKUP_LAG_SECONDS)) {
-      find(
-          Level.WARNING,
+      impaired(
           "has a backup location that lacks the changes of the last %d s".formatted((long) lag),
           "A restore from it would lose them. " + lagAdvice(leader));
     } else if (since.isEmpty() && failures > 0) {

@@ -18,7 +18,7 @@ public record MetricsPage(List<Sample> samples) {
    */
   public record Sample(String name, String labels, double value) {
     /** The value of a label; empty if the sample does not have it. */
-    String label(String label) {
+    public String label(String label) {
       var found = Pattern.compile("(?:^|,)" + label + "=\"([^\"]*)\"").matcher(labels);
       return found.find() ? found.group(1) : "";
     }

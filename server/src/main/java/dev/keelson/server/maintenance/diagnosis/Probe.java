@@ -2,6 +2,7 @@ package dev.keelson.server.maintenance.diagnosis;
 
 import dev.keelson.api.etcdserverpb.Member;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.usage.Forecast;
 import dev.keelson.server.cluster.NotReadyReason;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.OptionalLong;
  * @param members the member list; empty if the endpoint did not return one
  * @param failure why there is no status; empty if there is one, or if the pages give the reason
  * @param forecast empty unless the store is growing and the user may read all keys
+ * @param clientRules empty unless a quota rejects calls and the user may list quotas
  */
 public record Probe(
     String endpoint,
@@ -22,7 +24,8 @@ public record Probe(
     List<Member> members,
     Pages pages,
     Optional<Failure> failure,
-    Optional<Forecast> forecast) {
+    Optional<Forecast> forecast,
+    List<QuotaRule> clientRules) {
 
   /**
    * What the endpoint serves over HTTP, which needs no user.
@@ -77,7 +80,7 @@ public record Probe(
       List<Member> members,
       Pages pages,
       Optional<Failure> failure) {
-    this(endpoint, status, members, pages, failure, Optional.empty());
+    this(endpoint, status, members, pages, failure, Optional.empty(), List.of());
   }
 
   /** An endpoint that has reported nothing. */

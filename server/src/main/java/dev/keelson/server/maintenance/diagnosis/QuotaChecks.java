@@ -1,9 +1,12 @@
 package dev.keelson.server.maintenance.diagnosis;
 
+import dev.keelson.api.net.ClientSelectors;
+import dev.keelson.server.state.quota.QuotaRules;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
-/** Finds quotas with a prefix that is near its size limit. */
+/** Finds quotas that reject calls, or have a prefix that is near its size limit. */
 final class QuotaChecks {
   private static final double NEARLY_FULL = 0.9;
 
@@ -22,6 +25,51 @@ final class QuotaChecks {
         .toList();
   }
 
+  static List<Finding> rejecting(ClusterView cluster) {
+    return cluster
+        .probes()
+        .flatMap(probe -> probe.metrics().named("keelson_quota_rejecting").stream())
+        .filter(sample -> sample.value() > 0)
+        .distinct()
+        .map(sample -> rejection(sample, cluster))
+        .toList();
+  }
+
+  private static Finding rejection(MetricsPage.Sample sample, ClusterView cluster) {
+    String rule = sample.label("rule");
+    String problem =
+        sample.label("kind").equals("block")
+            ? "rejects all reads, writes and watches of that client"
+            : "has rejected calls over its rate in the last minute";
+    UnaryOperator<String> change =
+        command -> "Unless that is intended, change the quota, or run " + command + ".";
+    if (sample.label("kind").equals("prefix_rate")) {
+      return Finding.impairment(
+          "quota " + rule,
+          problem,
+          change.apply(cluster.command("quota delete " + Words.forShell(rule))));
+    }
+    return cluster
+        .probes()
+        .flatMap(probe -> probe.clientRules().stream())
+        .filter(known -> QuotaRules.fingerprint(known).equals(rule))
+        .findFirst()
+        .map(known -> ClientSelectors.text(known.getClient()))
+        .map(
+            client ->
+                Finding.impairment(
+                    "quota of client " + client,
+                    problem,
+                    change.apply(
+                        cluster.command("quota delete --client=" + Words.forShell(client)))))
+        .orElseGet(
+            () ->
+                Finding.impairment(
+                    "quota of a client",
+                    problem,
+                    "Run %s as root to see the client.".formatted(cluster.command("quota list"))));
+  }
+
   private static Finding finding(MetricsPage.Sample sample, ClusterView cluster) {
     boolean enforced = sample.label("mode").equals("enforce");
     return new Finding(
@@ -33,6 +81,7 @@ final class QuotaChecks {
             + " Run "
             + cluster.command("quota list")
             + " to see the prefix. Delete keys there, or raise the limit with `keelson quota"
-            + " set`.");
+            + " set`.",
+        enforced && sample.value() >= 1);
   }
 }

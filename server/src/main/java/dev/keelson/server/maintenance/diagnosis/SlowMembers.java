@@ -36,7 +36,7 @@ final class SlowMembers {
   private SlowMembers(ClusterView cluster) {
     this.cluster = cluster;
     for (var member : cluster.members()) {
-      var metrics = member.probe().map(Probe::metrics).orElse(MetricsPage.EMPTY);
+      var metrics = member.metrics();
       metrics
           .values("keelson_member_lag_seconds")
           .forEach(lag -> lags.add(new Figure(member.name(), lag, lag > LAG_SECONDS)));

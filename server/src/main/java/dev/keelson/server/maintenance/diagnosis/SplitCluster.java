@@ -5,6 +5,7 @@ import dev.keelson.server.maintenance.diagnosis.Finding.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds two clusters that serve under one ID. Advice that assumes one cluster would be dangerous
@@ -45,8 +46,25 @@ final class SplitCluster {
         !one.members().isEmpty()
             && one.members().stream().noneMatch(member -> member.getID() == theirs.getLeader());
     return ours.getHeader().getClusterId() == theirs.getHeader().getClusterId()
-        && ours.getLeader() != theirs.getLeader()
-        && (isUnknown || ours.getRaftTerm() == theirs.getRaftTerm());
+        && (ours.getLeader() == theirs.getLeader()
+            ? runsTwice(one.metrics(), other.metrics())
+            : isUnknown || ours.getRaftTerm() == theirs.getRaftTerm());
+  }
+
+  /** Copies of one data directory have the same member ID, and can have the same leader. */
+  private static boolean runsTwice(MetricsPage one, MetricsPage other) {
+    var id = one.named("etcd_server_id");
+    return !id.isEmpty()
+        && id.equals(other.named("etcd_server_id"))
+        && !process(one).equals(process(other));
+  }
+
+  private static List<String> process(MetricsPage metrics) {
+    return Stream.concat(
+            metrics.named("keelson_client_address").stream().map(address -> address.label("url")),
+            metrics.values("process_start_time_seconds").mapToObj(Double::toString))
+        .sorted()
+        .toList();
   }
 
   private static StatusResponse statusOf(Probe probe) {

@@ -87,7 +87,9 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     var families = new MetricFamilies(registry.getPrometheusRegistry());
     new ServerMeters(sources).register(families);
     new StoreMeters(sources).register(families);
-    new QuotaMeters(sources.store()).register(families);
+    new QuotaMeters(sources.store(), sources.calls().rates(), sources.clusterSeconds())
+        .register(families);
+    new AddressMeters(sources).register(families);
     new NetworkMeters(sources).register(families);
     new RpcMeters(sources.calls()).register(families);
     new StageMeters(sources).register(families, registry);

@@ -22,9 +22,11 @@ import dev.keelson.server.state.apply.FlushLoop;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.Quota;
 import dev.keelson.server.state.watch.WatchStats;
+import java.net.SocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -52,6 +54,8 @@ public record MetricSources(
     Optional<AuditLog> audit,
     CertificateWatch certificates,
     LongSupplier epochSeconds,
+    LongSupplier clusterSeconds,
+    Predicate<SocketAddress> hasTakenOver,
     long memoryBytes) {
   /** The stages of a write. */
   public record Stages(

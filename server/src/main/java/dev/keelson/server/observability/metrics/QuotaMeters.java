@@ -2,16 +2,20 @@ package dev.keelson.server.observability.metrics;
 
 import dev.keelson.api.quota.PrefixUsage;
 import dev.keelson.api.quota.QuotaStatus;
+import dev.keelson.server.api.fair.RateMeasures;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.quota.QuotaReport;
+import dev.keelson.server.state.quota.QuotaRules;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 
 /**
  * {@code keelson_quota_*}. The labels name rules and never the prefixes of clients, because {@code
  * /metrics} requires no authentication.
  */
-record QuotaMeters(LiveStore store) {
+record QuotaMeters(LiveStore store, RateMeasures rates, LongSupplier clusterSeconds) {
   void register(MetricFamilies families) {
     families.gauges(
         "keelson_quota_usage_ratio",
@@ -26,6 +30,13 @@ record QuotaMeters(LiveStore store) {
             }
           }
         });
+    families.gauges(
+        "keelson_quota_rejecting",
+        "1 for each quota that blocks a client, or whose rate has rejected a call on this member in"
+            + " the last minute. The rule is a pattern, or the fingerprint of a client's quota."
+            + " Requires a quota.",
+        List.of("kind", "rule"),
+        this::reportRejecting);
     families.counters(
         "keelson_quota_exceeded_total",
         "Writes over a size quota that this member applied: rejected, or accepted by a warn-only"
@@ -35,6 +46,27 @@ record QuotaMeters(LiveStore store) {
           sink.value((double) store.quotas().rejectedWrites(), "rejected");
           sink.value((double) store.quotas().warnedWrites(), "warned");
         });
+  }
+
+  private void reportRejecting(MetricFamilies.Sink sink) {
+    long now = TimeUnit.SECONDS.toMillis(clusterSeconds.getAsLong());
+    var rules = store.quotas().rules();
+    for (var rule : rules.all()) {
+      sink.value(
+          !rule.getWarnOnly() && rates.isRejecting(rule, now) ? 1 : 0,
+          "prefix_rate",
+          rule.getPattern());
+    }
+    for (var rule : rules.clients()) {
+      boolean rejects =
+          !rule.getWarnOnly()
+              && !QuotaRules.isExpired(rule, now)
+              && (rule.getBlocked() || rates.isRejecting(rule, now));
+      sink.value(
+          rejects ? 1 : 0,
+          rule.getBlocked() ? "block" : "client_rate",
+          QuotaRules.fingerprint(rule));
+    }
   }
 
   private static void report(

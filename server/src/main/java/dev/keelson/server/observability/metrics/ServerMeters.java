@@ -7,6 +7,7 @@ import dev.keelson.server.api.http.ApiVersions;
 import dev.keelson.server.cluster.version.BuildVersion;
 import dev.keelson.server.cluster.version.ClusterVersion;
 import dev.keelson.server.cluster.version.FeatureLevel;
+import dev.keelson.server.state.apply.StandbyRegister;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -140,6 +141,11 @@ record ServerMeters(MetricSources sources) {
         "1 while the cluster is the standby of a migration, and rejects the writes of clients.",
         List.of(),
         sink -> sink.value(sources.store().standby().isStandby() ? 1 : 0));
+    families.gauge(
+        "keelson_migration_standby_age_seconds",
+        "Seconds since migrate last confirmed that this standby was current; -1 if it never has,"
+            + " and 0 if the cluster is not a standby.",
+        this::standbyAgeSeconds);
     families.gauges(
         "etcd_debugging_server_alarms",
         "1 for each active alarm, by member and type. Absent without alarms.",
@@ -159,5 +165,18 @@ record ServerMeters(MetricSources sources) {
 
   private static double of(boolean condition) {
     return condition ? 1 : 0;
+  }
+
+  private double standbyAgeSeconds() {
+    if (!sources.store().standby().isStandby()) {
+      return 0;
+    }
+    try (var view = sources.store().openView()) {
+      var progress = StandbyRegister.progressOf(view.content());
+      long silence = sources.clusterSeconds().getAsLong() - progress.getTimeMillis() / 1_000;
+      return progress.getTimeMillis() == 0
+          ? -1
+          : (double) (Math.max(0, silence) + progress.getLagSeconds());
+    }
   }
 }

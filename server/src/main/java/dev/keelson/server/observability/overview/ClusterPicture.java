@@ -9,6 +9,7 @@ import dev.keelson.api.console.MemberState.Contact;
 import dev.keelson.api.console.MemberState.Role;
 import dev.keelson.api.console.Verdict;
 import dev.keelson.api.etcdserverpb.StatusResponse;
+import dev.keelson.api.quota.QuotaRule;
 import dev.keelson.api.usage.Forecast;
 import dev.keelson.server.cluster.Member;
 import dev.keelson.server.maintenance.diagnosis.Diagnosis;
@@ -32,6 +33,7 @@ final class ClusterPicture {
 
   private final MemberReport own;
   private final List<Heard> members;
+  private final List<QuotaRule> clientRules;
   private final long leader;
 
   /** The leader's report, or else this member's. */
@@ -50,7 +52,8 @@ final class ClusterPicture {
    *
    * @param members all of them, including this one
    */
-  ClusterPicture(MemberReport own, List<Heard> members) {
+  ClusterPicture(MemberReport own, List<Heard> members, List<QuotaRule> clientRules) {
+    this.clientRules = clientRules;
     this.own = own;
     this.members =
         members.stream().sorted(Comparator.comparing(one -> one.member.nameOrId())).toList();
@@ -71,13 +74,14 @@ final class ClusterPicture {
   }
 
   ClusterResponse.Builder response(int seriesSeconds) {
-    var findings = findings();
+    var probes = members.stream().flatMap(heard -> probe(heard).stream()).toList();
+    var diagnosis = Diagnosis.of(probes);
     var response =
         ClusterResponse.newBuilder()
             .setHeader(statusOf(own).getHeader())
             .setNowMillis(own.getNowMillis())
-            .setVerdict(verdict(findings))
-            .addAllFindings(findings)
+            .setVerdict(verdict(diagnosis.stream().anyMatch(found -> found.isImpairment())))
+            .addAllFindings(findings(probes, diagnosis))
             .setChecksPending(reports().anyMatch(MemberReport::getMetricsPending))
             .setLeaderId(leader)
             .setLeaderSinceMillis(viewpoint.getLeaderSinceMillis());
@@ -155,7 +159,7 @@ final class ClusterPicture {
     };
   }
 
-  private Verdict verdict(List<Finding> findings) {
+  private Verdict verdict(boolean isImpaired) {
     var voters = members.stream().filter(heard -> !heard.member.learner()).toList();
     int responding =
         (int)
@@ -180,9 +184,7 @@ final class ClusterPicture {
           .setSummary("Refusing writes because of an alarm")
           .build();
     }
-    boolean degraded =
-        serving < voters.size()
-            || findings.stream().anyMatch(finding -> finding.getLevel() == Finding.Level.ACT_NOW);
+    boolean degraded = serving < voters.size() || isImpaired;
     return verdict
         .setState(degraded ? Verdict.State.DEGRADED : Verdict.State.HEALTHY)
         .setSummary(
@@ -197,8 +199,9 @@ final class ClusterPicture {
         .build();
   }
 
-  private List<Finding> findings() {
-    var probes = members.stream().flatMap(heard -> probe(heard).stream()).toList();
+  private static List<Finding> findings(
+      List<Probe> probes, List<dev.keelson.server.maintenance.diagnosis.Finding> diagnosis) {
+
     var prefixes =
         probes.stream()
             .flatMap(probe -> probe.forecast().stream())
@@ -207,7 +210,7 @@ final class ClusterPicture {
                     forecast -> Growth.finding(forecast).problem(),
                     Forecast::getPrefix,
                     (first, unused) -> first));
-    return Diagnosis.of(probes).stream()
+    return diagnosis.stream()
         .map(
             found ->
                 Finding.newBuilder()
@@ -250,7 +253,8 @@ final class ClusterPicture {
             idOf(report) == idOf(own) ? memberList() : List.of(),
             pages,
             Optional.empty(),
-            report.hasForecast() ? Optional.of(report.getForecast()) : Optional.empty()));
+            report.hasForecast() ? Optional.of(report.getForecast()) : Optional.empty(),
+            clientRules));
   }
 
   /** Never empty, so that pending metrics do not count as missing. */

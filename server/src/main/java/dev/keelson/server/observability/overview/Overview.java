@@ -103,7 +103,7 @@ public final class Overview extends ReportingRound implements ClusterInsight, Au
       heard.add(new Heard(reply.member(), status, report, skew));
     }
     try (var view = sources.member().store().openView()) {
-      return new ClusterPicture(own, heard)
+      return new ClusterPicture(own, heard, sources.member().store().quotas().rules().clients())
           .response(request.getSeriesSeconds())
           .setCompactRevision(Math.max(0, view.compactRevision()))
           .build();

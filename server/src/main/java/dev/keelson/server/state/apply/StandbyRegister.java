@@ -2,6 +2,7 @@ package dev.keelson.server.state.apply;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.keelson.api.command.Command;
+import dev.keelson.api.migration.MigrationProgress;
 import dev.keelson.api.migration.MigrationState;
 import dev.keelson.api.migration.MigrationState.Role;
 import dev.keelson.api.status.EtcdError;
@@ -27,6 +28,11 @@ public final class StandbyRegister {
   private static final Logger log = LoggerFactory.getLogger(StandbyRegister.class);
   private static final Bytes KEY = Bytes.wrap("migration".getBytes(StandardCharsets.UTF_8));
 
+  /**
+   * A note, because members of release 0.2.0 do not store it, and the state hash must not differ.
+   */
+  private static final String PROGRESS = "migration-progress";
+
   private volatile MigrationState state;
 
   private StandbyRegister(MigrationState state) {
@@ -40,6 +46,11 @@ public final class StandbyRegister {
   /** The state in a view of the store. */
   public static MigrationState of(StoreContent content) {
     return decode(content.meta(KEY));
+  }
+
+  /** The last report of {@code keelson migrate}; without a time if there was none. */
+  public static MigrationProgress progressOf(StoreContent content) {
+    return decode(content.notes().get(PROGRESS)).getProgress();
   }
 
   /** Loads the state of a newly installed snapshot. */
@@ -73,6 +84,14 @@ public final class StandbyRegister {
   }
 
   ApplyResult apply(MvccStore store, MigrationState request, long revision) {
+    if (request.hasProgress()
+        && request.getRole() == Role.STANDBY
+        && request.getLastRevision() < 0) {
+      if (isStandby() && request.getSourceClusterId() == state.getSourceClusterId()) {
+        store.putNote(PROGRESS, Bytes.wrap(request.toByteArray()));
+      }
+      return new ApplyResult.MigrationDone(revision, state);
+    }
     var next =
         switch (request.getRole()) {
           case NONE -> MigrationState.getDefaultInstance();

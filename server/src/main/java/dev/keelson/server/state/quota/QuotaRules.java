@@ -2,6 +2,7 @@ package dev.keelson.server.state.quota;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.hash.Hashing;
 import dev.keelson.api.keys.QuotaPatterns;
 import dev.keelson.api.net.ClientSelectors;
 import dev.keelson.api.quota.QuotaRule;
@@ -106,6 +107,11 @@ public final class QuotaRules {
   /** Whether the rule of a client has ended at this time. */
   public static boolean isExpired(QuotaRule rule, long epochMillis) {
     return rule.getExpiresMillis() != 0 && rule.getExpiresMillis() <= epochMillis;
+  }
+
+  /** Identifies the rule of a client in metrics, which must not reveal the names of users. */
+  public static String fingerprint(QuotaRule rule) {
+    return Hashing.murmur3_32_fixed().hashBytes(rule.toByteArray()).toString();
   }
 
   /** The rules of clients, including expired ones, ordered by client. */

@@ -73,7 +73,8 @@ final class TenantStore implements AutoCloseable {
             given.standstill(),
             Optional.of(unused(ClusterInsight.class)),
             CallAudit.NONE,
-            Optional.of(new MemberUsage(scan, new LoadTables(0), survey)));
+            Optional.of(new MemberUsage(scan, new LoadTables(0), survey)),
+            Optional.empty());
     var own =
         new ServiceDependencies(
             member.identity(),

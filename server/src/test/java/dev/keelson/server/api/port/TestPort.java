@@ -252,7 +252,8 @@ public final class TestPort implements AutoCloseable {
         hub(),
         new SystemClock(),
         new Monitoring(measures, new HealthMeasures(), query -> {}),
-        new LeaseDependencies(new FakeLeases(), 2, new FakeLeases.Ids(), new FakeLeases.NoWatch()),
+        new LeaseDependencies(
+            new FakeLeases(), 2, new FakeLeases.Ids(), new FakeLeases.NoWatch(), () -> false),
         auth);
   }
 

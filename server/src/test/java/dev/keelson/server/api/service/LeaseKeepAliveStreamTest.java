@@ -39,7 +39,7 @@ class LeaseKeepAliveStreamTest {
       var identity = new ServerIdentity(TestPort.CLUSTER, FakeReplica.MEMBER);
       var stream =
           LeaseKeepAliveStream.open(
-              leases,
+              leases::keepAlive,
               new ResponseHeaders(identity, replica::status, store::revision),
               new LeaseAccess(TestAccess.OFF, new LinearizableReads(replica, TestAccess.OFF)),
               sink);

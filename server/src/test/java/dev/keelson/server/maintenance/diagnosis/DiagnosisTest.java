@@ -121,7 +121,14 @@ class DiagnosisTest {
             .build();
     var one = well(1);
     return diagnose(
-        new Probe(url(1), one.status(), members, one.pages(), one.failure(), Optional.of(forecast)),
+        new Probe(
+            url(1),
+            one.status(),
+            members,
+            one.pages(),
+            one.failure(),
+            Optional.of(forecast),
+            List.of()),
         well(2),
         well(3));
   }
@@ -562,5 +569,23 @@ class DiagnosisTest {
         id,
         new Probe.Pages(new Probe.Health("", ""), metrics, "", false, seconds),
         status -> status);
+  }
+
+  @Test
+  void standbyThatIsNotFollowedIsUrgent() {
+    String standby = "keelson_migration_standby 1\nkeelson_migration_standby_age_seconds ";
+    assertThat(diagnose(with(1, standby + 61), well(2), well(3)))
+        .singleElement()
+        .returns(Level.ACT_NOW, Finding::level)
+        .matches(found -> found.problem().endsWith("current 61 s ago"));
+    assertThat(diagnose(with(1, standby + -1), well(2), well(3)).getFirst().problem())
+        .endsWith("is not known");
+  }
+
+  @Test
+  void incompleteBackupsAndUnservedEndpointsAreNoNotes() {
+    assertThat(diagnose(with(1, "keelson_backup_incomplete 1"), well(2), well(3), down(4)))
+        .extracting(Finding::level)
+        .containsExactly(Level.WARNING, Level.WARNING);
   }
 }

@@ -51,7 +51,7 @@ class ClusterPictureTest {
 
   /** As the first one sees it. */
   private static ClusterResponse picture(Heard... members) {
-    return new ClusterPicture(members[0].report().orElseThrow(), List.of(members))
+    return new ClusterPicture(members[0].report().orElseThrow(), List.of(members), List.of())
         .response(0)
         .build();
   }

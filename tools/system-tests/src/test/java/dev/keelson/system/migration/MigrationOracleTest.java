@@ -66,7 +66,14 @@ class MigrationOracleTest {
         var keelson = ProcessCluster.prepare(Members.ofThisBuild(), 3, List.of());
         var clients = new MovingClients(etcd.endpoints(), seed)) {
       follow(clients, etcd, keelson);
+      assertThat(doctor(keelson)).contains("is the standby");
       cutOver(clients, etcd, keelson);
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .untilAsserted(
+              () ->
+                  assertThat(doctor(keelson))
+                      .doesNotContain("ACT NOW", "standby", "does not listen"));
       clients.awaitLocks(3);
       clients.readCompacted();
       clients.stopShortLeases();
@@ -117,6 +124,10 @@ class MigrationOracleTest {
     }
     assertThat(migrate.isAlive()).as(migrate.logTail()).isTrue();
     migrate.kill();
+  }
+
+  private static String doctor(ProcessCluster cluster) {
+    return Run.of("doctor --endpoints=" + String.join(",", cluster.endpoints()), Map.of()).said();
   }
 
   private void restartOne(MovingClients clients, ProcessCluster cluster) {

@@ -1,0 +1,45 @@
+package dev.keelson.server.api.service;
+
+import static dev.keelson.server.api.call.ApiMethod.unary;
+import static dev.keelson.server.api.call.Right.ADMIN;
+
+import dev.keelson.api.backup.BackupGrpc;
+import dev.keelson.api.backup.CreateBackupRequest;
+import dev.keelson.api.backup.CreateBackupResponse;
+import dev.keelson.api.status.StatusCode;
+import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.ApiMethod;
+import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.backup.Backups;
+import java.util.List;
+import java.util.Optional;
+
+/** keelson.backup.Backup: writes a full backup on request. */
+record BackupService(Optional<Backups> backups, ResponseHeaders headers) {
+  List<ApiMethod<?, ?>> methods() {
+    return List.of(unary(BackupGrpc.getCreateMethod(), unused -> true, this::create).needs(ADMIN));
+  }
+
+  private void create(
+      CreateBackupRequest request, CallContext call, Answer<CreateBackupResponse> answer) {
+    var response = CreateBackupResponse.newBuilder().setHeader(headers.now());
+    if (backups.isEmpty()) {
+      answer.success(response.build());
+      return;
+    }
+    response.setLocation(backups.get().location());
+    var unused =
+        backups
+            .get()
+            .request(request.getAcceptRollback())
+            .whenComplete(
+                (file, failure) -> {
+                  if (failure == null) {
+                    answer.success(response.setFile(file).build());
+                  } else {
+                    answer.fail(
+                        StatusCode.FAILED_PRECONDITION, "keelson: backup failed: " + failure);
+                  }
+                });
+  }
+}
