@@ -134,6 +134,13 @@ record Access(
         : "";
   }
 
+  /** 0 if either cluster does not count its changes. */
+  long changesAheadOf(Access other) {
+    return changes.isPresent() && other.changes.isPresent()
+        ? changes.getAsLong() - other.changes.getAsLong()
+        : 0;
+  }
+
   static String advice(String difference) {
     return "users, roles or quotas have changed since the snapshot ("
         + difference

@@ -117,8 +117,8 @@ public final class Checks {
     Access access = Access.of(source);
     if (!access.users().isEmpty()) {
       note(
-          ("%d users and %d roles are copied with the snapshot: do not change them before"
-                  + " the cut-over")
+          ("%d users and %d roles are copied with the snapshot: make later changes in both"
+                  + " clusters")
               .formatted(access.users().size(), access.roles().size()));
     }
   }

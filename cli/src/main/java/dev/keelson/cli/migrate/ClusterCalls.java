@@ -105,7 +105,10 @@ final class ClusterCalls implements Cluster, Addresses {
         };
     String line = known instanceof IndefiniteException ? known.getMessage() : session.line(known);
     String advice =
-        known instanceof AccessDeniedException ? "; migrate needs a user with the role root" : "";
+        known instanceof AccessDeniedException
+            ? "; migrate needs a user with the role root (--user, or --dest-user if the new cluster"
+                + " has another password)"
+            : "";
     return new CallFailedException(
         passing,
         known instanceof UnsupportedException,

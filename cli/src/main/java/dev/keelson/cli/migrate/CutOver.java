@@ -299,9 +299,9 @@ final class CutOver {
         mustNotPause = !target.isStandby(); // the operator may have started it for clients
         report.accept(
             News.warning(
-                "no cluster accepts writes, and the old one does not respond at --endpoints. Stop"
-                    + " its other members, and run the same command. To abandon the cut-over,"
-                    + " delete "
+                "no cluster accepts writes, and the old one does not respond at --endpoints, or has"
+                    + " no quorum. Stop its other members, and run the same command. To abandon the"
+                    + " cut-over, delete "
                     + options.file()
                     + ", start its members and run `alarm disarm` there"));
       }

@@ -45,6 +45,7 @@ public final class MigrateCommand implements CtlCommand {
                 "compare-interval", "1h", "time between two comparisons of all keys; 0 for none"),
             Flag.on(
                 "release", "let a cluster that became a standby by mistake accept writes again"),
+            Flag.list("ignore-urls", "", "URLs that the address checks of a cut-over skip"),
             Flag.text("listen-metrics", "", "HOST:PORT at which to serve /metrics"),
             Flag.on(
                 "cut-over",

@@ -176,9 +176,16 @@ public final class Migration implements AutoCloseable {
 
   private void warnOfChangedUsers() throws InterruptedException {
 
-    String difference = Access.of(source).difference(Access.of(target.writes()));
+    var old = Access.of(source);
+    var copy = Access.of(target.writes());
+    String difference = old.difference(copy);
     if (!difference.isEmpty()) {
       report.accept(News.warning(Access.advice(difference)));
+    } else if (!old.users().isEmpty() && old.changesAheadOf(copy) > 0) {
+      report.accept(
+          News.warning(
+              "passwords may have changed since the snapshot. The cut-over copies them, unless the"
+                  + " old cluster is lost by then"));
     }
   }
 

@@ -77,7 +77,7 @@ final class MigrationRun {
         if (startupRetries().get(() -> Standby.hasRole(target, MigrationState.Role.STANDBY))) {
           requireSameService();
         }
-        resumption.force(record, progress);
+        resumption.force(record, progress, arguments.list("ignore-urls"));
         requireServed();
       } else if (awaitRestored() && !completes()) {
         migrate(metrics == null ? report : report.andThen(metrics));
@@ -122,12 +122,7 @@ final class MigrationRun {
     var findings = new ArrayList<>(Checks.run(source, target));
     if (findings.stream().noneMatch(found -> found.level() == Checks.Level.PROBLEM)
         && Migration.missing(source, target).isEmpty()) {
-      findings.addAll(
-          service(
-                  Calls.members(source).stream()
-                      .flatMap(member -> member.getClientURLsList().stream())
-                      .toList())
-              .before());
+      findings.addAll(service(advertised()).before(false));
     }
     boolean fits = true;
     for (Checks.Finding finding : findings) {
@@ -138,8 +133,20 @@ final class MigrationRun {
     return fits ? 0 : CtlException.FAILED;
   }
 
+  private List<String> advertised() throws InterruptedException {
+    return Calls.members(source).stream()
+        .flatMap(member -> member.getClientURLsList().stream())
+        .toList();
+  }
+
   private ServiceCheck service(List<String> advertised) {
-    return new ServiceCheck(session, destination.settings(), target, advertised, Timing.REAL);
+    return new ServiceCheck(
+        session,
+        destination.settings(),
+        target,
+        advertised,
+        arguments.list("ignore-urls"),
+        Timing.REAL);
   }
 
   /** The old cluster may be stopped, so its URLs come from the record. */
@@ -148,9 +155,10 @@ final class MigrationRun {
     return startupRetries()
         .get(
             () -> {
-              var check = service(progress.read(target).getProgress().getClientUrlsList());
+              var recorded = progress.read(target).getProgress();
+              var check = service(recorded.getClientUrlsList());
               try {
-                return isCutOver ? check.after() : check.before();
+                return isCutOver ? check.after() : check.before(recorded.getMutualTls());
               } catch (CtlException e) {
                 throw new MigrationException(e.line());
               }
@@ -279,6 +287,7 @@ final class MigrationRun {
     var retries = startupRetries();
     session.requireCluster(retries.get(() -> DistinctClusters.idOf(source)));
     destination.requireCluster(retries.get(() -> DistinctClusters.idOf(target)));
+    progress.setMutualTls(service(List.of()).findsMutualTls());
     var interval = arguments.duration("compare-interval");
     try (var migration =
         retries.get(() -> Migration.begin(source, target, news, Timing.REAL, interval))) {

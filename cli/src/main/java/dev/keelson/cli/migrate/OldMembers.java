@@ -117,6 +117,13 @@ record OldMembers(long clusterId, int voters, List<Found> found) {
     return peer == PortProbe.REFUSED ? State.STOPPED : State.CLOSING;
   }
 
+  OldMembers notStopped(Addresses addresses) {
+    return new OldMembers(
+        clusterId,
+        voters,
+        found.stream().filter(member -> state(member, addresses) != State.STOPPED).toList());
+  }
+
   String clientUrls() {
     return found.stream().map(Found::clientUrl).collect(Collectors.joining(", "));
   }

@@ -53,13 +53,13 @@ record Passwords(Cluster source, Cluster target) {
     // This command probably logs in as root, and a new password ends that login.
     differing.sort(Comparator.comparing(user -> user.getName().toStringUtf8().equals("root")));
     try {
+      // A JWT is valid until the count of changes passes its own, so the counts must end up equal.
+      long extra = Access.of(source).changesAheadOf(Access.of(target)) - differing.size();
+      for (long i = 0; i < extra; i++) {
+        set(differing.getFirst());
+      }
       for (User user : differing) {
-        var request =
-            AuthUserChangePasswordRequest.newBuilder()
-                .setNameBytes(user.getName())
-                .setHashedPassword(
-                    Base64.getEncoder().encodeToString(user.getPassword().toByteArray()));
-        var _ = Calls.await(target.change(AuthGrpc.getUserChangePasswordMethod(), request.build()));
+        set(user);
       }
       var rest = differing(wanted);
       if (!rest.isEmpty()) {
@@ -73,8 +73,18 @@ record Passwords(Cluster source, Cluster target) {
       }
       throw new MigrationException(
           "the new cluster now has the old cluster's password for this user: run the command again"
-              + " with that password for both clusters");
+              + " with that password for both clusters. If the new cluster is etcd, do so now,"
+              + " because it accepts writes and its leases expire");
     }
+  }
+
+  private void set(User user) throws InterruptedException {
+    var request =
+        AuthUserChangePasswordRequest.newBuilder()
+            .setNameBytes(user.getName())
+            .setHashedPassword(
+                Base64.getEncoder().encodeToString(user.getPassword().toByteArray()));
+    var _ = Calls.await(target.change(AuthGrpc.getUserChangePasswordMethod(), request.build()));
   }
 
   /** etcd 3.4 ignores the hash in a request, and would set an empty password. */

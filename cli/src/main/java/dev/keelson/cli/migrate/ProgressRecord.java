@@ -18,14 +18,22 @@ import java.util.List;
 final class ProgressRecord {
   private final Path file;
   private List<String> written = List.of();
+  private boolean mutualTls;
 
   ProgressRecord(Path snapshot) {
     this.file = Path.of(snapshot + ".members");
   }
 
+  /**
+   * A forced cut-over can no longer ask the old cluster whether it requires client certificates.
+   */
+  void setMutualTls(boolean required) {
+    mutualTls = required;
+  }
+
   void update(long sourceId, List<Member> members, Target target, long lagSeconds)
       throws InterruptedException {
-    var progress = MigrationProgress.newBuilder().setLagSeconds(lagSeconds);
+    var progress = MigrationProgress.newBuilder().setLagSeconds(lagSeconds).setMutualTls(mutualTls);
     members.forEach(
         member ->
             progress

@@ -7,6 +7,7 @@ import dev.keelson.cli.migrate.CutOverRecord.Stage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -133,10 +134,17 @@ record Resumption(
   private void requireNoLaterWrites(CutOverRecord record, Path file) throws MigrationException {
     for (var member : record.members().found()) {
       String url = member.clientUrl();
-      long revision =
+      var known =
           addresses.probe(url) == PortProbe.OPEN
-              ? addresses.revisionAt(url, record.members().clusterId()).orElse(0)
-              : 0;
+              ? addresses.revisionAt(url, record.members().clusterId())
+              : OptionalLong.of(0);
+      if (known.isEmpty()) {
+        report.accept(
+            News.warning(
+                "the old member at %s does not report its revision, so later writes there cannot be ruled out"
+                    .formatted(url)));
+      }
+      long revision = known.orElse(0);
       if (revision > record.revision()) {
         CutOverRecord.delete(file);
         throw new MigrationException(
@@ -187,7 +195,8 @@ record Resumption(
   }
 
   /** Promotes the target on the operator's word that the old cluster is stopped. */
-  void force(Path file, ProgressRecord progress) throws InterruptedException, MigrationException {
+  void force(Path file, ProgressRecord progress, List<String> ignored)
+      throws InterruptedException, MigrationException {
     long targetId = retries().get(() -> Calls.await(Calls.header(target)).getClusterId());
     var state = retries().get(() -> Standby.stateOf(target));
     if (state.isPresent() && state.get().getRole() == Role.PROMOTED) {
@@ -209,7 +218,7 @@ record Resumption(
             "--old-cluster-stopped is set, but a process still listens at " + url);
       }
     }
-    requireStopped(retries().get(() -> progress.read(target)), targetId);
+    requireStopped(retries().get(() -> progress.read(target)), targetId, ignored);
     long last = retries().get(() -> Calls.revision(target));
     try (var kept =
         retries().get(() -> new Target(source, target, timing, new Retries(report, timing)))) {
@@ -220,7 +229,8 @@ record Resumption(
     report.accept(
         News.warning(
             ("any writes of the old cluster after revision %d are lost. If it had any, restart the"
-                    + " clients, because their revisions will be used again")
+                 + " clients, because their revisions will be used again. Users, passwords, roles"
+                 + " and quotas were not compared: repeat any changes made since the snapshot")
                 .formatted(last)));
     report.accept(
         new News(
@@ -230,7 +240,7 @@ record Resumption(
   }
 
   /** Probes every member that the old cluster had, whichever endpoints the operator has named. */
-  private void requireStopped(MigrationState old, long targetId)
+  private void requireStopped(MigrationState old, long targetId, List<String> ignored)
       throws InterruptedException, MigrationException {
     var members = old.getProgress();
     if (members.getPeerUrlsCount() == 0) {
@@ -240,6 +250,7 @@ record Resumption(
     }
     var urls = new LinkedHashSet<>(members.getClientUrlsList());
     urls.addAll(members.getPeerUrlsList());
+    ignored.forEach(urls::remove);
     retries()
         .get(() -> Calls.members(target))
         .forEach(member -> member.getPeerURLsList().forEach(urls::remove));
@@ -253,7 +264,7 @@ record Resumption(
               || (!addresses.isOtherCluster(url, old.getSourceClusterId())
                   && addresses.memberAt(url, targetId).isEmpty()))) {
         throw new MigrationException(
-            "--old-cluster-stopped is set, but a process still listens at %s, the address of an old member. Stop all old members, or add the running ones to --endpoints and cut over without that flag"
+            "--old-cluster-stopped is set, but a process still listens at %s, the address of an old member. Stop all old members, or add the running ones to --endpoints and cut over without that flag. If it is another program, add --ignore-urls=%1$s"
                 .formatted(url));
       }
     }

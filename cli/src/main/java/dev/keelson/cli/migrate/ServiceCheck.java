@@ -37,6 +37,8 @@ final class ServiceCheck {
   private final Settings destination;
   private final Cluster target;
   private final Timing timing;
+  private final List<String> advertised;
+  private final List<String> ignored;
   private final List<String> oldUrls;
   private final Set<Finding> findings = new LinkedHashSet<>();
 
@@ -46,23 +48,49 @@ final class ServiceCheck {
       Settings destination,
       Cluster target,
       List<String> advertised,
+      List<String> ignored,
       Timing timing) {
     this.client = client;
     this.destination = destination;
     this.target = target;
     this.timing = timing;
+    this.advertised = advertised;
+    this.ignored = ignored;
     var urls = new LinkedHashSet<>(client.settings().endpoints());
     urls.addAll(advertised);
     this.oldUrls = urls.stream().filter(url -> !url.startsWith("unix")).toList();
   }
 
-  /** Compares the addresses and their TLS, while the old cluster still runs. */
-  List<Finding> before() throws InterruptedException, CtlException {
-    var addresses = newAddresses();
+  /** Whether the old cluster requires client certificates at all https URLs that respond. */
+  boolean findsMutualTls() throws CtlException {
+    var observed = new TreeSet<Protection>();
+    for (String url : oldUrls) {
+      if (usesTls(url) && PortProbe.of(url) == PortProbe.OPEN) {
+        protectionAt(url, true).ifPresent(observed::add);
+      }
+    }
+    return observed.equals(Set.of(Protection.MUTUAL_TLS));
+  }
+
+  private boolean usesTls(String url) throws CtlException {
+    return client.settings().security().of(url).isPresent();
+  }
+
+  /**
+   * Compares the addresses and their TLS.
+   *
+   * @param hadMutualTls the recorded {@link #findsMutualTls}, for old URLs that no longer respond
+   */
+  List<Finding> before(boolean hadMutualTls) throws InterruptedException, CtlException {
+    var addresses = newAddresses(false);
     var takeovers = addresses.stream().filter(ClientAddress::isTakeover).toList();
-    var usual = usualProtection();
+    var usual = usualProtection(hadMutualTls ? Protection.MUTUAL_TLS : Protection.TLS);
     for (var address : addresses) {
-      if (address.isTakeover()) {
+      if (address.state().equals("nonlocal")) {
+        problem(
+            "the new member at %s cannot listen on %s, because its machine does not have that address. Correct its --takeover-client-urls, or add --ignore-urls=%2$s if you move the address in the cut-over"
+                .formatted(address.endpoint(), address.url()));
+      } else if (address.isTakeover()) {
         compare(address, usual);
       } else if (address.protection().compareTo(usual) < 0) {
         note(
@@ -87,14 +115,17 @@ final class ServiceCheck {
   }
 
   /**
-   * The weakest protection at the old cluster's known URLs. Without a response, the scheme decides.
+   * The weakest protection at the old cluster's known URLs. Without a response, the advertised
+   * schemes decide.
    */
-  private Protection usualProtection() throws CtlException {
+  private Protection usualProtection(Protection withTls) throws CtlException {
     var observed = new TreeSet<Protection>();
     var assumed = new TreeSet<Protection>();
     for (String url : oldUrls) {
-      boolean tls = client.settings().security().of(url).isPresent();
-      assumed.add(tls ? Protection.TLS : Protection.NONE);
+      boolean tls = usesTls(url);
+      if (advertised.isEmpty() || advertised.contains(url)) {
+        assumed.add(tls ? withTls : Protection.NONE);
+      }
       protectionAt(url, tls).ifPresent(observed::add);
     }
     return (observed.isEmpty() ? assumed : observed).stream().findFirst().orElse(Protection.NONE);
@@ -183,7 +214,7 @@ final class ServiceCheck {
     long deadline = timing.nanos() + TAKEOVER_TIMEOUT.toNanos();
     while (true) {
       findings.clear();
-      for (var address : newAddresses()) {
+      for (var address : newAddresses(true)) {
         if (address.isTakeover()) {
           call(address, targetId);
         }
@@ -214,6 +245,12 @@ final class ServiceCheck {
                         .filter(known -> ClientAddress.isSame(known, found))
                         .findFirst()
                         .orElse(found));
+    if (url.isEmpty() && address.fromHere(oldUrls).filter(this::isNamed).isPresent()) {
+      problem(
+          "the new member at %s listens on %s, but this machine cannot connect to it"
+              .formatted(address.endpoint(), address.url()));
+      return;
+    }
     if (url.isEmpty()) {
       note(
           "the new member at %s listens on %s, which this machine cannot call"
@@ -237,7 +274,13 @@ final class ServiceCheck {
     }
   }
 
-  private List<ClientAddress> newAddresses() throws InterruptedException, CtlException {
+  private boolean isNamed(String url) {
+    return client.settings().endpoints().stream()
+        .anyMatch(named -> ClientAddress.isSame(named, url));
+  }
+
+  private List<ClientAddress> newAddresses(boolean isCutOver)
+      throws InterruptedException, CtlException {
     var missing = new LinkedHashMap<String, Member>();
     var endpoints = new LinkedHashSet<>(destination.endpoints());
     for (Member member : Calls.members(target)) {
@@ -246,24 +289,40 @@ final class ServiceCheck {
     }
     var addresses = new ArrayList<ClientAddress>();
     for (String endpoint : endpoints) {
-      var metrics =
-          missing.isEmpty()
-              ? MetricsPage.EMPTY
-              : MetricsPage.parse(new MemberPages(destination).getOrEmpty(endpoint, "/metrics"));
+      var metrics = missing.isEmpty() ? MetricsPage.EMPTY : metricsAt(endpoint);
       var own = ClientAddress.in(metrics, endpoint);
       for (var id : metrics.named("etcd_server_id")) {
         if (!own.isEmpty() && missing.remove(id.label("server_id")) != null) {
-          addresses.addAll(own);
+          own.stream().filter(address -> !ignored.contains(address.url())).forEach(addresses::add);
         }
       }
     }
-    if (!missing.isEmpty()) {
-      note(
-          "the client addresses of %s were not checked: only a running member of Keelson 0.3.0 or later reports them"
-              .formatted(
-                  String.join(", ", missing.values().stream().map(Member::getName).toList())));
+    boolean takesOver = addresses.stream().anyMatch(ClientAddress::isTakeover);
+    for (Member member : missing.values()) {
+      var urls = member.getClientURLsList();
+      // It probably has a takeover URL like the others, and clients may know only that one.
+      if (isCutOver
+          && takesOver
+          && !urls.isEmpty()
+          && urls.stream()
+              .allMatch(url -> !ignored.contains(url) && PortProbe.of(url) == PortProbe.REFUSED)) {
+        problem(
+            "the new member %s is not running, so it serves no address of the old cluster. Start it, or add --ignore-urls=%s"
+                .formatted(member.getName(), urls.getFirst()));
+      } else {
+        note(
+            "the client addresses of %s were not checked: only a running member of Keelson 0.3.0 or later reports them"
+                .formatted(member.getName()));
+      }
     }
     return addresses;
+  }
+
+  private MetricsPage metricsAt(String endpoint) throws CtlException {
+    var pages = new MemberPages(destination);
+    String text = pages.getOrEmpty(endpoint, "/metrics");
+    boolean retries = text.isEmpty() && PortProbe.of(endpoint) == PortProbe.OPEN;
+    return MetricsPage.parse(retries ? pages.getOrEmpty(endpoint, "/metrics") : text);
   }
 
   private void note(String text) {

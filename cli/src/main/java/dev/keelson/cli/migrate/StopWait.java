@@ -101,7 +101,9 @@ final class StopWait {
     if (waitedNanos > options.stopTimeout().toNanos()) {
       throw new MigrationException(
           "the old cluster (%s) did not stop within --stop-timeout (%d s)"
-              .formatted(record.members().clientUrls(), options.stopTimeout().toSeconds()));
+              .formatted(
+                  record.members().notStopped(addresses).clientUrls(),
+                  options.stopTimeout().toSeconds()));
     }
   }
 

@@ -94,7 +94,15 @@ record ClusterCreator(
     long issued = 0;
     if (!flags.backupLocation().isEmpty()) {
       try (var place = OwnBackups.open(flags.backupLocation(), Identities.NONE)) {
-        issued = IssuedRevisions.in(place).highest();
+        var found = IssuedRevisions.in(place);
+        issued = found.highest();
+        found
+            .unreadable()
+            .forEach(
+                problem ->
+                    log.warn(
+                        "restore.bumpRevision must also cover the revisions in this file: {}",
+                        problem.line()));
       }
     }
     if (replaced.exists()) {

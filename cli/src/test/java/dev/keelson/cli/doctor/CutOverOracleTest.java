@@ -89,11 +89,20 @@ class CutOverOracleTest {
 
       var cutOver = migrate("--cut-over");
       cutOver.awaitText("waiting until the old cluster is stopped");
+      etcd.member(2).kill();
+      assertThat(
+              Run.of("doctor --endpoints=" + String.join(",", etcd.endpoints()) + ROOT, Map.of())
+                  .said())
+          .contains("A migration has halted cluster");
       etcd.members().forEach(MemberProcess::kill);
       assertServed(cutOver, clients);
 
       int returning = 1 + random.nextInt(3);
       keelson.stop(returning);
+      if (returning != 1) {
+        assertThat(migrate("--cut-over").awaitEnd().said())
+            .contains("is not running, so it serves no address");
+      }
       etcd.member(returning - 1).start();
       soon().until(() -> PortProbe.of(etcd.endpoints().get(returning - 1)) == PortProbe.OPEN);
       start(returning);
@@ -128,7 +137,7 @@ class CutOverOracleTest {
                     "--snapshot=" + folder.resolve("elsewhere.db"))
                 .awaitEnd()
                 .said())
-        .contains("the address of an old member");
+        .contains("the address of an old member", "--ignore-urls=http");
     etcd.startAll();
   }
 

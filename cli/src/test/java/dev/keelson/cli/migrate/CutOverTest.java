@@ -196,11 +196,11 @@ class CutOverTest {
     var _ = leaving(3, client, peer).start();
     var resumption =
         new Resumption(source, addresses, target, one -> news.add(one.event()), timing);
-    assertThatThrownBy(() -> resumption.force(folder.resolve("record"), progress))
+    assertThatThrownBy(() -> resumption.force(folder.resolve("record"), progress, List.of()))
         .hasMessageContaining("the address of an old member");
 
     var _ = addresses.stopAll();
-    resumption.force(folder.resolve("record"), progress);
+    resumption.force(folder.resolve("record"), progress, List.of());
     assertThat(news).endsWith(Event.CUT_OVER);
   }
 

@@ -56,6 +56,7 @@ class TakeoverSecurityTest {
                   "ours",
                   false,
                   "with TLS without client certificates, but the old cluster uses mutual TLS"),
+              new Mistake("https://192.0.2.1:2379", "ours", true, "does not have that address"),
               new Mistake(https(old), "other", true, "would fail the TLS handshake"),
               new Mistake(
                   "https://" + typo.endpoint(),
@@ -72,6 +73,14 @@ class TakeoverSecurityTest {
         }
       }
 
+      old.stop();
+      start(fresh, "ours", false, https(old));
+      assertThat(
+              Run.of(migrate + tls("dest-", "ours") + " --cut-over --old-cluster-stopped", Map.of())
+                  .said())
+          .contains("but the old cluster uses mutual TLS");
+
+      start(old, "ours", true, "");
       start(fresh, "ours", true, https(old));
       var cutOver =
           RunningCommand.start(

@@ -21,10 +21,14 @@ record BackupFolder(BackupPlace parent, String name) implements BackupPlace {
   static List<BackupPlace> andFolders(BackupPlace place) throws IOException {
     var all = new ArrayList<>(List.of(place));
     place.folders(PREFIX).stream()
-        .filter(name -> name.matches(PREFIX + "[0-9]+"))
+        .filter(BackupFolder::isName)
         .sorted()
         .forEach(name -> all.add(new BackupFolder(place, name)));
     return all;
+  }
+
+  static boolean isName(String name) {
+    return name.matches(PREFIX + "[0-9]+");
   }
 
   private String path(String file) {

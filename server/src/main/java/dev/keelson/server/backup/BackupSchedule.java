@@ -6,7 +6,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Decides when the next full backup is due. Used by one thread. */
 final class BackupSchedule {
-  /** Also the shortest time between two repairs, in case the location keeps losing files. */
+  /** Also the time between the first two repairs. */
   static final long RETRY_SECONDS = 60;
 
   private final long intervalSeconds;
@@ -54,10 +54,13 @@ final class BackupSchedule {
         && (!isRepair || source.clock().nanoTime() - nextRepairNanos >= 0);
   }
 
-  void written(long begunNanos, boolean isRepair) {
+  /** Repairs that do not help, as when reads are denied, slow down to the regular interval. */
+  void written(long begunNanos, int repairsInARow) {
     dueNanos = OptionalLong.of(begunNanos + TimeUnit.SECONDS.toNanos(intervalSeconds));
-    if (isRepair) {
-      nextRepairNanos = source.clock().nanoTime() + TimeUnit.SECONDS.toNanos(RETRY_SECONDS);
+    if (repairsInARow > 0) {
+      long seconds =
+          Math.min(RETRY_SECONDS << Math.min(repairsInARow - 1, Integer.SIZE), intervalSeconds);
+      nextRepairNanos = source.clock().nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
     }
     cancelRetry();
   }

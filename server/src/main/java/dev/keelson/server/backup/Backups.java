@@ -367,7 +367,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     hasBackup = !backups.isEmpty();
     long due = schedule.nanosUntilDue(backups);
     long untilChanges = place.pace().changesSeconds() * SECOND_NANOS;
-    if (hasBackup && (due > 0 || schedule.isRetrying())) {
+    if (!hasBackup || due > 0 || schedule.isRetrying()) {
       check.runIfDue(stream, backups, this::pace, unused -> keepUp()).ifPresent(this::reportDamage);
     }
     boolean requested = requests.begin();
@@ -438,6 +438,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
     changes = deciding.open();
     choice = changes.isPresent() ? Optional.empty() : Optional.of(deciding);
     schedule.reset();
+    changes.ifPresent(check::streamOpened);
     ours.clear();
     changes.map(deciding::streamsBefore).ifPresent(ours::addAll);
     return changes.isPresent();
@@ -478,7 +479,7 @@ public final class Backups extends ReportingRound implements AutoCloseable {
       var lastFile = stream.file();
       stream.beginFile(); // the backup must not depend on an earlier file
       var backup = store.read(this::save);
-      schedule.written(begunNanos, check.isDamaged());
+      schedule.written(begunNanos, check.findingsInARow());
       hasBackup = true;
       check.written(backup, lastFile);
       requests.complete(backup.name());

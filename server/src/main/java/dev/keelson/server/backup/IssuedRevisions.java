@@ -29,8 +29,10 @@ public record IssuedRevisions(long highest, List<Problem> unreadable) {
   /** The same for a full backup that is still in its location. Nothing is known for other files. */
   public static IssuedRevisions around(Path file, Disk disk) throws IOException {
     var backup = BackupFile.of(String.valueOf(file.getFileName()));
-    try (var place = new BackupDirectory(disk, file.toAbsolutePath().resolveSibling(""))) {
-      return backup.isPresent() && !ChangesFile.list(place).isEmpty()
+    Path folder = file.toAbsolutePath().resolveSibling("");
+    boolean isNested = BackupFolder.isName(String.valueOf(folder.getFileName()));
+    try (var place = new BackupDirectory(disk, isNested ? folder.resolveSibling("") : folder)) {
+      return backup.isPresent() && (isNested || !ChangesFile.list(place).isEmpty())
           ? in(place)
           : new IssuedRevisions(0, List.of());
     }

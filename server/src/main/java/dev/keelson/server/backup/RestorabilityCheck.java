@@ -39,6 +39,7 @@ final class RestorabilityCheck {
   private OptionalInt lastUnneeded = OptionalInt.empty();
 
   private long dueNanos;
+  private int findingsInARow;
   private volatile long checkedEpochSeconds;
   private volatile boolean damaged;
 
@@ -60,6 +61,18 @@ final class RestorabilityCheck {
     return damaged;
   }
 
+  /** The findings since the last check that passed. */
+  int findingsInARow() {
+    return findingsInARow;
+  }
+
+  /** The numbers of a stream's files start again if all of them were deleted. */
+  void streamOpened(ChangeStream stream) {
+    if (stream.file().number() <= lastUnneeded.orElse(-1)) {
+      lastUnneeded = OptionalInt.empty();
+    }
+  }
+
   /** Starts over, because another member may have written in the meantime. */
   void reset() {
     base = null;
@@ -76,22 +89,26 @@ final class RestorabilityCheck {
     damaged = false;
     checkedEpochSeconds = source.epochSeconds().getAsLong();
     verified = find(backup).orElse(null);
+    if (findingsInARow > 0) {
+      postpone(); // until there are changes to check
+    }
   }
 
   /**
    * Returns new damage, if a check is due.
    *
-   * @param backups those of the stream, at least one
+   * @param backups those of the stream
    * @param paced follows the read of a full backup
    * @param progress follows the read of changes, which must be faster than their writer
    */
   Optional<Problem> runIfDue(
       ChangeStream stream, List<BackupFile> backups, ReadListener paced, ReadListener progress)
       throws IOException {
-    if (damaged || source.clock().nanoTime() - dueNanos < 0) {
+    boolean hasBase = base != null && base.stream().equals(stream.id());
+    if (damaged || (backups.isEmpty() ? !hasBase : source.clock().nanoTime() - dueNanos < 0)) {
       return Optional.empty();
     }
-    if (base == null || !base.stream().equals(stream.id())) {
+    if (base == null || !hasBase) {
       base =
           Collections.max(
               backups,
@@ -100,11 +117,16 @@ final class RestorabilityCheck {
     }
     var problem = check(stream, base, paced, progress);
     damaged = problem.isPresent();
+    findingsInARow = damaged ? findingsInARow + 1 : 0;
     if (!damaged) {
       checkedEpochSeconds = source.epochSeconds().getAsLong();
     }
-    dueNanos = source.clock().nanoTime() + TimeUnit.SECONDS.toNanos(place.pace().lookSeconds());
+    postpone();
     return problem;
+  }
+
+  private void postpone() {
+    dueNanos = source.clock().nanoTime() + TimeUnit.SECONDS.toNanos(place.pace().lookSeconds());
   }
 
   private Optional<Problem> check(

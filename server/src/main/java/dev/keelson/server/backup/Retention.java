@@ -43,10 +43,12 @@ record Retention(
     backups.remove(written);
     backups.addFirst(written);
     long successors = Math.max(rule.keep(), rule.retentionSeconds() / rule.intervalSeconds());
-    for (var backup : expired(backups, successors, written.epochSeconds())) {
+    var expired = expired(backups, successors, written.epochSeconds());
+    for (var backup : expired) {
       delete(backup.name(), "expired");
     }
-    deleteChanges();
+    // Unless one has expired, a backup was moved away, and may be put back.
+    deleteChanges(Duration.ofSeconds(expired.isEmpty() ? rule.retentionSeconds() : 0));
   }
 
   /**
@@ -64,7 +66,7 @@ record Retention(
     for (var newer : backups.subList(0, backups.indexOf(oldest))) {
       if (isIntact(newer)) {
         delete(oldest.name(), "expired, and the location is full");
-        deleteChanges();
+        deleteChanges(Duration.ZERO);
         return true;
       }
     }
@@ -115,7 +117,8 @@ record Retention(
         .collect(Collectors.toCollection(ArrayList::new));
   }
 
-  private void deleteChanges() throws IOException {
+  /** Keeps the files of this timeline that are younger than the given age. */
+  private void deleteChanges(Duration minAge) throws IOException {
     Map<String, Changes> streams = new TreeMap<>();
     for (var stored : place.list(ChangesFile.PREFIX)) {
       ChangesFile.of(stored.name())
@@ -141,7 +144,13 @@ record Retention(
         unneeded = changes.files;
       }
       for (var file : unneeded) {
-        delete(file.name(), "no backup needs these changes");
+        if (!ours.contains(file.stream())
+            || !changes
+                .written
+                .getOrDefault(file, Instant.MIN)
+                .isAfter(now.orElseThrow().minus(minAge))) {
+          delete(file.name(), "no backup needs these changes");
+        }
       }
     }
   }
@@ -174,10 +183,12 @@ record Retention(
   /** The files of a stream. */
   private static final class Changes {
     final List<ChangesFile> files = new ArrayList<>();
+    final Map<ChangesFile, Instant> written = new HashMap<>();
     Instant last = Instant.MIN;
 
     void add(ChangesFile file, Stored stored) {
       files.add(file);
+      written.put(file, stored.written());
       last = stored.written().isAfter(last) ? stored.written() : last;
     }
 

@@ -114,4 +114,28 @@ class BackupRepairTest {
     member.runAfter(HOUR);
     assertThat(failed).isCompletedExceptionally();
   }
+
+  @Test
+  void repairsThatDoNotHelpSlowDown() throws IOException {
+    int repairs = 0;
+    for (int step = 0; step < 60; step++) {
+      for (String name : member.files("keelson-")) {
+        Files.delete(directory.resolve(name));
+      }
+      member.runAfter(30);
+      repairs += member.files("keelson-").size();
+    }
+    assertThat(repairs).isBetween(3, 6);
+  }
+
+  @Test
+  void backupThatWasMovedAwayStillHasItsChanges(@TempDir Path elsewhere) throws IOException {
+    String name = member.files("keelson-").getFirst();
+    Files.move(directory.resolve(name), elsewhere.resolve(name));
+    member.runAfter(5);
+    Files.move(elsewhere.resolve(name), directory.resolve(name));
+
+    assertThat(member.files("keelson-")).hasSize(2);
+    assertThat(member.restorable()).containsExactly("1-7");
+  }
 }

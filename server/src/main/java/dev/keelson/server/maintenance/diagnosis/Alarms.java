@@ -33,6 +33,13 @@ final class Alarms {
     return Stream.concat(alarms, standby(cluster).stream()).toList();
   }
 
+  static boolean isHaltedByMigration(ClusterView cluster) {
+    return cluster
+        .probes()
+        .flatMap(Alarms::reportedBy)
+        .anyMatch(new Alarm(MIGRATION, true)::equals);
+  }
+
   private static Optional<Finding> standby(ClusterView cluster) {
     return cluster
         .probes()
@@ -62,13 +69,14 @@ final class Alarms {
             Level.ACT_NOW,
             Finding.CLUSTER,
             problem,
-            "The migration has stopped, or does not keep up. Run %s. If the old cluster has compacted the missing revisions, start over with a new snapshot."
+            "If a cut-over is waiting for the old cluster to stop, finish it. Otherwise the migration has stopped, or does not keep up: run %s. If the old cluster has compacted the missing revisions, start over with a new snapshot."
                 .formatted(migrate))
         : new Finding(
             Level.WARNING,
             Finding.CLUSTER,
             problem,
-            "Keep %s running. Add --cut-over when you are ready to switch.".formatted(migrate));
+            "Keep %s running. Add --cut-over when you are ready to switch, or to finish a cut-over."
+                .formatted(migrate));
   }
 
   private static Stream<Alarm> reportedBy(Probe probe) {

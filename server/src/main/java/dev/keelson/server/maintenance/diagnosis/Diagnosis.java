@@ -41,19 +41,40 @@ public final class Diagnosis {
   private static List<Finding> ofClusters(List<ClusterView> clusters, List<Probe> probes) {
     var found = new ArrayList<Finding>();
     if (clusters.size() > 1) {
-      found.add(severalClusters(clusters));
+      found.add(unlessMigrating(severalClusters(clusters), clusters));
     }
     for (var cluster : clusters) {
       var own = new ArrayList<>(new Availability(cluster).findings());
+      if (Alarms.isHaltedByMigration(cluster)) {
+        own.replaceAll(finding -> duringMigration(finding, cluster));
+      }
       own.addAll(ofRunning(cluster));
       own.forEach(one -> found.add(clusters.size() > 1 ? withClusterId(one, cluster) : one));
     }
     for (var probe : probes) {
       if (clusters.stream().noneMatch(cluster -> cluster.covers(probe))) {
-        found.add(ofOutsider(probe, clusters));
+        found.add(unlessMigrating(ofOutsider(probe, clusters), clusters));
       }
     }
     return found;
+  }
+
+  private static Finding unlessMigrating(Finding finding, List<ClusterView> clusters) {
+    return clusters.stream()
+        .filter(Alarms::isHaltedByMigration)
+        .findFirst()
+        .map(halted -> duringMigration(finding, halted))
+        .orElse(finding);
+  }
+
+  /** The usual advice would repair the old cluster, and stop the new one in its place. */
+  private static Finding duringMigration(Finding finding, ClusterView halted) {
+    return new Finding(
+        finding.level(),
+        finding.about(),
+        finding.problem(),
+        "A migration has halted cluster %x. If it is the old cluster, stop all of its members, and keep the new cluster running. Otherwise start its members, and resume the migration."
+            .formatted(halted.id()));
   }
 
   private static Finding withClusterId(Finding finding, ClusterView cluster) {

@@ -1,6 +1,10 @@
 package dev.keelson.server.observability.metrics;
 
 import dev.keelson.server.config.MemberUrl;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 
 /** The client addresses of a member, which doctor and a cut-over check. */
@@ -10,7 +14,8 @@ record AddressMeters(MetricSources sources) {
     families.gauges(
         "keelson_client_address",
         "1 for each client URL. The state is listening, or for a takeover URL: pending before the"
-            + " cut-over, taken, failed if it cannot be bound, or unused without a migration.",
+            + " cut-over, taken, failed if it cannot be bound, nonlocal if the machine lacks the"
+            + " address, or unused without a migration.",
         List.of("url", "security", "state"),
         sink -> {
           listeners.listenClientUrls().stream()
@@ -38,6 +43,21 @@ record AddressMeters(MetricSources sources) {
     if (store.hasReplacedSource()) {
       return "failed";
     }
+    if (!isLocal(url)) {
+      return "nonlocal";
+    }
     return store.standby().isStandby() ? "pending" : "unused";
+  }
+
+  /** The old cluster still has the port, so only the host can be tried. */
+  private static boolean isLocal(MemberUrl url) {
+    try (var socket = new Socket()) {
+      if (url.socketAddress() instanceof InetSocketAddress address) {
+        socket.bind(new InetSocketAddress(address.getAddress(), 0));
+      }
+      return true;
+    } catch (IOException e) {
+      return !(e instanceof BindException);
+    }
   }
 }
