@@ -18,7 +18,7 @@ final class PortStream<Q, R> implements DirectMember.Stream {
   private static final Duration SOON = Duration.ofNanos(1_000);
 
   private final SimulatedTime time;
-  private final MemberLife life;
+
   private final MethodDescriptor<Q, R> method;
   private final DirectMember.Listener listener;
   private final SimulatedStream<Q, R> stream;
@@ -32,7 +32,7 @@ final class PortStream<Q, R> implements DirectMember.Stream {
       MethodDescriptor<Q, R> method,
       DirectMember.Listener listener) {
     this.time = time;
-    this.life = life;
+
     this.method = method;
     this.listener = listener;
     stream =
@@ -41,7 +41,7 @@ final class PortStream<Q, R> implements DirectMember.Stream {
   }
 
   void open() {
-    stream.open(life.stream(method));
+    stream.open(method);
   }
 
   private void hear(R message) {

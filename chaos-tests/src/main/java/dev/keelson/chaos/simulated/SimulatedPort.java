@@ -2,7 +2,6 @@ package dev.keelson.chaos.simulated;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.chaos.workload.DirectMember;
 import dev.keelson.raft.Role;
@@ -59,19 +58,9 @@ final class SimulatedPort implements DirectMember {
               heard.set(reply(reply, over));
               turn.come();
             })
-        .begin(patience.toNanos(), call -> serve(life, method, request, call));
+        .begin(patience.toNanos(), method, method.descriptor().parseRequest(request.newInput()));
     turn.await();
     return heard.get();
-  }
-
-  private static <Q, R> void serve(
-      MemberLife life, UnaryMethod<Q, R> method, ByteString bytes, SimulatedCall<R> call) {
-    var request = method.descriptor().parseRequest(bytes.newInput());
-    if (isLearner(life) && !method.allowedOnLearner().test(request)) {
-      call.fail(EtcdError.NOT_SUPPORTED_FOR_LEARNER);
-    } else {
-      method.handler().handle(request, call, call);
-    }
   }
 
   private static boolean isLearner(MemberLife life) {

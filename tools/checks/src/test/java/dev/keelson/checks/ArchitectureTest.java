@@ -90,6 +90,7 @@ class ArchitectureTest {
             files(),
             directions(),
             serverLayers(),
+            handlers(),
             libraries(),
             optionalLibraries(),
             state())
@@ -478,5 +479,19 @@ class ArchitectureTest {
             .should()
             .beFinal()
             .because("there is no static mutable state"));
+  }
+
+  private static List<ArchRule> handlers() {
+    var handlers =
+        noClasses()
+            .that()
+            .resideInAnyPackage(BASE + "server.api.service..", BASE + "server.api.inspect..");
+    return List.of(
+        handlers
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(
+                ".*\\.(MemoryReservation|ClientAccount|CallMemory|CallReadMemory|MemoryWaiters|CallExecutor)(\\$.*)?")
+            .because("only the scope of a call charges and releases its memory"));
   }
 }

@@ -53,6 +53,12 @@ final class Budgets {
     var depth = core.replica().depth();
     left(found, life, "queued proposals", depth.proposals());
     left(found, life, "queued reads", depth.reads());
+    var budget = life.calls().budget();
+    if (!budget.isUnused()) {
+      found.add(
+          "%s still uses its client memory budget: %d bytes, %d waiting calls"
+              .formatted(life.member().name(), budget.usedBytes(), budget.waitingCalls()));
+    }
     return found;
   }
 

@@ -129,7 +129,7 @@ final class LeaseClient extends CallingClient {
                     }
                   },
                   () -> {});
-          stream.open(there.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
+          stream.open(LeaseGrpc.getLeaseKeepAliveMethod());
           stream.request(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
           later(2 * SECOND, stream::cancel);
         });

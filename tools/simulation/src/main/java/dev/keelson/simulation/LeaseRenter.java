@@ -203,7 +203,7 @@ final class LeaseRenter extends CallingClient {
               world.count("leases asked for after their end");
             },
             () -> {});
-    stream.open(life.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
+    stream.open(LeaseGrpc.getLeaseKeepAliveMethod());
     stream.request(LeaseKeepAliveRequest.newBuilder().setID(number).build());
     later(ASKED_NANOS, stream::cancel);
   }

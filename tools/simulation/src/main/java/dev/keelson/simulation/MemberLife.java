@@ -1,13 +1,13 @@
 package dev.keelson.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.etcdserverpb.LeaseGrpc;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.peer.Ping;
 import dev.keelson.machine.testing.SimulatedCrash;
 import dev.keelson.server.MemberRuntime;
 import dev.keelson.server.MemberStop;
-import dev.keelson.server.api.call.Admission;
-import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.http.HealthMeasures;
@@ -45,6 +45,7 @@ public final class MemberLife {
   private @Nullable MemberRuntime core;
   private @Nullable PeerListener router;
   private @Nullable ClientServices services;
+  private @Nullable MemberCalls calls;
   private @Nullable SimulatedTransfer heard;
   private Ping.Condition condition = Ping.Condition.CONDITION_UNSPECIFIED;
   private Ping.@Nullable Pace reportedPace;
@@ -68,12 +69,9 @@ public final class MemberLife {
     core = opened;
     router = opened.router();
     var monitoring = new Monitoring(new CallMeasures(), new HealthMeasures(), exchange -> {});
-    var sound = opened.services(monitoring);
-    services =
-        new ClientServices(
-            world.planted().parts(this, sound),
-            member.config().limits(),
-            new Admission(CallBudget.DEFAULT));
+    var parts = world.planted().parts(this, opened.services(monitoring));
+    calls = new MemberCalls(world, this, parts);
+    services = new ClientServices(parts, member.config().limits(), calls.budget());
     opened.publish(() -> {});
     opened.startTasks();
   }
@@ -167,6 +165,10 @@ public final class MemberLife {
     return router;
   }
 
+  MemberCalls calls() {
+    return requireNonNull(calls);
+  }
+
   public ClientServices services() {
     if (services == null) {
       throw new IllegalStateException("not begun");
@@ -176,7 +178,7 @@ public final class MemberLife {
 
   /** The handler of a streaming method, altered by the planted bug. */
   @SuppressWarnings("unchecked") // each has the types of its method
-  public <Q, R> StreamHandler<Q, R> stream(MethodDescriptor<Q, R> method) {
+  <Q, R> StreamHandler<Q, R> stream(MethodDescriptor<Q, R> method) {
     var handler =
         switch (method.getFullMethodName()) {
           case "etcdserverpb.Watch/Watch" ->

@@ -12,6 +12,7 @@ import dev.keelson.raft.RaftNode;
 import dev.keelson.server.admin.StoppedMember;
 import dev.keelson.server.admin.Survivors;
 import dev.keelson.server.api.call.StreamHandler;
+import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.service.ServiceDependencies;
 import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.engine.EngineFactory;
@@ -42,6 +43,11 @@ public interface Planted {
   /** The handler of lease keepalives. */
   default StreamHandler<LeaseKeepAliveRequest, LeaseKeepAliveResponse> keepAlive(
       StreamHandler<LeaseKeepAliveRequest, LeaseKeepAliveResponse> sound) {
+    return sound;
+  }
+
+  /** The scope that the handler of a {@link GreedyClient}'s stream uses. */
+  default <R> StreamSink<R> scope(String method, StreamSink<R> sound) {
     return sound;
   }
 

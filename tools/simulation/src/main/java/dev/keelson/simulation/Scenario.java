@@ -64,6 +64,10 @@ final class Scenario {
     settings = settings.with(settings.load().withClients(writers, watchers, holders));
   }
 
+  void clientMemory(long bytes) {
+    settings = settings.with(new Settings.Tasks(1, 0, 0, settings.tasks().retentionNanos(), bytes));
+  }
+
   void keys(int count) {
     var load = settings.load();
     settings = settings.with(load.withThought(load.thinkNanos(), count, load.compactions()));

@@ -22,16 +22,19 @@ public record Settings(
    * @param all 1 to start every task, as a server does. With 0 a task starts only if the faults or
    *     the load need it, so that runs saved without this setting keep their schedules
    * @param retentionNanos of automatic compaction
+   * @param clientMemoryBytes a small budget, with its timer and a {@link GreedyClient}
    */
-  public record Tasks(int all, int backupSeconds, int scrubSeconds, long retentionNanos) {
-    public static final Tasks ONLY_NEEDED = new Tasks(0, 0, 0, 0);
+  public record Tasks(
+      int all, int backupSeconds, int scrubSeconds, long retentionNanos, long clientMemoryBytes) {
+    public static final Tasks ONLY_NEEDED = new Tasks(0, 0, 0, 0, 0);
 
     private static Tasks draw(Chance chance) {
       return new Tasks(
           1,
           chance.happens(0.4) ? chance.between(3, 20) : 0,
           chance.happens(0.3) ? chance.between(3, 20) : 0,
-          chance.happens(0.3) ? chance.magnitude(500_000_000, 10_000_000_000L) : 0);
+          chance.happens(0.3) ? chance.magnitude(500_000_000, 10_000_000_000L) : 0,
+          0);
     }
   }
 

@@ -1,29 +1,32 @@
 package dev.keelson.simulation;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.Credentials;
-import dev.keelson.storage.mvcc.ReadView;
+import dev.keelson.server.api.call.Right;
+import dev.keelson.server.api.call.UnaryMethod;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import java.util.ArrayList;
+import io.grpc.Status;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One unary call of a client at a member: the way there, the handler's steps on the connection's
  * thread, the way back. The client gets one reply or a timeout.
  */
-public final class SimulatedCall<R> implements CallContext, Answer<R> {
+public final class SimulatedCall<R> extends SimulatedConnection<R> {
   private static final long PATIENCE_NANOS = 10_000_000_000L;
 
-  private final World world;
-  private final MemberLife life;
-  private final Credentials credentials;
   private final Consumer<Reply<R>> client;
-  private final List<Runnable> whenOver = new ArrayList<>();
-  private boolean answered;
+  private @Nullable R response;
   private boolean heard;
 
   /** How a call ended, from its client's view. */
@@ -65,63 +68,98 @@ public final class SimulatedCall<R> implements CallContext, Answer<R> {
 
   public SimulatedCall(
       World world, MemberLife life, Credentials credentials, Consumer<Reply<R>> client) {
-    this.world = world;
-    this.life = life;
-    this.credentials = credentials;
+    super(world, life);
+    setToken(credentials);
     this.client = client;
   }
 
+  /** Skips the learner and permission checks of the pipeline, as the saved runs did. */
   public <Q> void begin(MethodDescriptor<Q, R> method, Q request) {
-    begin(call -> life.services().unary(method).handle(request, call, call));
+    begin(
+        world.patience(PATIENCE_NANOS),
+        new UnaryMethod<>(
+            method,
+            _ -> true,
+            (parsed, call, answer) ->
+                life.services().unary(method).handle(parsed, asSaved(call), answer),
+            List.of(),
+            Right.KEYS,
+            Optional.empty()),
+        request);
   }
 
-  /** Sends the call on its way. */
-  public void begin(Consumer<SimulatedCall<R>> handler) {
-    begin(world.patience(PATIENCE_NANOS), handler);
+  /**
+   * The saved runs have no user name in the writer of a command. Longer WAL records would change
+   * their schedules.
+   */
+  private CallContext asSaved(CallContext call) {
+    if (world.settings().tasks().all() != 0 || world.settings().load().authNanos() == 0) {
+      return call;
+    }
+    return (CallContext)
+        Proxy.newProxyInstance(
+            CallContext.class.getClassLoader(),
+            new Class<?>[] {CallContext.class},
+            (_, method, arguments) -> {
+              try {
+                return method.getName().equals("client")
+                    ? call.client().named("")
+                    : method.invoke(call, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 
-  /** As {@link #begin(Consumer)}, with this timeout. */
-  public void begin(long patienceNanos, Consumer<SimulatedCall<R>> handler) {
-    life.whenOver(() -> world.client(() -> hear(new Reply.Silence<>())));
-    world.timeline().plan(patienceNanos, World.CLIENTS, () -> hear(new Reply.Silence<>()));
-    life.plan(life.pace().beforeCall(), () -> handler.accept(this));
+  /** Sends the request, and waits this long for the response. */
+  public <Q> void begin(long timeoutNanos, UnaryMethod<Q, R> method, Q request) {
+    life.whenOver(this::disconnected);
+    world.timeline().plan(timeoutNanos, World.CLIENTS, this::disconnected);
+    execute(
+        () -> {
+          start(method.descriptor(), life.calls().binder(this).callsOf(method));
+          listener().onMessage(method.descriptor().streamRequest(request));
+          listener().onHalfClose();
+          if (isEnded()) {
+            end(); // the client timed out while the request was on its way
+          }
+        });
+  }
+
+  @Override
+  void disconnected() {
+    hear(new Reply.Silence<>());
   }
 
   private void hear(Reply<R> reply) {
     if (!heard) {
       heard = true;
       client.accept(reply);
-      life.plan(0, this::over);
+      life.plan(0, this::end);
     }
   }
 
-  private void over() {
-    answered = true;
-    whenOver.forEach(Runnable::run);
-    whenOver.clear();
+  @Override
+  public void request(int count) {}
+
+  @Override
+  public void sendMessage(R message) {
+    response = message;
   }
 
-  private void reply(Reply<R> reply) {
+  @Override
+  public void close(Status status, Metadata trailers) {
+    Reply<R> reply =
+        status.isOk()
+            ? new Reply.Success<>(requireNonNull(response))
+            : new Reply.Refused<>(
+                StatusCode.valueOf(status.getCode().name()),
+                String.valueOf(status.getDescription()));
     if (reply instanceof Reply.Refused<R> refused
         && (refused.code() == StatusCode.UNAUTHENTICATED || refused.isForWantOfAUser())) {
       world.session().renew();
     }
-    if (!answered) {
-      answered = true;
-      world
-          .timeline()
-          .plan(life.pace().beforeCall(), World.CLIENTS, () -> world.client(() -> hear(reply)));
-    }
-  }
-
-  @Override
-  public void success(R response) {
-    reply(new Reply.Success<>(response));
-  }
-
-  @Override
-  public void fail(StatusCode code, String message) {
-    reply(new Reply.Refused<>(code, message));
+    world.timeline().plan(life.pace().beforeCall(), World.CLIENTS, () -> hear(reply));
   }
 
   @Override
@@ -130,48 +168,12 @@ public final class SimulatedCall<R> implements CallContext, Answer<R> {
   }
 
   @Override
-  public void resume(Runnable work) {
-    life.plan(life.pace().beforeCall(), () -> runUnlessCancelled(work));
-  }
-
-  private void runUnlessCancelled(Runnable work) {
-    if (!isCancelled()) {
-      work.run();
-    }
+  public void execute(Runnable task) {
+    life.plan(life.pace().beforeCall(), task);
   }
 
   @Override
-  public void resumeAfter(long millis, Runnable work) {
-    life.plan(millis * 1_000_000, () -> runUnlessCancelled(work));
-  }
-
-  @Override
-  public void whenOver(Runnable work) {
-    whenOver.add(work);
-  }
-
-  @Override
-  public boolean hasAnswerMemory() {
-    return true;
-  }
-
-  @Override
-  public Credentials credentials() {
-    return credentials;
-  }
-
-  @Override
-  public CallContext detached() {
-    return new SimulatedCall<R>(world, life, credentials, reply -> {});
-  }
-
-  @Override
-  public void read(Extent extent, Consumer<ReadView> read) {
-    resume(
-        () -> {
-          try (var view = world.planted().view(life.core().store().openView())) {
-            read.accept(view);
-          }
-        });
+  public void schedule(long millis, Runnable task) {
+    life.plan(millis * 1_000_000, task);
   }
 }

@@ -2,34 +2,30 @@ package dev.keelson.simulation;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.keelson.api.status.EtcdError;
-import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.api.call.CallContext.Extent;
-import dev.keelson.server.api.call.Credentials;
-import dev.keelson.server.api.call.StreamHandler;
-import dev.keelson.server.api.call.StreamReceiver;
-import dev.keelson.server.api.call.StreamSink;
-import dev.keelson.storage.mvcc.ReadView;
+import dev.keelson.server.api.call.Right;
+import dev.keelson.server.api.call.StreamMethod;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One stream of a client at a member. Its window is small, so that a slow client slows the member's
  * sending.
  */
-public final class SimulatedStream<Q, R> implements StreamSink<R> {
-  private final World world;
-  private final MemberLife life;
+public final class SimulatedStream<Q, R> extends SimulatedConnection<R> {
+
   private final int window;
   private final Consumer<R> client;
   private final Runnable broken;
   private final ArrayDeque<R> underWay = new ArrayDeque<>();
   private final ArrayDeque<Q> requests = new ArrayDeque<>();
-  private @Nullable StreamReceiver<Q> receiver;
-  private int wanted = 1;
+  private @Nullable MethodDescriptor<Q, R> descriptor;
+  private int wanted;
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> results = new ArrayDeque<>();
   private boolean draining;
   private boolean delivering;
   private boolean complete;
@@ -38,8 +34,7 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
 
   public SimulatedStream(
       World world, MemberLife life, int window, Consumer<R> client, Runnable broken) {
-    this.world = world;
-    this.life = life;
+    super(world, life);
     this.window = window;
     this.client = client;
     this.broken = broken;
@@ -51,17 +46,19 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
     session = other;
   }
 
-  public void open(StreamHandler<Q, R> handler) {
+  public void open(MethodDescriptor<Q, R> method) {
+    descriptor = method;
+    var wire = new StreamMethod.Wire<>(method, life.stream(method));
     life.whenOver(this::lost);
-    execute(
+    whileOpen(
         () -> {
-          receiver = handler.open(this);
+          start(method, life.calls().binder(this).callsOf(wire, Right.KEYS, true));
           pass();
         });
   }
 
   public void request(Q request) {
-    execute(
+    whileOpen(
         () -> {
           requests.add(request);
           pass();
@@ -70,20 +67,20 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
 
   /** The client ends its requests, and still receives. */
   public void halfClose() {
-    execute(() -> requireNonNull(receiver).halfClosed());
+    whileOpen(() -> listener().onHalfClose());
   }
 
   public void cancel() {
     if (!over) {
       over = true;
-      life.plan(life.pace().beforeCall(), this::end);
+      life.plan(life.pace().beforeCall(), this::endAndDrain);
     }
   }
 
   private void pass() {
-    while (receiver != null && wanted > 0 && !requests.isEmpty() && !over) {
+    while (isStarted() && wanted > 0 && !requests.isEmpty() && !over) {
       wanted--;
-      receiver.message(requests.remove());
+      listener().onMessage(requireNonNull(descriptor).streamRequest(requests.remove()));
     }
   }
 
@@ -94,19 +91,18 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
     }
   }
 
-  private void end() {
-    if (receiver != null) {
-      receiver.ended();
-    }
+  private void endAndDrain() {
+    end();
+    drain();
   }
 
   @Override
-  public boolean isWritable() {
+  public boolean isReady() {
     return underWay.size() < window;
   }
 
   @Override
-  public void send(R message) {
+  public void sendMessage(R message) {
     if (over) {
       return;
     }
@@ -127,11 +123,11 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
             () -> {
               delivering = false;
               if (!over) {
-                boolean wasFull = !isWritable();
+                boolean wasFull = !isReady();
                 var message = underWay.remove();
                 world.client(() -> client.accept(message));
                 if (wasFull) {
-                  execute(this::writable);
+                  whileOpen(() -> listener().onReady());
                 }
                 deliverNext();
                 completeOnceDelivered();
@@ -139,39 +135,55 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
             });
   }
 
-  private void writable() {
-    requireNonNull(receiver).writable();
-  }
-
   @Override
-  public void requestMore(int count) {
+  public void request(int count) {
     wanted += count;
-    execute(this::pass);
+    if (isStarted() || count > 1) {
+      whileOpen(this::pass);
+    }
   }
 
-  /** Responses that were sent before still arrive first. */
+  /** After a success, the responses that were sent before still arrive. */
   @Override
-  public void complete() {
-    complete = true;
-    completeOnceDelivered();
+  public void close(Status status, Metadata trailers) {
+    if (status.getCode() == Status.Code.UNAUTHENTICATED) {
+      session.renew();
+    }
+    complete = status.isOk();
+    if (complete) {
+      completeOnceDelivered();
+    } else {
+      disconnected();
+    }
   }
 
   private void completeOnceDelivered() {
     if (complete && underWay.isEmpty()) {
-      fail(StatusCode.OK, "");
+      disconnected();
     }
   }
 
   @Override
-  public void fail(StatusCode code, String message) {
-    if (code == StatusCode.UNAUTHENTICATED) {
-      session.renew();
-    }
+  void disconnected() {
     if (!over) {
       over = true;
-      life.plan(0, this::end);
+      life.plan(0, this::endAndDrain);
       world.timeline().plan(life.pace().beforeCall(), World.CLIENTS, () -> world.client(broken));
     }
+  }
+
+  @Override
+  public boolean isCancelled() {
+    return over;
+  }
+
+  private void whileOpen(Runnable event) {
+    execute(
+        () -> {
+          if (!over) {
+            event.run();
+          }
+        });
   }
 
   /** Runs tasks in order, as one thread would. */
@@ -180,37 +192,33 @@ public final class SimulatedStream<Q, R> implements StreamSink<R> {
     tasks.add(work);
     if (!draining) {
       draining = true;
-      life.plan(life.pace().beforeCall(), this::drain);
+      life.plan(
+          life.pace().beforeCall(),
+          () -> {
+            draining = false;
+            drain();
+          });
     }
   }
 
+  /** The result of a read is passed on in the same event. */
   @Override
-  public void executeAfter(long millis, Runnable work) {
+  public void executeInTurn(Runnable task) {
+    results.add(task);
+  }
+
+  @Override
+  public void schedule(long millis, Runnable work) {
     life.plan(millis * 1_000_000, () -> execute(work));
   }
 
-  @Override
-  public <T> void read(
-      Extent extent, Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
-    execute(
-        () -> {
-          try (var view = world.planted().view(life.core().store().openView())) {
-            then.accept(read.apply(view));
-          }
-        });
-  }
-
-  @Override
-  public Credentials credentials() {
-    return session.credentials();
-  }
-
+  /** Once the client has gone, the member learns that before it runs another task. */
   private void drain() {
-    draining = false;
-    for (int waiting = tasks.size(); waiting > 0; waiting--) {
-      var task = tasks.remove();
-      if (!over) {
-        task.run();
+    for (int waiting = tasks.size(); waiting > 0 && (!over || isEnded()); waiting--) {
+      setToken(session.credentials());
+      tasks.remove().run();
+      while (!results.isEmpty()) {
+        results.remove().run();
       }
     }
   }

@@ -442,6 +442,23 @@ public enum Template {
     }
   },
 
+  /** Greedy clients exhaust a small memory budget while workers stall and leaders change. */
+  CLIENT_MEMORY {
+    @Override
+    void fill(Scenario scenario) {
+      scenario.voters(3);
+      scenario.busy(100, 0.02);
+      scenario.only(0, 0, 0, scenario.chance.happens(0.3) ? 1_000_000_000 : 0);
+      scenario.clientMemory(scenario.chance.magnitude(1 << 20, 4 << 20));
+      scenario.every(
+          5,
+          beat -> {
+            beat.strike(0, Kind.STALL, Victim.ANY, 1.5);
+            beat.strike(2, beat.chance(0.5) ? Kind.TRANSFER : Kind.ISOLATE, Victim.LEADER, 2);
+          });
+    }
+  },
+
   /** Bits flip on one disk and on every link, until the member with that disk must notice. */
   DAMAGE {
     @Override

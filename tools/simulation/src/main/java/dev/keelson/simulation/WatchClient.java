@@ -89,7 +89,7 @@ final class WatchClient implements Client {
               }
             });
     stream = opened;
-    opened.open(member.get().stream(WatchGrpc.getWatchMethod()));
+    opened.open(WatchGrpc.getWatchMethod());
     var create =
         WatchCreateRequest.newBuilder()
             .setKey(ByteString.copyFromUtf8(key))

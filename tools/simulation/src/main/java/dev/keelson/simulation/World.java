@@ -246,6 +246,9 @@ public final class World {
     for (int number = 0; number < load.tenants(); number++) {
       clients.add(new Tenant(this, later.split(), "q" + number));
     }
+    if (settings.tasks().clientMemoryBytes() > 0) {
+      clients.add(new GreedyClient(this, later.split()));
+    }
   }
 
   // ---- The run ----------------------------------------------------------------------------------

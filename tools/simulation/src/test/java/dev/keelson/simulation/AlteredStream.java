@@ -1,24 +1,21 @@
 package dev.keelson.simulation;
 
-import dev.keelson.api.status.EtcdError;
-import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.api.call.CallContext.Extent;
-import dev.keelson.server.api.call.Credentials;
 import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
-import dev.keelson.storage.mvcc.ReadView;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** A correct stream whose requests or responses are altered on their way. */
-class AlteredStream<Q, R> implements StreamSink<R>, StreamReceiver<Q> {
+class AlteredStream<Q, R> implements StreamReceiver<Q> {
   final StreamSink<R> client;
   private final StreamReceiver<Q> sound;
 
+  @SuppressWarnings("unchecked")
   AlteredStream(StreamHandler<Q, R> sound, StreamSink<R> client) {
     this.client = client;
-    this.sound = sound.open(this);
+    this.sound = sound.open(replacing(client, "send", arguments -> told((R) arguments[0])));
   }
 
   /** The request that the handler gets instead. */
@@ -34,11 +31,6 @@ class AlteredStream<Q, R> implements StreamSink<R>, StreamReceiver<Q> {
   /** Sends a request as if it came from the client. */
   final void ask(Q request) {
     sound.message(request);
-  }
-
-  @Override
-  public final void send(R response) {
-    told(response);
   }
 
   @Override
@@ -61,44 +53,23 @@ class AlteredStream<Q, R> implements StreamSink<R>, StreamReceiver<Q> {
     sound.writable();
   }
 
-  @Override
-  public boolean isWritable() {
-    return client.isWritable();
-  }
-
-  @Override
-  public void requestMore(int count) {
-    client.requestMore(count);
-  }
-
-  @Override
-  public void complete() {
-    client.complete();
-  }
-
-  @Override
-  public void fail(StatusCode code, String message) {
-    client.fail(code, message);
-  }
-
-  @Override
-  public void execute(Runnable work) {
-    client.execute(work);
-  }
-
-  @Override
-  public void executeAfter(long millis, Runnable work) {
-    client.executeAfter(millis, work);
-  }
-
-  @Override
-  public <T> void read(
-      Extent extent, Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
-    client.read(extent, read, then, failed);
-  }
-
-  @Override
-  public Credentials credentials() {
-    return client.credentials();
+  /** The same scope, except for one method without a result. */
+  @SuppressWarnings("unchecked")
+  static <R> StreamSink<R> replacing(StreamSink<R> scope, String name, Consumer<Object[]> instead) {
+    return (StreamSink<R>)
+        Proxy.newProxyInstance(
+            StreamSink.class.getClassLoader(),
+            new Class<?>[] {StreamSink.class},
+            (_, method, arguments) -> {
+              if (method.getName().equals(name)) {
+                instead.accept(arguments);
+                return null;
+              }
+              try {
+                return method.invoke(scope, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
   }
 }

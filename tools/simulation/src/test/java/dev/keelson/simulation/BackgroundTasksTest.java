@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("safety")
 @Tag("I34")
 class BackgroundTasksTest {
-  private static final Settings.Tasks ALL = new Settings.Tasks(1, 5, 5, 3_000_000_000L);
+  private static final Settings.Tasks ALL = new Settings.Tasks(1, 5, 5, 3_000_000_000L, 0);
 
   /** These watch or serve sockets and certificates. */
   private static final Set<String> ONLY_IN_SERVER =

@@ -197,7 +197,7 @@ final class SlowMemberRun {
                     isOver() || (trouble.isPartition() && life == victim), "the renewals failed"));
     stream.as(app);
     at(FAULT_AT + FAULT_NANOS, stream::cancel);
-    stream.open(life.stream(LeaseGrpc.getLeaseKeepAliveMethod()));
+    stream.open(LeaseGrpc.getLeaseKeepAliveMethod());
     for (long at = 0; now() + at < FAULT_AT + FAULT_NANOS; at += SECOND) {
       after(at, () -> stream.request(LeaseKeepAliveRequest.newBuilder().setID(LEASE).build()));
     }
@@ -211,7 +211,7 @@ final class SlowMemberRun {
             1_000,
             response -> watched = response.getHeader().getRevision(),
             () -> check(isOver(), "the watch failed"));
-    stream.open(victim.stream(WatchGrpc.getWatchMethod()));
+    stream.open(WatchGrpc.getWatchMethod());
     at(FAULT_AT + FAULT_NANOS, stream::cancel);
     var create = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("probe"));
     stream.request(WatchRequest.newBuilder().setCreateRequest(create).build());

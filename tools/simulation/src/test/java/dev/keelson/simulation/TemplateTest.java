@@ -113,6 +113,14 @@ class TemplateTest {
               "calls of a guest refused",
               "calls of a guest served",
               "authentication turned on again");
+      case CLIENT_MEMORY ->
+          List.of(
+              "ticks with calls that wait for memory",
+              "greedy calls evicted",
+              "greedy calls canceled",
+              "greedy calls that ended with OK",
+              "greedy calls that ended with RESOURCE_EXHAUSTED",
+              "greedy calls that ended with PERMISSION_DENIED");
       case DAMAGE ->
           List.of(
               "damaged messages refused", "disk FLIP at a read, LOG", "starts refused over damage");

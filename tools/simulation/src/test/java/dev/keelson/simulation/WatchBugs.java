@@ -137,7 +137,7 @@ final class WatchBugs {
       if (response.getCanceled() && response.getCompactRevision() > 0) {
         var create = last.getCreateRequest().toBuilder();
         create.setStartRevision(response.getCompactRevision() + 1);
-        client.execute(() -> ask(last.toBuilder().setCreateRequest(create).build()));
+        client.resume(() -> ask(last.toBuilder().setCreateRequest(create).build()));
       } else {
         client.send(response);
       }

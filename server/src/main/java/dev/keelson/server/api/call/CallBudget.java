@@ -9,7 +9,7 @@ package dev.keelson.server.api.call;
  * @param maxOutboundBytes the share for responses that are being built or are not sent yet; past it
  *     large reads wait
  * @param maxQueuedRangeReads range reads that wait for a thread
- * @param roomPatienceMillis how long a range read waits for room among the answers of others
+ * @param memoryTimeoutMillis how long a range read waits for memory
  */
 public record CallBudget(
     long maxBytes,
@@ -17,17 +17,17 @@ public record CallBudget(
     long maxInboundBytes,
     long maxOutboundBytes,
     int maxQueuedRangeReads,
-    long roomPatienceMillis,
+    long memoryTimeoutMillis,
     StreamingLimits streaming) {
 
   /** API servers that start list everything at once, and go on after seconds if one is refused. */
-  private static final long ROOM_PATIENCE_MILLIS = 30_000;
+  private static final long MEMORY_TIMEOUT_MILLIS = 30_000;
 
   /** What the rest of a member needs even in the smallest heap. */
   private static final long RESERVED_HEAP_BYTES = 88L << 20;
 
   public static final CallBudget DEFAULT =
-      new CallBudget(512L << 20, 100_000, 64L << 20, 256L << 20, 10_000, ROOM_PATIENCE_MILLIS);
+      new CallBudget(512L << 20, 100_000, 64L << 20, 256L << 20, 10_000, MEMORY_TIMEOUT_MILLIS);
 
   /** With the default limits for streamed responses. */
   public CallBudget(
@@ -36,14 +36,14 @@ public record CallBudget(
       long maxInboundBytes,
       long maxOutboundBytes,
       int maxQueuedRangeReads,
-      long roomPatienceMillis) {
+      long memoryTimeoutMillis) {
     this(
         maxBytes,
         maxCalls,
         maxInboundBytes,
         maxOutboundBytes,
         maxQueuedRangeReads,
-        roomPatienceMillis,
+        memoryTimeoutMillis,
         StreamingLimits.DEFAULT);
   }
 
@@ -53,14 +53,14 @@ public record CallBudget(
       long maxInboundBytes,
       long maxOutboundBytes,
       int maxQueuedRangeReads,
-      long roomPatienceMillis) {
+      long memoryTimeoutMillis) {
     this(
         DEFAULT.maxBytes,
         maxCalls,
         maxInboundBytes,
         maxOutboundBytes,
         maxQueuedRangeReads,
-        roomPatienceMillis);
+        memoryTimeoutMillis);
   }
 
   /** One under which no range read waits for room. */
@@ -86,6 +86,6 @@ public record CallBudget(
         Math.clamp(2 * requestBytes, least, most),
         heapBytes / 3,
         DEFAULT.maxQueuedRangeReads,
-        DEFAULT.roomPatienceMillis);
+        DEFAULT.memoryTimeoutMillis);
   }
 }

@@ -7,9 +7,9 @@ package dev.keelson.server.api.call;
  */
 public record CallEnvironment(
     CallGate gate,
-    Admission admission,
+    MemoryBudget memoryBudget,
     ReadPool readPool,
-    FailureLog failures,
+    CallFailures failures,
     SlowCalls slowCalls,
     OpenStreams streams,
     CallMeasures measures,

@@ -21,7 +21,7 @@ public final class CallMeasures {
   private final Optional<Clock> clock;
   private final @Nullable CallLoad load;
   private volatile IntSupplier waiting = () -> 0;
-  private volatile Optional<Admission> budget = Optional.empty();
+  private volatile Optional<MemoryBudget> budget = Optional.empty();
 
   /** Counts alone. */
   public CallMeasures() {
@@ -52,17 +52,17 @@ public final class CallMeasures {
   }
 
   /** The port is open: this tells how much waits for its threads. */
-  public void waitingIn(IntSupplier lanes) {
-    waiting = lanes;
+  public void waitingIn(IntSupplier executors) {
+    waiting = executors;
   }
 
   /** The port is open, with this client memory budget. */
-  public void budgetIs(Admission admission) {
-    budget = Optional.of(admission);
+  public void budgetIs(MemoryBudget memoryBudget) {
+    budget = Optional.of(memoryBudget);
   }
 
   /** Empty until the port is open. */
-  public Optional<Admission> budget() {
+  public Optional<MemoryBudget> budget() {
     return budget;
   }
 

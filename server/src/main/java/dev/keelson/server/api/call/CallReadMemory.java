@@ -10,11 +10,11 @@ import java.util.function.LongPredicate;
  * What one range read has taken of the memory for answers (MEM-bound). Belongs to the reading
  * thread; closed, by any thread, when the answer has been handed on.
  */
-public final class CallReadMemory implements ReadMemory, AutoCloseable {
+final class CallReadMemory implements ReadMemory, AutoCloseable {
   /** Taken at once, so that threads seldom meet at the count. */
   private static final long STEP_BYTES = 1 << 20;
 
-  private final Admission admission;
+  private final MemoryBudget memoryBudget;
   private final LongPredicate beyondShare;
   private final AtomicLong unreleased = new AtomicLong();
   private long admitted;
@@ -25,8 +25,8 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
    *
    * @param beyondShare whether a read of this size may exceed the share of responses
    */
-  CallReadMemory(Admission admission, LongPredicate beyondShare) {
-    this.admission = admission;
+  CallReadMemory(MemoryBudget memoryBudget, LongPredicate beyondShare) {
+    this.memoryBudget = memoryBudget;
     this.beyondShare = beyondShare;
   }
 
@@ -41,15 +41,22 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
     }
     while (used > admitted) {
       long wanted = admitted + STEP_BYTES;
-      if (wanted > admission.maxOutboundBytes()) {
+      if (wanted > memoryBudget.maxOutboundBytes()) {
         throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
       }
-      if (!admission.admitAnswerPart(STEP_BYTES, beyondShare.test(wanted))) {
+      if (!memoryBudget.admitAnswerPart(STEP_BYTES, beyondShare.test(wanted))) {
         throw new AnswerTooLargeException(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       }
       admitted = wanted;
       unreleased.addAndGet(STEP_BYTES);
     }
+  }
+
+  /** After a refusal and {@link #close}: whether another attempt would get further. */
+  boolean mayRetry() {
+    long wanted = admitted + STEP_BYTES;
+    return (beyondShare.test(wanted) || memoryBudget.hasOutboundMemory(wanted))
+        && memoryBudget.admitsGrowth(true);
   }
 
   /** The same memory for a read that fails above a size, instead of shortening its page. */
@@ -65,14 +72,14 @@ public final class CallReadMemory implements ReadMemory, AutoCloseable {
   @Override
   public boolean couldTake(long bytes) {
     long steps = (used + bytes + STEP_BYTES - 1) / STEP_BYTES;
-    return steps * STEP_BYTES <= admission.maxOutboundBytes();
+    return steps * STEP_BYTES <= memoryBudget.maxOutboundBytes();
   }
 
   @Override
   public void close() {
     long bytes = unreleased.getAndSet(0);
     if (bytes > 0) {
-      admission.releaseAnswerPart(bytes);
+      memoryBudget.releaseAnswerPart(bytes);
     }
   }
 }

@@ -2,13 +2,13 @@ package dev.keelson.server.api.call;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.MemoryWaiters.Ticket;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
 import dev.keelson.server.support.LargeValueTurn;
 import dev.keelson.storage.mvcc.ReadMemory;
 import dev.keelson.storage.mvcc.ReadView;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,40 +16,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class CallReads {
   private final UnaryCall<?, ?> call;
-  private final CallEnvironment environment;
-  private final CallLane lane;
-  private final ClientAccount account;
-
   private boolean readsPoints;
-
-  /** Set before the first read is handed to a thread. */
-  private LongConsumer cost = unused -> {};
 
   /** The memory of the latest range read, which its response takes over. */
   private volatile @Nullable CallReadMemory reading;
 
   /** Confined to the connection's thread. */
-  private @Nullable StreamedAnswer streamed;
+  private @Nullable StreamedResponse streamed;
 
-  CallReads(
-      UnaryCall<?, ?> call, CallEnvironment environment, CallLane lane, ClientAccount account) {
+  CallReads(UnaryCall<?, ?> call) {
     this.call = call;
-    this.environment = environment;
-    this.lane = lane;
-    this.account = account;
   }
 
   /** Whether the call reads a few keys, whose values are charged only once they are sent. */
   boolean readsPoints() {
     return readsPoints;
-  }
-
-  void chargeTo(LongConsumer bytes) {
-    cost = bytes;
-  }
-
-  void charge(long bytes) {
-    cost.accept(bytes);
   }
 
   /** The response takes over the memory of the read. */
@@ -78,12 +59,9 @@ final class CallReads {
     switch (extent) {
       case POINT -> {
         readsPoints = true;
-        call.retainRequest();
-        lane.read(new CallRead(view -> readPoints(view, read)));
+        call.offerRead(extent, view -> readPoints(view, read), call::failUnexpectedly);
       }
-      case RANGE ->
-          readRange(
-              read, memory -> memory, call::fail, environment.admission().roomPatienceMillis());
+      case RANGE -> readRange(read, memory -> memory, call::fail, null);
       case EVERYTHING, COPY -> readBounded(extent, read, memory -> memory, call::fail);
     }
   }
@@ -105,7 +83,7 @@ final class CallReads {
   }
 
   void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener opener) {
-    var admission = environment.admission();
+    var memoryBudget = call.environment.memoryBudget();
     if (extent == Extent.POINT) {
       read(extent, view -> readPointsOrStream(view, read, opener));
       return;
@@ -113,7 +91,7 @@ final class CallReads {
 
     readRange(
         read,
-        memory -> memory.below(admission.streaming().thresholdBytes()),
+        memory -> memory.below(memoryBudget.streaming().thresholdBytes()),
         error -> {
           if (error == EtcdError.ANSWER_TOO_LARGE) {
             call.resume(() -> stream(opener));
@@ -121,13 +99,13 @@ final class CallReads {
             call.fail(error);
           }
         },
-        admission.roomPatienceMillis());
+        null);
   }
 
   /** Even a few values can exceed the heap if requests may be very large. */
   private void readPointsOrStream(
       ReadView view, Consumer<ReadView> read, AnswerSource.Opener opener) {
-    long[] left = {environment.admission().streaming().thresholdBytes()};
+    long[] left = {call.environment.memoryBudget().streaming().thresholdBytes()};
     ReadMemory limit =
         bytes -> {
           left[0] -= bytes;
@@ -144,84 +122,55 @@ final class CallReads {
 
   void stream(AnswerSource.Opener opener) {
     if (!call.isOver()) {
-      streamed = new StreamedAnswer(opener, call.parts(), environment, lane, account, call.flow());
-      streamed.start();
+      streamed = new StreamedResponse(opener, call);
+      streamed.start(null);
     }
   }
 
-  /**
-   * Reads once the answers of others leave room. To be refused costs a client more than to wait: it
-   * asks for the same again.
-   */
+  /** Waits for memory instead of failing, because a refused client would only ask again. */
   private void readRange(
       Consumer<ReadView> read,
       Function<CallReadMemory, ReadMemory> limit,
       Consumer<EtcdError> refused,
-      long patienceMillis) {
+      @Nullable Ticket ticket) {
     readBounded(
         Extent.RANGE,
         read,
         limit,
         error -> {
-          if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS && patienceMillis > 0) {
-            long wait = Admission.ROOM_LOOK_MILLIS;
-            call.resumeAfter(wait, () -> readRange(read, limit, refused, patienceMillis - wait));
+          if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS) {
+            call.await(ticket, true, this::mayRetry, next -> readRange(read, limit, refused, next));
           } else {
             refused.accept(error);
           }
         });
   }
 
-  /** The answer is in the connection's buffers, and counted there, when the read returns. */
+  private boolean mayRetry() {
+    var last = reading;
+    return (last == null || (call.hasResponseMemory() && last.mayRetry()))
+        && call.environment.readPool().accepts(call.flow());
+  }
+
+  /** When the read returns, the response is in the connection's buffers and is charged there. */
   private void readBounded(
       Extent extent,
       Consumer<ReadView> read,
       Function<CallReadMemory, ReadMemory> limit,
       Consumer<EtcdError> refused) {
-    var bounded =
-        new CallRead(
-            view -> {
-              try (var memory = account.readMemory()) {
-                reading = memory;
-                read.accept(new BoundedView(view, limit.apply(memory)));
-              } catch (AnswerTooLargeException e) {
-                refused.accept(e.error());
-              }
-            });
-    call.retainRequest();
+    Consumer<ReadView> bounded =
+        view -> {
+          try (var memory = call.account.readMemory()) {
+            reading = memory;
+            read.accept(new BoundedView(view, limit.apply(memory)));
+          } catch (AnswerTooLargeException e) {
+            refused.accept(e.error());
+          }
+        };
     // A range may turn out to be small, and then needs no share of the memory for responses.
-    boolean mayTry = (extent == Extent.RANGE && reading == null) || call.hasAnswerMemory();
-    if (!mayTry || !environment.readPool().offer(extent, call, bounded)) {
-      call.releaseRequest();
+    boolean mayTry = (extent == Extent.RANGE && reading == null) || call.hasResponseMemory();
+    if (!mayTry || !call.offerRead(extent, bounded, call::failUnexpectedly)) {
       refused.accept(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-    }
-  }
-
-  /** A read of this call; one whose client has gone costs nothing more. */
-  private final class CallRead implements ViewRead {
-    private final Consumer<ReadView> read;
-
-    CallRead(Consumer<ReadView> read) {
-      this.read = read;
-    }
-
-    @Override
-    public void run(ReadView view) {
-      if (!call.isCancelled()) {
-        read.accept(view);
-      }
-      call.releaseRequest(); // after an exception, failed() does
-    }
-
-    @Override
-    public void scanned(long bytes) {
-      charge(bytes);
-    }
-
-    @Override
-    public void failed(RuntimeException cause) {
-      call.releaseRequest();
-      call.failUnexpectedly(cause);
     }
   }
 }

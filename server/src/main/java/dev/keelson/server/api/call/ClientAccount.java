@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * The memory that one client connection holds (MEM-bound). Each owner of memory reports it through
- * a {@link Holding}. Thread-safe, except where a method says otherwise.
+ * a {@link MemoryReservation}. Thread-safe, except where a method says otherwise.
  */
 public final class ClientAccount {
   /** Set on every connection when it is accepted. */
@@ -36,7 +36,7 @@ public final class ClientAccount {
 
   private static final long NO_RESULT_YET = -1;
 
-  private final Admission admission;
+  private final MemoryBudget memoryBudget;
   private final Eviction eviction;
   private final Object client;
   private final Runnable disconnect;
@@ -64,21 +64,21 @@ public final class ClientAccount {
     OUTPUT
   }
 
-  ClientAccount(Admission admission, Eviction eviction, Object client, Runnable disconnect) {
-    this.admission = admission;
+  ClientAccount(MemoryBudget memoryBudget, Eviction eviction, Object client, Runnable disconnect) {
+    this.memoryBudget = memoryBudget;
     this.eviction = eviction;
     this.client = client;
     this.disconnect = disconnect;
     this.activeTick = eviction.now();
   }
 
-  /** An empty holding. */
-  public Holding holding(Use use) {
-    return new Holding(this, use);
+  /** An empty reservation. */
+  public MemoryReservation reservation(Use use) {
+    return new MemoryReservation(this, use);
   }
 
-  public Admission admission() {
-    return admission;
+  public MemoryBudget memoryBudget() {
+    return memoryBudget;
   }
 
   void add(Use use, long bytes) {
@@ -86,25 +86,25 @@ public final class ClientAccount {
       input.add(bytes);
     } else if (use == Use.BUILDING) {
       building.addAndGet(bytes);
-      admission.chargeOutbound(bytes);
+      memoryBudget.chargeOutbound(bytes);
     } else if (use == Use.OUTPUT) {
       long after = output.add(bytes);
       long steps = after / STEP_BYTES - (after - bytes) / STEP_BYTES;
       if (steps != 0) {
-        admission.chargeOutbound(steps * STEP_BYTES);
+        memoryBudget.chargeOutbound(steps * STEP_BYTES);
       }
     }
     long state = held.addAndGet(bytes);
     long after = state & ~CLOSED;
     long charged = roundedUp(after) - roundedUp(after - bytes);
     if (charged != 0) {
-      admission.charge(charged, state >= CLOSED);
+      memoryBudget.charge(charged, state >= CLOSED);
     }
   }
 
   /** See {@link VeryLargeShare#resizeArriving}. */
   boolean resizeArriving(long before, long now) {
-    boolean admitted = admission.resizeArriving(before, now);
+    boolean admitted = memoryBudget.resizeArriving(before, now);
     if (admitted) {
       veryLargeInput.addAndGet(now - before);
     }
@@ -119,11 +119,11 @@ public final class ClientAccount {
     return (bytes + STEP_BYTES - 1) & -STEP_BYTES;
   }
 
-  /** Whether a holding may grow to this size. Small connections are served to the last. */
-  boolean admits(long holdingBytes) {
+  /** Whether a reservation may grow to this size. Small connections are served to the last. */
+  boolean admits(long reservedBytes) {
     long state = held.get();
     return state <= SMALL_BYTES
-        || (state < CLOSED && admission.admitsGrowth(holdingBytes > SMALL_BYTES));
+        || (state < CLOSED && memoryBudget.admitsGrowth(reservedBytes > SMALL_BYTES));
   }
 
   /** Whether the connection holds little besides these bytes. */
@@ -133,14 +133,14 @@ public final class ClientAccount {
 
   /** Whether a response of this size may be built now. */
   boolean hasResponseMemory(long bytes) {
-    return isEntitledTo(bytes) || admission.hasOutboundMemory();
+    return isEntitledTo(bytes) || memoryBudget.hasOutboundMemory();
   }
 
   /** Records the size of the response to a write that returns values. */
   void resultSeen(long bytes) {
-    admission.resultSeen(bytes);
+    memoryBudget.resultSeen(bytes);
     if (bytes > SMALL_BYTES || expectedResult.get() != 0) {
-      expectedResult.accumulateAndGet(bytes, Admission::expectedAfter);
+      expectedResult.accumulateAndGet(bytes, MemoryBudget::expectedAfter);
     }
   }
 
@@ -151,33 +151,33 @@ public final class ClientAccount {
    */
   long expectedResultBytes(long maxValueBytes) {
     long own = expectedResult.get();
-    return own == NO_RESULT_YET ? Math.min(admission.expectedResultBytes(), maxValueBytes) : own;
+    return own == NO_RESULT_YET ? Math.min(memoryBudget.expectedResultBytes(), maxValueBytes) : own;
   }
 
   /** As {@link #hasResponseMemory}, with a reserve for connections without large results. */
   boolean hasResultMemory(long bytes) {
     return hasResponseMemory(bytes)
-        || (expectedResult.get() <= 0 && isModest(bytes) && admission.hasReserveFor(bytes));
+        || (expectedResult.get() <= 0 && isModest(bytes) && memoryBudget.hasReserveFor(bytes));
   }
 
   /** Beyond the share, a connection gets one reservation at a time, to leave memory for others. */
   boolean mayReserveResult(long bytes) {
-    return building.get() == 0 ? hasResultMemory(bytes) : admission.hasOutboundMemory();
+    return building.get() == 0 ? hasResultMemory(bytes) : memoryBudget.hasOutboundMemory();
   }
 
   /** Room for what one range read returns, until it is closed. */
   CallReadMemory readMemory() {
-    return new CallReadMemory(admission, this::isEntitledTo);
+    return new CallReadMemory(memoryBudget, this::isEntitledTo);
   }
 
   /** A client that reads its responses does not wait for those that others leave unread. */
   private boolean isEntitledTo(long responseBytes) {
-    return isModest(responseBytes) && admission.hasPlentyFor(responseBytes);
+    return isModest(responseBytes) && memoryBudget.hasPlentyFor(responseBytes);
   }
 
   private boolean isModest(long responseBytes) {
     return output.bytes.get() <= SMALL_BYTES
-        && responseBytes <= admission.maxOutboundBytes() / ALLOWANCE_FRACTION;
+        && responseBytes <= memoryBudget.maxOutboundBytes() / ALLOWANCE_FRACTION;
   }
 
   // Progress; reported on the connection's thread
@@ -208,11 +208,11 @@ public final class ClientAccount {
     return client;
   }
 
-  long heldBytes() {
+  public long heldBytes() {
     return held.get() & ~CLOSED;
   }
 
-  long outputBytes() {
+  public long outputBytes() {
     return output.bytes.get();
   }
 
@@ -239,13 +239,13 @@ public final class ClientAccount {
     return first;
   }
 
-  /** Nothing may grow from now on. The holdings are still released by their owners. */
+  /** Nothing may grow from now on. The reservations are still released by their owners. */
   public boolean close() {
     long before = held.getAndUpdate(state -> state | CLOSED);
     if (before >= CLOSED) {
       return false;
     }
-    admission.leave(roundedUp(before));
+    memoryBudget.leave(roundedUp(before));
     eviction.remove(this);
     return true;
   }
@@ -265,7 +265,7 @@ public final class ClientAccount {
 
   /** Calls the newest listener first, so that calls end before their connection does. */
   void reportEviction() {
-    var status = admission.exhausted();
+    var status = memoryBudget.exhausted();
     List.copyOf(listeners.reversed()).forEach(listener -> listener.accept(status));
   }
 

@@ -14,10 +14,10 @@ public final class ConnectionAttributes {
 
   /** The attributes of a connection, except for its {@link ClientAccount}. */
   public static Attributes.Builder of(
-      CallLane lane, SocketAddress remote, Optional<String> certificateUser) {
+      CallExecutor executor, SocketAddress remote, Optional<String> certificateUser) {
     var attributes =
         Attributes.newBuilder()
-            .set(ServiceBinder.LANE, lane)
+            .set(ServiceBinder.EXECUTOR, executor)
             .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, remote)
             .set(CLIENT, Client.of(certificateUser.orElse(""), remote));
     certificateUser.ifPresent(user -> attributes.set(Credentials.OfCall.CERTIFICATE_USER, user));

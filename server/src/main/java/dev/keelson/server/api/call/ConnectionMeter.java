@@ -36,31 +36,31 @@ public final class ConnectionMeter extends ChannelDuplexHandler {
   private final Channel channel;
   private final ClientAccount account;
   private final int fixedBytes;
-  private final Holding state;
-  private final Holding undecoded;
-  private final Holding unsent;
+  private final MemoryReservation state;
+  private final MemoryReservation undecoded;
+  private final MemoryReservation unsent;
   private long unsentBytes;
   private long writtenBytes;
   private long sentBytes;
   private boolean polling;
 
-  private ConnectionMeter(Channel channel, Admission admission, boolean tls) {
+  private ConnectionMeter(Channel channel, MemoryBudget memoryBudget, boolean tls) {
     this.channel = channel;
-    this.account = admission.open(String.valueOf(channel.remoteAddress()), this::disconnectSoon);
+    this.account = memoryBudget.open(String.valueOf(channel.remoteAddress()), this::disconnectSoon);
     this.fixedBytes = CONNECTION_BYTES + (tls ? TLS_BYTES : 0);
-    this.state = account.holding(Use.STATE);
-    this.undecoded = account.holding(Use.INPUT);
-    this.unsent = account.holding(Use.OUTPUT);
+    this.state = account.reservation(Use.STATE);
+    this.undecoded = account.reservation(Use.INPUT);
+    this.unsent = account.reservation(Use.OUTPUT);
   }
 
   /** Opens the account of a new connection. */
-  public static void install(Channel channel, Admission admission, boolean tls) {
-    var meter = new ConnectionMeter(channel, admission, tls);
+  public static void install(Channel channel, MemoryBudget memoryBudget, boolean tls) {
+    var meter = new ConnectionMeter(channel, memoryBudget, tls);
     channel.attr(ACCOUNT).set(meter.account);
     channel.pipeline().addFirst(meter);
     meter.state.set(meter.fixedBytes);
     channel.closeFuture().addListener(unused -> meter.closed());
-    if (!admission.admitsGrowth(false)) {
+    if (!memoryBudget.admitsGrowth(false)) {
       meter.account.evict();
     }
   }

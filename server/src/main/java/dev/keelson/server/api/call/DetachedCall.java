@@ -1,19 +1,22 @@
 package dev.keelson.server.api.call;
 
-import dev.keelson.server.api.call.CallContext.Extent;
+import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.fair.Flow;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.Client;
 import dev.keelson.storage.mvcc.ReadView;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * A call whose work continues after its client has gone.
  *
  * @param dropsQueued whether queues may then drop the work that has not started
  */
-record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
-    implements CallContext {
+record DetachedCall(UnaryCall<?, ?> call, boolean dropsQueued) implements CallContext {
   @Override
   public boolean isCancelled() {
     return dropsQueued && call.isCancelled();
@@ -21,29 +24,51 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
 
   @Override
   public void resume(Runnable work) {
-    lane.execute(call.retaining(() -> call.run(work)));
-  }
-
-  @Override
-  public void afterResponses(Runnable work) {
-    lane.execute(work);
-  }
-
-  @Override
-  public void afterReading(Runnable work) {
-    lane.schedule(0, work);
+    call.executor.execute(call.tracked(() -> call.run(work)));
   }
 
   @Override
   public void resumeAfter(long millis, Runnable work) {
-    lane.schedule(
+    call.resumeAfter(
         millis,
-        call.retaining(
-            () -> {
-              if (!call.isOver() && !call.isCancelled()) {
-                call.run(work);
-              }
-            }));
+        () -> {
+          if (!call.isOver()) {
+            work.run();
+          }
+        });
+  }
+
+  @Override
+  public <T> Completion<T> track(Completion<T> callback) {
+    return call.track(callback, dropsQueued);
+  }
+
+  /** The result is charged but never refused, because the handler must see it. */
+  @Override
+  public <T> Completion<T> onOutcome(Consumer<Outcome<T>> next) {
+    return track(
+        outcome ->
+            call.executor.execute(
+                call.carrying(
+                    Use.BUILDING,
+                    UnaryCall.valueBytes(outcome),
+                    () -> call.run(() -> next.accept(outcome)))));
+  }
+
+  /** The result is not the response, so it gets no reservation. */
+  @Override
+  public void proposeWithResult(Runnable write) {
+    write.run();
+  }
+
+  @Override
+  public void afterResponses(Runnable work) {
+    call.afterResponses(work);
+  }
+
+  @Override
+  public void afterReading(Runnable work) {
+    call.afterReading(work);
   }
 
   @Override
@@ -52,13 +77,13 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
   }
 
   @Override
-  public void retainRequest() {
-    call.retainRequest();
+  public void endThrough(Executor hub) {
+    call.endThrough(hub);
   }
 
   @Override
-  public void releaseRequest() {
-    call.releaseRequest();
+  public void reportReadsTo(LongConsumer bytes) {
+    call.reportReadsTo(bytes);
   }
 
   @Override
@@ -67,8 +92,18 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
   }
 
   @Override
-  public boolean hasAnswerMemory() {
-    return call.hasAnswerMemory();
+  public CallContext detachedOnceProposed() {
+    return call.detachedOnceProposed();
+  }
+
+  @Override
+  public boolean hasResponseMemory() {
+    return call.hasResponseMemory();
+  }
+
+  @Override
+  public boolean hasResultMemory() {
+    return call.hasResultMemory();
   }
 
   @Override
@@ -94,5 +129,20 @@ record DetachedCall(UnaryCall<?, ?> call, CallLane lane, boolean dropsQueued)
   @Override
   public void read(Extent extent, Consumer<ReadView> read) {
     call.read(extent, read);
+  }
+
+  @Override
+  public void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener opener) {
+    call.readOrStream(extent, read, opener);
+  }
+
+  @Override
+  public void stream(AnswerSource.Opener opener) {
+    call.stream(opener);
+  }
+
+  @Override
+  public void respondOn(Executor thread, Runnable work) {
+    call.respondOn(thread, work);
   }
 }

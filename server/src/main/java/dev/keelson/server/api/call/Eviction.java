@@ -2,7 +2,7 @@ package dev.keelson.server.api.call;
 
 import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the connections to close when the client memory budget runs out. Time is counted in ticks
- * of {@link Admission#TICK_MILLIS}, so a pause of this process makes no client look stalled.
+ * of {@link MemoryBudget#TICK_MILLIS}, so a pause of this process makes no client look stalled.
  * Thread-safe.
  */
 final class Eviction {
@@ -28,8 +28,12 @@ final class Eviction {
 
   private static final int LOG_TICKS = 4;
 
-  private final Admission admission;
-  private final Set<ClientAccount> accounts = ConcurrentHashMap.newKeySet();
+  private final MemoryBudget memoryBudget;
+
+  /** With the order in which they were opened, which decides between equal scores. */
+  private final Map<ClientAccount, Long> accounts = new ConcurrentHashMap<>();
+
+  private final AtomicLong opened = new AtomicLong();
   private final AtomicLong ticks = new AtomicLong();
 
   // Guarded by this.
@@ -38,14 +42,14 @@ final class Eviction {
   private long nextLogTick;
 
   /** The score is fixed, because accounts change while they are sorted. */
-  private record Candidate(ClientAccount account, long score) {}
+  private record Candidate(ClientAccount account, long score, long order) {}
 
-  Eviction(Admission admission) {
-    this.admission = admission;
+  Eviction(MemoryBudget memoryBudget) {
+    this.memoryBudget = memoryBudget;
   }
 
   void add(ClientAccount account) {
-    accounts.add(account);
+    accounts.put(account, opened.incrementAndGet());
   }
 
   void remove(ClientAccount account) {
@@ -66,11 +70,11 @@ final class Eviction {
 
   /** Closes connections until the rest fits into the budget with some space to spare. */
   synchronized void freeMemory() {
-    if (!admission.needsEviction()) {
+    if (!memoryBudget.needsEviction()) {
       return; // another thread was first
     }
     for (var candidate : ranked(Eviction::score)) {
-      if (admission.hasEvictedEnough()) {
+      if (memoryBudget.hasEvictedEnough()) {
         return;
       }
       evict(candidate.account, "the client memory budget is exhausted");
@@ -99,7 +103,7 @@ final class Eviction {
 
   /** Very large requests are refused: closes the connections that do not finish theirs. */
   synchronized void freeVeryLargeShare() {
-    for (var account : accounts) {
+    for (var account : accounts.keySet()) {
       if (account.hasVeryLargeInput() && account.stalledInputBytes(UNREAD_TICKS) > 0) {
         evict(account, "its unfinished request blocks other large requests");
       }
@@ -107,9 +111,14 @@ final class Eviction {
   }
 
   private List<Candidate> ranked(ToLongFunction<ClientAccount> score) {
-    return accounts.stream()
-        .map(account -> new Candidate(account, score.applyAsLong(account)))
-        .sorted(Comparator.comparingLong(Candidate::score).reversed())
+    return accounts.entrySet().stream()
+        .map(
+            entry ->
+                new Candidate(entry.getKey(), score.applyAsLong(entry.getKey()), entry.getValue()))
+        .sorted(
+            Comparator.comparingLong(Candidate::score)
+                .reversed()
+                .thenComparingLong(Candidate::order))
         .toList();
   }
 
@@ -127,7 +136,7 @@ final class Eviction {
           account.client(),
           reason,
           heldBytes,
-          admission.limitBytes(),
+          memoryBudget.limitBytes(),
           count - loggedCount - 1);
       loggedCount = count;
     }

@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * Calls that failed for a reason of ours; a line a second at most, however many they are. What
  * shows that the member cannot be trusted ends it.
  */
-public final class FailureLog {
+public final class FailureLog implements CallFailures {
   private static final Logger log = LoggerFactory.getLogger(FailureLog.class);
 
   private final LogLimiter limiter;
@@ -22,6 +22,7 @@ public final class FailureLog {
     this.failure = failure;
   }
 
+  @Override
   public void callFailed(String method, Throwable cause) {
     if (Damage.isShownBy(cause)) {
       failure.memberFailed(Thread.currentThread().getName(), cause);

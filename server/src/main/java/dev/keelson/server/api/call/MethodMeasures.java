@@ -87,10 +87,6 @@ public final class MethodMeasures {
     return name;
   }
 
-  String fullName() {
-    return service + "/" + name;
-  }
-
   /** As etcd's gRPC library calls it: {@code unary}, {@code bidi_stream}, ... */
   public String type() {
     return type;

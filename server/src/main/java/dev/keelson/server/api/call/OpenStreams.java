@@ -112,7 +112,7 @@ public final class OpenStreams {
   }
 
   private void endFollowers(String message) {
-    followers.forEach(stream -> stream.execute(() -> stream.fail(StatusCode.UNAVAILABLE, message)));
+    followers.forEach(stream -> stream.resume(() -> stream.fail(StatusCode.UNAVAILABLE, message)));
   }
 
   /** The member stops: tells every client, so that it goes to another one at once. */
@@ -121,6 +121,6 @@ public final class OpenStreams {
   }
 
   private static void end(Set<StreamSink<?>> streams, EtcdError error) {
-    streams.forEach(stream -> stream.execute(() -> stream.fail(error)));
+    streams.forEach(stream -> stream.resume(() -> stream.fail(error)));
   }
 }

@@ -87,7 +87,7 @@ final class RangeThreads {
   }
 
   /** A full queue has a reserve for flows that are within their share. */
-  private boolean hasRoomFor(Flow flow) {
+  synchronized boolean hasRoomFor(Flow flow) {
     int queued = queued();
     long capacity = maxQueued * START_NANOS;
     return queued < maxQueued

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.machine.work.LowPriority;
 import dev.keelson.server.api.call.CallContext.Extent;
@@ -10,6 +11,7 @@ import dev.keelson.storage.mvcc.ReadView;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
@@ -32,9 +34,9 @@ public final class ReadPool implements AutoCloseable {
   /** Each holds a view of the store, and so the space of what is compacted meanwhile. */
   static final int MAX_COPIES = 4;
 
-  private final ThreadPoolExecutor threads;
-  private final ThreadPoolExecutor everything;
-  private final ThreadPoolExecutor copies;
+  private final List<ThreadPoolExecutor> pools;
+  private final Executor everything;
+  private final Executor copies;
   private final RangeThreads ranges;
   private final Supplier<ReadView> views;
 
@@ -47,11 +49,11 @@ public final class ReadPool implements AutoCloseable {
       int threadCount, int maxQueued, Supplier<ReadView> views, UncaughtExceptionHandler bugs) {
     this.views = views;
     var named = Thread.ofPlatform().daemon().uncaughtExceptionHandler(bugs);
-    this.threads =
+    var threads =
         threads(threadCount + 1, threadCount + 1, named.name("keelson-read-", 1).factory());
     this.ranges = new RangeThreads(threads, threadCount, maxQueued, new SystemClock());
-    this.everything = threads(1, MAX_QUEUED_OF_EVERYTHING, named.name("keelson-hash").factory());
-    this.copies =
+    var hashing = threads(1, MAX_QUEUED_OF_EVERYTHING, named.name("keelson-hash").factory());
+    var copying =
         new ThreadPoolExecutor(
             0,
             MAX_COPIES,
@@ -64,6 +66,18 @@ public final class ReadPool implements AutoCloseable {
             LowPriority.ofThisThread(); // a copy takes all that it gets, for seconds or hours
           }
         };
+    this.everything = hashing;
+    this.copies = copying;
+    this.pools = List.of(threads, hashing, copying);
+  }
+
+  /** A pool without threads of its own, for the simulator. */
+  public ReadPool(Executor threads, int maxQueued, Supplier<ReadView> views, Clock clock) {
+    this.views = views;
+    this.ranges = new RangeThreads(threads, 1, maxQueued, clock);
+    this.everything = threads;
+    this.copies = threads;
+    this.pools = List.of();
   }
 
   private static ThreadPoolExecutor threads(int count, int maxQueued, ThreadFactory factory) {
@@ -102,6 +116,11 @@ public final class ReadPool implements AutoCloseable {
     }
   }
 
+  /** Whether the queue of range reads would accept one of this flow. */
+  boolean accepts(Flow flow) {
+    return ranges.hasRoomFor(flow);
+  }
+
   /** The number of range reads that wait for a thread. */
   public int queued() {
     return ranges.queued();
@@ -112,7 +131,7 @@ public final class ReadPool implements AutoCloseable {
     return views.get();
   }
 
-  private static boolean offer(ThreadPoolExecutor pool, Runnable task) {
+  private static boolean offer(Executor pool, Runnable task) {
     try {
       pool.execute(task);
       return true;
@@ -125,7 +144,6 @@ public final class ReadPool implements AutoCloseable {
   @Override
   public void close() {
     ranges.close();
-    var pools = List.of(threads, everything, copies);
     pools.forEach(ThreadPoolExecutor::shutdownNow);
     try {
       for (var pool : pools) {

@@ -3,7 +3,6 @@ package dev.keelson.server.api.call;
 import static java.util.Objects.requireNonNull;
 
 import io.grpc.Attributes;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -21,7 +20,8 @@ import java.util.Locale;
  */
 public record ServiceBinder(CallEnvironment environment, CallDecorator decorator, CallAudit audit) {
   /** Put on every connection when it is accepted. */
-  public static final Attributes.Key<CallLane> LANE = Attributes.Key.create("keelson-lane");
+  public static final Attributes.Key<CallExecutor> EXECUTOR =
+      Attributes.Key.create("keelson-executor");
 
   /** The services that the methods make up. */
   public List<ServerServiceDefinition> bind(Collection<ApiMethod<?, ?>> methods) {
@@ -32,42 +32,59 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
               requireNonNull(method.descriptor().getServiceName()),
               ServerServiceDefinition::builder);
       switch (method) {
-        case UnaryMethod<?, ?> unary -> addUnary(unary, service);
+        case UnaryMethod<?, ?> unary ->
+            unary
+                .encoding()
+                .ifPresentOrElse(encoded -> add(encoded, service), () -> add(unary, service));
         case StreamMethod<?, ?> stream -> add(stream, stream.wire(), service);
       }
     }
     return services.values().stream().map(ServerServiceDefinition.Builder::build).toList();
   }
 
-  private <Q, R> void addUnary(UnaryMethod<Q, R> method, ServerServiceDefinition.Builder service) {
-    method
-        .encoding()
-        .ifPresentOrElse(encoding -> add(encoding, service), () -> add(method, service));
-  }
-
   private <Q, R> void add(UnaryMethod<Q, R> method, ServerServiceDefinition.Builder service) {
-    var descriptor = method.descriptor();
-    var calls =
-        new UnaryCalls<>(
-            method, WireReader.of(descriptor), measures(descriptor), audit, environment);
-    service.addMethod(raw(descriptor), decorator.around(descriptor, calls));
+    service.addMethod(
+        raw(method.descriptor()), decorator.around(method.descriptor(), callsOf(method)));
   }
 
   private <Q, A> void add(
       StreamMethod<?, ?> method,
       StreamMethod.Wire<Q, A> wire,
       ServerServiceDefinition.Builder service) {
-    var descriptor = wire.descriptor();
-    var calls =
-        new StreamCalls<>(
-            wire.handler(),
-            method.allowedOnLearner(),
-            method.right(),
-            WireReader.of(descriptor),
-            measures(descriptor),
-            audit,
-            environment);
-    service.addMethod(raw(descriptor), decorator.around(descriptor, calls));
+    service.addMethod(
+        raw(wire.descriptor()),
+        decorator.around(
+            wire.descriptor(), callsOf(wire, method.right(), method.allowedOnLearner())));
+  }
+
+  /** Starts the calls of a unary method. */
+  public <Q, R> ServerCallHandler<InputStream, R> callsOf(UnaryMethod<Q, R> method) {
+    var pipeline = pipeline(method.descriptor(), method.right());
+    return (call, headers) -> {
+      call.request(2); // to detect a second message
+      return new UnaryCall<>(call, headers, pipeline, method);
+    };
+  }
+
+  /** Starts the calls of a streaming method. */
+  public <Q, A> ServerCallHandler<InputStream, A> callsOf(
+      StreamMethod.Wire<Q, A> method, Right right, boolean allowedOnLearner) {
+    var pipeline = pipeline(method.descriptor(), right);
+    return (call, headers) -> {
+      var stream = new StreamCall<>(call, headers, pipeline, method.handler());
+      stream.start(allowedOnLearner);
+      return stream;
+    };
+  }
+
+  private <Q> RequestPipeline<Q> pipeline(MethodDescriptor<Q, ?> descriptor, Right right) {
+    return new RequestPipeline<>(
+        descriptor.getFullMethodName(),
+        right,
+        WireReader.of(descriptor),
+        measures(descriptor),
+        audit,
+        environment);
   }
 
   private MethodMeasures measures(MethodDescriptor<?, ?> descriptor) {
@@ -75,43 +92,9 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
     return environment.measures().method(descriptor.getFullMethodName(), type);
   }
 
-  private static <R> MethodDescriptor<InputStream, R> raw(MethodDescriptor<?, R> descriptor) {
+  /** The same method with unparsed requests. */
+  public static <R> MethodDescriptor<InputStream, R> raw(MethodDescriptor<?, R> descriptor) {
     return descriptor.toBuilder(RawMessages.INSTANCE, descriptor.getResponseMarshaller()).build();
-  }
-
-  /** What all calls of one unary method share. */
-  record UnaryCalls<Q, R>(
-      UnaryMethod<Q, R> method,
-      WireReader<Q> reader,
-      MethodMeasures measures,
-      CallAudit audit,
-      CallEnvironment environment)
-      implements ServerCallHandler<InputStream, R> {
-    @Override
-    public ServerCall.Listener<InputStream> startCall(
-        ServerCall<InputStream, R> call, Metadata headers) {
-      call.request(2); // one more than there may be, to find out about it
-      return new UnaryCall<>(call, headers, this, laneOf(call));
-    }
-  }
-
-  /** What all calls of one streaming method share. */
-  record StreamCalls<Q, A>(
-      StreamHandler<Q, A> handler,
-      boolean allowedOnLearner,
-      Right right,
-      WireReader<Q> reader,
-      MethodMeasures measures,
-      CallAudit audit,
-      CallEnvironment environment)
-      implements ServerCallHandler<InputStream, A> {
-    @Override
-    public ServerCall.Listener<InputStream> startCall(
-        ServerCall<InputStream, A> call, Metadata headers) {
-      var stream = new StreamCall<>(call, headers, this, laneOf(call));
-      stream.start();
-      return stream;
-    }
   }
 
   static ClientAccount accountOf(ServerCall<?, ?> call) {
@@ -119,7 +102,8 @@ public record ServiceBinder(CallEnvironment environment, CallDecorator decorator
         call.getAttributes().get(ClientAccount.KEY), "the call has no client memory account");
   }
 
-  private static CallLane laneOf(ServerCall<?, ?> call) {
-    return requireNonNull(call.getAttributes().get(LANE), "the connection has no call lane");
+  static CallExecutor executorOf(ServerCall<?, ?> call) {
+    return requireNonNull(
+        call.getAttributes().get(EXECUTOR), "the connection has no call executor");
   }
 }

@@ -12,11 +12,19 @@ public interface StreamReceiver<Q> {
   void ended();
 
   /**
-   * Runs the action, on any thread, once the requests and the state of an {@link #ended} call are
-   * no longer referenced. They are charged to the client until then.
+   * The memory that the handler, or the watch hub on its behalf, keeps. The scope asks after every
+   * step.
    */
-  default void whenReleased(Runnable action) {
-    action.run();
+  default long stateBytes() {
+    return 0;
+  }
+
+  /**
+   * As {@link #stateBytes}, for results of reads that are not sent yet and that {@link #ended}
+   * drops.
+   */
+  default long unsentBytes() {
+    return 0;
   }
 
   /** {@link StreamSink#isWritable} has become true again; may be told more often than that. */

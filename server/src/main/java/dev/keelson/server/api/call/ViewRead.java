@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * A read that a call waits for. It ends when {@link #run} returns or {@link #failed} is called. A
  * range read may be interrupted by an exception from its view and run again.
  */
-interface ViewRead {
+public interface ViewRead {
   void run(ReadView view);
 
   /** After {@link #run} on a read thread: see {@link ReadTurn#scanBytes}. */

@@ -11,7 +11,7 @@ import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.ConnectionAttributes;
 import dev.keelson.server.api.call.EncodedAnswer;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
 import dev.keelson.server.api.gateway.JsonGateway.GatewayEnvironment;
@@ -62,10 +62,10 @@ final class GatewayCall extends ServerCall<InputStream, Object>
   private final Consumer<Status> evicted = this::breakOff;
 
   /** The request text that is held here. */
-  private final Holding input;
+  private final MemoryReservation input;
 
   /** The response of a unary call, from its printing until it is sent. */
-  private final Holding output;
+  private final MemoryReservation output;
 
   private final LargeResponses large;
 
@@ -106,8 +106,8 @@ final class GatewayCall extends ServerCall<InputStream, Object>
       GatewayEnvironment environment,
       ClientAccount account) {
     this.account = account;
-    this.input = account.holding(Use.INPUT);
-    this.output = account.holding(Use.OUTPUT);
+    this.input = account.reservation(Use.INPUT);
+    this.output = account.reservation(Use.OUTPUT);
     this.method = method;
     this.head = head;
     this.exchange = exchange;
@@ -119,7 +119,7 @@ final class GatewayCall extends ServerCall<InputStream, Object>
     // Unlike a separate gateway, this one knows the certificate of its own client (GW11).
     this.connection =
         ConnectionAttributes.of(
-                environment.lanes().of(exchange.loop()),
+                environment.executors().of(exchange.loop()),
                 head.remote(),
                 head.client().certificateUser())
             .set(ClientAccount.KEY, account)
@@ -211,13 +211,13 @@ final class GatewayCall extends ServerCall<InputStream, Object>
 
   /** A longer text and its copies would exceed the memory budget even on an idle member. */
   private long maxTextBytes() {
-    return environment.admission().limitBytes() / 16 * 15 / (PARSE_COPIES + 1);
+    return environment.memoryBudget().limitBytes() / 16 * 15 / (PARSE_COPIES + 1);
   }
 
   private void refuseForMemory() {
     finish(
         streamsOut
-            ? environment.admission().exhausted()
+            ? environment.memoryBudget().exhausted()
             : statusOf(EtcdError.REQUEST_TOO_MANY_REQUESTS));
   }
 
@@ -271,7 +271,7 @@ final class GatewayCall extends ServerCall<InputStream, Object>
       byte[] object = messages.remove();
       queuedBytes -= MESSAGE_BYTES + object.length;
       long objectBytes = JsonMessages.objectBytes(object);
-      if (objectBytes > environment.admission().maxParsedBytes()) {
+      if (objectBytes > environment.memoryBudget().maxParsedBytes()) {
         finish(statusOf(EtcdError.REQUEST_TOO_LARGE));
       } else if (object.length > maxTextBytes()) {
         refuse(
@@ -341,7 +341,7 @@ final class GatewayCall extends ServerCall<InputStream, Object>
       if (large.add(message, size)) {
         onLoop(this::sendLarge);
       } else {
-        onLoop(() -> breakOff(environment.admission().exhausted()));
+        onLoop(() -> breakOff(environment.memoryBudget().exhausted()));
       }
     } else {
       var json = SmallResponse.print(message, method.descriptor(), environment.json());

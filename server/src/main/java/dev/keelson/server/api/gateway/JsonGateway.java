@@ -2,11 +2,11 @@ package dev.keelson.server.api.gateway;
 
 import com.google.protobuf.Descriptors;
 import dev.keelson.api.status.StatusCode;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallEnvironment;
-import dev.keelson.server.api.call.CallLanes;
+import dev.keelson.server.api.call.CallExecutors;
 import dev.keelson.server.api.call.ClientAccount;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.UnknownMethods;
 import dev.keelson.server.api.http.HttpExchange;
 import dev.keelson.server.api.http.HttpHead;
@@ -45,7 +45,7 @@ public final class JsonGateway implements HttpService {
 
   /** What the calls of a gateway share. */
   record GatewayEnvironment(
-      CallLanes lanes, Admission admission, JsonMessages json, int maxMessageBytes) {
+      CallExecutors executors, MemoryBudget memoryBudget, JsonMessages json, int maxMessageBytes) {
     /** Base64 takes a third more than what it stands for; names and spaces take some more. */
     int maxTextBytes() {
       return 2 * maxMessageBytes;
@@ -61,7 +61,7 @@ public final class JsonGateway implements HttpService {
       Collection<ApiMethod<?, ?>> api,
       List<ServerServiceDefinition> services,
       UnknownMethods unknown,
-      CallLanes lanes,
+      CallExecutors executors,
       CallEnvironment calls) {
     var bound = new HashMap<String, GatewayMethod>();
     for (var service : services) {
@@ -75,7 +75,7 @@ public final class JsonGateway implements HttpService {
     this.unknown = unknown;
     this.environment =
         new GatewayEnvironment(
-            lanes, calls.admission(), new JsonMessages(), calls.maxMessageBytes());
+            executors, calls.memoryBudget(), new JsonMessages(), calls.maxMessageBytes());
   }
 
   private static Map<String, String> routes(Collection<ApiMethod<?, ?>> api) {

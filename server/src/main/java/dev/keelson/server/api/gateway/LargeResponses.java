@@ -8,7 +8,7 @@ import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
 import dev.keelson.server.api.call.EncodedAnswer;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import dev.keelson.server.api.http.HttpExchange;
 import io.netty.buffer.Unpooled;
 import java.util.Queue;
@@ -26,7 +26,7 @@ final class LargeResponses {
 
   private final MethodDescriptor method;
   private final HttpExchange exchange;
-  private final Holding memory;
+  private final MemoryReservation memory;
   private final Runnable drained;
   private final Queue<AnswerPart> waiting = new ConcurrentLinkedQueue<>();
 
@@ -47,7 +47,7 @@ final class LargeResponses {
       MethodDescriptor method, HttpExchange exchange, ClientAccount account, Runnable drained) {
     this.method = method;
     this.exchange = exchange;
-    this.memory = account.holding(Use.OUTPUT);
+    this.memory = account.reservation(Use.OUTPUT);
     this.drained = drained;
   }
 

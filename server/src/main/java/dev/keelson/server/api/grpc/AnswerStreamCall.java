@@ -2,7 +2,7 @@ package dev.keelson.server.api.grpc;
 
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import io.grpc.Decompressor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -25,7 +25,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
   private static final int FRAME_BYTES = 256;
 
   /** The buffers of {@link #answers} and of the frames that are not sent yet. */
-  private final Holding output;
+  private final MemoryReservation output;
 
   private ByteBuf answers = Unpooled.EMPTY_BUFFER;
   private int unsentBytes;
@@ -46,7 +46,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
       MethodDescriptor<InputStream, R> method,
       Decompressor decompressor) {
     super(connection, context, stream, method, decompressor);
-    this.output = connection.account().holding(Use.OUTPUT);
+    this.output = connection.account().reservation(Use.OUTPUT);
   }
 
   @Override
@@ -62,7 +62,7 @@ final class AnswerStreamCall<R> extends GrpcCall<R> {
     int size = AnswerBytes.sizeOf(message);
     if (!output.add(size) && size > ClientAccount.SMALL_BYTES) {
       output.add(-size);
-      refuse(connection.account().admission().exhausted());
+      refuse(connection.account().memoryBudget().exhausted());
       return;
     }
     int before = answers.readableBytes();

@@ -3,7 +3,7 @@ package dev.keelson.server.api.grpc;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import dev.keelson.server.api.call.MessageBytes;
 import dev.keelson.server.api.call.RequestChecks;
 import dev.keelson.server.support.LargeValueTurn;
@@ -52,10 +52,10 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   private final MessageReader reader = new MessageReader();
 
   /** The stream and its headers. */
-  private final Holding state;
+  private final MemoryReservation state;
 
   /** The buffers of {@link #reader} and {@link #unread}. */
-  private final Holding input;
+  private final MemoryReservation input;
 
   /** What came before anybody asked for it; the stream's window bounds it. */
   private ByteBuf unread = Unpooled.EMPTY_BUFFER;
@@ -91,8 +91,8 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
     this.stream = stream;
     this.method = method;
     this.decompressor = decompressor;
-    this.state = connection.account().holding(Use.STATE);
-    this.input = connection.account().holding(Use.INPUT);
+    this.state = connection.account().reservation(Use.STATE);
+    this.input = connection.account().reservation(Use.INPUT);
   }
 
   /** Charges the stream to the budget; false if there is no memory for it. */
@@ -283,7 +283,7 @@ abstract class GrpcCall<R> extends ServerCall<InputStream, R>
   /** A buffer for responses. Very large values stay off the heap, which has their other copies. */
   final ByteBuf responseBuffer(int bytes) {
     boolean direct =
-        connection.account().admission().hasDirectMemory()
+        connection.account().memoryBudget().hasDirectMemory()
             || Math.min(bytes, connection.maxMessageBytes()) > LargeValueTurn.VERY_LARGE_BYTES;
     return direct ? context.alloc().directBuffer(bytes) : Unpooled.buffer(bytes);
   }

@@ -62,7 +62,7 @@ final class SingleAnswerCall<R> extends GrpcCall<R> {
               context, stream.id(), GrpcHeaders.FIRST, 0, false, context.newPromise());
     }
     var frame = AnswerBytes.append(part, Unpooled.EMPTY_BUFFER, 0, this::responseBuffer);
-    var output = connection.account().holding(Use.OUTPUT);
+    var output = connection.account().reservation(Use.OUTPUT);
     output.set(frame.capacity());
     unsentParts++;
     encoder

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -35,9 +35,9 @@ final class Http2Exchange implements HttpExchange {
   private final ChannelHandlerContext context;
   private final Http2Stream stream;
   private final boolean headAlone;
-  private final Holding state;
-  private final Holding input;
-  private final Holding output;
+  private final MemoryReservation state;
+  private final MemoryReservation input;
+  private final MemoryReservation output;
   private HttpReceiver receiver = HttpReceiver.NOBODY;
 
   /** What came while the receiver had paused. A copy: a slice would keep a whole read buffer. */
@@ -66,9 +66,9 @@ final class Http2Exchange implements HttpExchange {
     this.context = context;
     this.stream = stream;
     this.headAlone = headAlone;
-    this.state = account.holding(Use.STATE);
-    this.input = account.holding(Use.INPUT);
-    this.output = account.holding(Use.OUTPUT);
+    this.state = account.reservation(Use.STATE);
+    this.input = account.reservation(Use.INPUT);
+    this.output = account.reservation(Use.OUTPUT);
   }
 
   /** Charges the request's head to the budget; false if there is no memory for it. */

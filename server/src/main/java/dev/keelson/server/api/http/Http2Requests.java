@@ -120,7 +120,7 @@ public final class Http2Requests extends Http2FrameListenerDecorator {
         return exchange;
       }
       if (!exchange.admit(HttpHeads.bytesOf(path, headers))) {
-        exchange.reply(HttpReply.plain(503, account.admission().exhaustedMessage() + "\n"));
+        exchange.reply(HttpReply.plain(503, account.memoryBudget().exhaustedMessage() + "\n"));
         return exchange;
       }
       var head = routes.head(context.channel(), method, path, plain(headers));

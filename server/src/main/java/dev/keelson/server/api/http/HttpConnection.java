@@ -2,7 +2,7 @@ package dev.keelson.server.api.http;
 
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
@@ -27,10 +27,10 @@ final class HttpConnection extends ChannelDuplexHandler {
   private final ClientAccount account;
 
   /** The head of the current request. */
-  private final Holding state;
+  private final MemoryReservation state;
 
   /** All of {@link #waiting}; released when that is empty, because its parts share buffers. */
-  private final Holding input;
+  private final MemoryReservation input;
 
   private Optional<OpenExchange> current = Optional.empty();
 
@@ -46,8 +46,8 @@ final class HttpConnection extends ChannelDuplexHandler {
   HttpConnection(HttpRoutes routes, ClientAccount account) {
     this.routes = routes;
     this.account = account;
-    this.state = account.holding(Use.STATE);
-    this.input = account.holding(Use.INPUT);
+    this.state = account.reservation(Use.STATE);
+    this.input = account.reservation(Use.INPUT);
   }
 
   @Override

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryReservation;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
@@ -33,7 +33,7 @@ final class WebSocketExchange implements HttpExchange {
   private final ChannelHandlerContext connection;
 
   /** All of {@link #waiting}; released when that is empty. */
-  private final Holding input;
+  private final MemoryReservation input;
 
   private HttpReceiver receiver = HttpReceiver.NOBODY;
 
@@ -47,7 +47,7 @@ final class WebSocketExchange implements HttpExchange {
   private boolean over;
 
   WebSocketExchange(ChannelHandlerContext connection, ClientAccount account) {
-    this.input = account.holding(Use.INPUT);
+    this.input = account.reservation(Use.INPUT);
     this.connection = connection;
   }
 

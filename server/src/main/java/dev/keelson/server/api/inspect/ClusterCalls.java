@@ -69,13 +69,12 @@ public record ClusterCalls(ClusterInsight insight, Supplier<ResponseHeader> head
 
   private static <R> void respond(
       Supplier<CompletableFuture<R>> work, CallContext call, Answer<R> answer) {
-    if (!call.hasAnswerMemory()) {
+    if (!call.hasResponseMemory()) {
       answer.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
       return;
     }
     var result = CompletableFuture.completedFuture(work).thenCompose(Supplier::get);
-    var unused =
-        result.whenComplete((ignored, unused2) -> call.resume(() -> finish(result, answer)));
+    call.whenComplete(result, (unused, ignored) -> finish(result, answer));
   }
 
   private static <R> void finish(CompletableFuture<R> result, Answer<R> answer) {

@@ -18,7 +18,6 @@ import io.grpc.MethodDescriptor;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -115,41 +114,15 @@ public final class InspectCalls implements AutoCloseable {
         session -> session.keyPermissions().refusal(),
         call,
         answer,
-        session -> {
-          call.retainRequest();
-          if (!call.hasAnswerMemory() || !offer(() -> run(call, session, answer, read))) {
-            call.releaseRequest();
-            answer.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-          }
-        });
-  }
-
-  private boolean offer(Runnable task) {
-    try {
-      thread.execute(task);
-      return true;
-    } catch (RejectedExecutionException e) {
-      return false;
-    }
+        session -> call.respondOn(thread, () -> run(call, session, answer, read)));
   }
 
   private <R> void run(
       CallContext call, AuthSession session, Answer<R> answer, Function<Inspection, R> read) {
     try {
-      if (!call.isCancelled()) {
-        answer.success(withView(call, session, read));
-      }
+      answer.success(withView(call, session, read));
     } catch (InspectException e) {
       answer.fail(e.code(), String.valueOf(e.getMessage()));
-    } catch (RuntimeException e) {
-      // The call logs the failure, and stops the member if the store is corrupt.
-      call.detached()
-          .resume(
-              () -> {
-                throw e;
-              });
-    } finally {
-      call.releaseRequest();
     }
   }
 

@@ -72,10 +72,10 @@ public record LeasesCall(
           }
           answer.success(page.build());
         };
-    var unused =
+    var all =
         CompletableFuture.allOf(times.toArray(CompletableFuture<?>[]::new))
-            .orTimeout(1, TimeUnit.SECONDS)
-            .whenComplete((ignored, unused2) -> call.resume(respond));
+            .orTimeout(1, TimeUnit.SECONDS);
+    call.whenComplete(all, (unused, ignored) -> respond.run());
   }
 
   private CompletableFuture<Long> remaining(long id) {

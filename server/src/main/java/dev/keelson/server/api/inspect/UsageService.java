@@ -134,12 +134,12 @@ public final class UsageService {
   private void clients(ClientsRequest request, CallContext call, Answer<ClientsResponse> answer) {
     // A row that is small on each member may be among the largest in the sum.
     var everyRow = request.toBuilder().setLimit(LoadReport.MAX_ROWS).build();
-    var unused =
+    var merged =
         usage
             .survey()
             .askOthers(Topic.CLIENTS, everyRow.toByteString())
-            .thenApplyAsync(replies -> merge(request, everyRow, replies), loadThread)
-            .whenComplete((response, failure) -> call.resume(() -> end(answer, response, failure)));
+            .thenApplyAsync(replies -> merge(request, everyRow, replies), loadThread);
+    call.whenComplete(merged, (response, failure) -> end(answer, response, failure));
   }
 
   private static void end(

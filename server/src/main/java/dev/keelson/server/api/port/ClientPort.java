@@ -1,10 +1,10 @@
 package dev.keelson.server.api.port;
 
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallEnvironment;
+import dev.keelson.server.api.call.CallExecutors;
 import dev.keelson.server.api.call.CallGate;
-import dev.keelson.server.api.call.CallLanes;
 import dev.keelson.server.api.call.FailureLog;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.OpenStreams;
 import dev.keelson.server.api.call.ReadPool;
 import dev.keelson.server.api.call.ServiceBinder;
@@ -74,7 +74,7 @@ public final class ClientPort implements AutoCloseable {
     var environment =
         new CallEnvironment(
             new CallGate(dependencies.replica()::status, dependencies.identity().clusterId()),
-            new Admission(budget),
+            new MemoryBudget(budget),
             readPool,
             new FailureLog(dependencies.clock(), failure),
             new SlowCalls(dependencies.clock(), config.callWarningNanos()),
@@ -82,7 +82,7 @@ public final class ClientPort implements AutoCloseable {
             dependencies.monitoring().calls(),
             dependencies.access(),
             config.limits().maxRequestBytes() + PortServers.MESSAGE_OVERHEAD_BYTES);
-    var api = new ClientServices(dependencies, config.limits(), environment.admission());
+    var api = new ClientServices(dependencies, config.limits(), environment.memoryBudget());
     var replica = dependencies.replica();
     var shed = new ShedClients(replica, dependencies.clock());
     var servers = servers(config, dependencies, environment, loops, api, shed);
@@ -104,7 +104,7 @@ public final class ClientPort implements AutoCloseable {
           shed.poll();
           streams.pollShedding(replica.isShedding());
         });
-    loops.repeat(Admission.TICK_MILLIS, environment.admission()::tick);
+    loops.repeat(MemoryBudget.TICK_MILLIS, environment.memoryBudget()::tick);
     return port;
   }
 
@@ -119,10 +119,10 @@ public final class ClientPort implements AutoCloseable {
         new ServiceBinder(environment, config.decorator(), dependencies.monitoring().audit())
             .bind(api.methods());
     var unknown = UnknownMethods.beside(services);
-    var lanes = new CallLanes(dependencies.views());
-    dependencies.monitoring().calls().waitingIn(lanes::depth);
-    dependencies.monitoring().calls().budgetIs(environment.admission());
-    var gateway = new JsonGateway(api.methods(), services, unknown, lanes, environment);
+    var executors = new CallExecutors(dependencies.views());
+    dependencies.monitoring().calls().waitingIn(executors::depth);
+    dependencies.monitoring().calls().budgetIs(environment.memoryBudget());
+    var gateway = new JsonGateway(api.methods(), services, unknown, executors, environment);
     var routes = new PortRoutes(config, dependencies, gateway, new ConsoleFiles());
     var tls =
         config
@@ -136,7 +136,7 @@ public final class ClientPort implements AutoCloseable {
             new ClientProtocols(
                 config,
                 dependencies,
-                lanes,
+                executors,
                 environment,
                 listener.serves().hasGrpc() ? grpc : GrpcMethods.none(),
                 shed,

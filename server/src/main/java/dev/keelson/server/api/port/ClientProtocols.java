@@ -1,7 +1,7 @@
 package dev.keelson.server.api.port;
 
 import dev.keelson.server.api.call.CallEnvironment;
-import dev.keelson.server.api.call.CallLanes;
+import dev.keelson.server.api.call.CallExecutors;
 import dev.keelson.server.api.call.ConnectionAttributes;
 import dev.keelson.server.api.call.ConnectionMeter;
 import dev.keelson.server.api.grpc.GrpcConnection;
@@ -24,7 +24,7 @@ import java.util.Optional;
 record ClientProtocols(
     ClientPortConfig config,
     ServiceDependencies member,
-    CallLanes lanes,
+    CallExecutors executors,
     CallEnvironment environment,
     GrpcMethods methods,
     ShedClients shed,
@@ -32,7 +32,7 @@ record ClientProtocols(
     Optional<TlsHandshakes> handshakes) {
 
   void accept(Channel channel, Listener listener) {
-    ConnectionMeter.install(channel, environment.admission(), listener.tls());
+    ConnectionMeter.install(channel, environment.memoryBudget(), listener.tls());
     long timeoutMillis = config.patienceMillis();
     var sniffer =
         new ProtocolSniffer(
@@ -60,7 +60,7 @@ record ClientProtocols(
 
   private Attributes attributes(Channel channel) {
     return ConnectionAttributes.of(
-            lanes.of(channel.eventLoop()),
+            executors.of(channel.eventLoop()),
             channel.remoteAddress(),
             ClientSecurity.of(channel).certificateUser())
         .build();

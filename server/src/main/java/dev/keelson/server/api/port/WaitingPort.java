@@ -2,9 +2,9 @@ package dev.keelson.server.api.port;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.ConnectionMeter;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.http.HealthEndpoint;
 import dev.keelson.server.api.http.HttpHeads;
 import dev.keelson.server.cluster.NotReadyReason;
@@ -40,13 +40,13 @@ public final class WaitingPort implements AutoCloseable {
   private static final int PATIENCE_SECONDS = 10;
 
   private final EventLoops loops;
-  private final Admission admission =
-      new Admission(CallBudget.fitting(Runtime.getRuntime().maxMemory(), 0));
+  private final MemoryBudget memoryBudget =
+      new MemoryBudget(CallBudget.fitting(Runtime.getRuntime().maxMemory(), 0));
   private final List<Channel> listeners = new ArrayList<>();
 
   private WaitingPort(EventLoops loops) {
     this.loops = loops;
-    loops.repeat(Admission.TICK_MILLIS, admission::tick);
+    loops.repeat(MemoryBudget.TICK_MILLIS, memoryBudget::tick);
   }
 
   /**
@@ -88,7 +88,7 @@ public final class WaitingPort implements AutoCloseable {
             new ChannelInitializer<>() {
               @Override
               protected void initChannel(Channel channel) {
-                ConnectionMeter.install(channel, admission, listener.tls());
+                ConnectionMeter.install(channel, memoryBudget, listener.tls());
                 TlsDetector.whenKnown(
                     channel,
                     listener,

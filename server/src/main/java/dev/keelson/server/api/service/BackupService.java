@@ -28,18 +28,14 @@ record BackupService(Optional<Backups> backups, ResponseHeaders headers) {
       return;
     }
     response.setLocation(backups.get().location());
-    var unused =
-        backups
-            .get()
-            .request(request.getAcceptRollback())
-            .whenComplete(
-                (file, failure) -> {
-                  if (failure == null) {
-                    answer.success(response.setFile(file).build());
-                  } else {
-                    answer.fail(
-                        StatusCode.FAILED_PRECONDITION, "keelson: backup failed: " + failure);
-                  }
-                });
+    call.whenComplete(
+        backups.get().request(request.getAcceptRollback()),
+        (file, failure) -> {
+          if (failure == null) {
+            answer.success(response.setFile(file).build());
+          } else {
+            answer.fail(StatusCode.FAILED_PRECONDITION, "keelson: backup failed: " + failure);
+          }
+        });
   }
 }

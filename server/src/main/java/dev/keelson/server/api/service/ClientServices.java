@@ -1,8 +1,8 @@
 package dev.keelson.server.api.service;
 
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.LinearizableReads;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.StreamHandler;
 import dev.keelson.server.api.call.StreamMethod;
 import dev.keelson.server.api.call.UnaryHandler;
@@ -43,10 +43,10 @@ public final class ClientServices implements AutoCloseable {
   /**
    * Assembles the services of a member.
    *
-   * @param admission of the port that binds them: large answers count there
+   * @param memoryBudget of the port that binds them: large answers count there
    */
   public ClientServices(
-      ServiceDependencies member, ServerConfig.Limits limits, Admission admission) {
+      ServiceDependencies member, ServerConfig.Limits limits, MemoryBudget memoryBudget) {
     var headers =
         new ResponseHeaders(member.identity(), member.replica()::status, member.revision());
     var reads = new LinearizableReads(member.replica(), member.access());
@@ -54,7 +54,7 @@ public final class ClientServices implements AutoCloseable {
         new InspectCalls(reads, member.views(), headers::at, member.clock(), member.failure());
     var byName = new LinkedHashMap<String, ApiMethod<?, ?>>();
     Stream.concat(
-            services(member, limits, admission, headers, reads),
+            services(member, limits, memoryBudget, headers, reads),
             inspectServices(member, limits, headers))
         .flatMap(List::stream)
         .forEach(method -> byName.put(method.name(), method));
@@ -91,7 +91,7 @@ public final class ClientServices implements AutoCloseable {
   private static Stream<List<ApiMethod<?, ?>>> services(
       ServiceDependencies member,
       ServerConfig.Limits limits,
-      Admission admission,
+      MemoryBudget memoryBudget,
       ResponseHeaders headers,
       LinearizableReads reads) {
     var replica = member.replica();
@@ -100,14 +100,14 @@ public final class ClientServices implements AutoCloseable {
     var space = new OutOfSpace(member.quota());
     var limit = new RequestLimit(limits.maxRequestBytes());
     var writes = new WriteQueue(replica, member.clock());
-    admission.writesWaitIn(writes);
+    memoryBudget.writesWaitIn(writes);
     var epochSeconds = member.reconfiguration().epochSeconds();
     LongSupplier epochMillis = () -> TimeUnit.SECONDS.toMillis(epochSeconds.getAsLong());
     var rates =
         new RateGate(
             new RateLimits(
                 member.quotas(), member.clock(), epochMillis, member.monitoring().calls().rates()),
-            admission);
+            memoryBudget);
     var proposals =
         new Proposals(replica, writes, rates, access, limit, member.alarms(), space, false);
     Function<Proposals, KvService> kvWith =
@@ -120,7 +120,7 @@ public final class ClientServices implements AutoCloseable {
                 member.compaction(),
                 headers,
                 new TxnValidator(limits.maxTxnOps()),
-                new RangeStream(replica, headers, access, admission, rates),
+                new RangeStream(replica, headers, access, rates),
                 member.leases().isStandby());
     var kv = kvWith.apply(proposals);
     var leases = new LeaseService(proposals, reads, access, space, member.leases(), headers);
@@ -145,7 +145,7 @@ public final class ClientServices implements AutoCloseable {
         maintenance(member, limits, proposals, headers).methods(),
         new AuthService(replica, proposals, access, auth.passwords(), logins, headers).methods(),
         new WatchService(
-                member.watch(), headers, fragmentBytes, access, admission.streaming(), rates)
+                member.watch(), headers, fragmentBytes, access, memoryBudget.streaming(), rates)
             .methods(),
         new HealthService(() -> member.monitoring().standstill().get().isEmpty()).methods());
   }

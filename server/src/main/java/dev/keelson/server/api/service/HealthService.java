@@ -55,7 +55,7 @@ record HealthService(BooleanSupplier serves) {
     if (!now.equals(last)) {
       sink.send(now);
     }
-    sink.executeAfter(LOOK_MILLIS, () -> report(sink, now));
+    sink.resumeAfter(LOOK_MILLIS, () -> report(sink, now));
   }
 
   /** Sends the status, and then each change of it. */

@@ -1,5 +1,6 @@
 package dev.keelson.server.api.service;
 
+import dev.keelson.server.api.call.CallScope;
 import dev.keelson.server.state.watch.WatchHub;
 import dev.keelson.server.state.watch.WatchListener;
 import dev.keelson.storage.mvcc.Change;
@@ -9,14 +10,10 @@ import java.util.List;
 /** Follows keys as every watcher does. Thread-safe. */
 public record HubKeyWatch(WatchHub hub) implements KeyWatch {
   @Override
-  public Registration follow(KeyRange range, long fromRevision, Listener listener) {
+  public Registration follow(CallScope call, KeyRange range, long fromRevision, Listener listener) {
+    call.endThrough(hub::afterQueuedRequests);
     var watching = hub.watch(range, fromRevision, new Told(listener));
     return watching::close;
-  }
-
-  @Override
-  public void whenReleased(Runnable action) {
-    hub.afterQueuedRequests(action);
   }
 
   private record Told(Listener listener) implements WatchListener {

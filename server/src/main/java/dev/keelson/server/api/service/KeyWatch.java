@@ -1,5 +1,6 @@
 package dev.keelson.server.api.service;
 
+import dev.keelson.server.api.call.CallScope;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import java.util.List;
@@ -8,14 +9,9 @@ import java.util.List;
 public interface KeyWatch {
   /**
    * Tells of every change of these keys from a revision on, in order, until the registration is
-   * closed; a last one may be on its way then.
+   * closed; a last one may be on its way then. The call stays charged until the keys are dropped.
    */
-  Registration follow(KeyRange range, long fromRevision, Listener listener);
-
-  /** Runs the action, on any thread, once the keys of all closed registrations are dropped. */
-  default void whenReleased(Runnable action) {
-    action.run();
-  }
+  Registration follow(CallScope call, KeyRange range, long fromRevision, Listener listener);
 
   /** Hears of changes, on a thread that others need: must not block. */
   interface Listener {

@@ -135,7 +135,7 @@ final class KvService {
           if (extentOf(request) == Extent.POINT) {
             call.read(Extent.POINT, guard.of(read));
           } else {
-            call.stream(guard.ofSource(opener), guard.of(read));
+            call.stream(guard.ofSource(opener));
           }
         });
   }
@@ -193,7 +193,8 @@ final class KvService {
                 check,
                 call,
                 answer,
-                guard -> proposals.rates().read(request, call, answer, () -> read.accept(guard)));
+                guard ->
+                    proposals.rates().read(request, call, answer::fail, () -> read.accept(guard)));
     if (serializable) {
       reads.replica().servesSerializableRead();
       begin.run();
@@ -324,8 +325,8 @@ final class KvService {
         answer,
         result -> {
           if (request.getPhysical() && waitsForRemoval(result)) {
-            compaction.await(
-                request.getRevision(), () -> call.resume(() -> answerCompaction(result, answer)));
+            Consumer<ApplyResult> respond = call.callback(done -> answerCompaction(done, answer));
+            compaction.await(request.getRevision(), () -> respond.accept(result));
           } else {
             answerCompaction(result, answer);
           }

@@ -4,13 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.EncodedAnswer;
+import dev.keelson.server.api.call.ResponseRead;
 import dev.keelson.server.api.call.StreamingLimits;
 import dev.keelson.server.state.watch.Delivery;
 import dev.keelson.server.state.watch.RevisionEvents;
-import dev.keelson.server.support.LargeValueTurn;
 import java.util.List;
-import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Reads the events of a large revision page by page, as fragments or as the parts of one response.
@@ -56,19 +54,15 @@ final class LargeRevisionReader {
     this.size = envelopes.last().size();
   }
 
-  /**
-   * Reads the next page.
-   *
-   * @param hasMemory may have changed while the read waited; without it, the page is empty
-   * @param charge is called before another thread may load a very large value
-   */
-  Page next(BooleanSupplier hasMemory, Consumer<Page> charge) {
-    try (var turn = new LargeValueTurn()) {
-      turn.take(envelopes.fragmentBytes()); // follows the request limit, which limits the values
-      var page = hasMemory.getAsBoolean() ? next() : new Page.Read(List.of(), false);
-      charge.accept(page);
-      return page;
-    }
+  /** The size of a fragment follows the request limit, which also limits the values. */
+  ResponseRead<Page> nextPage() {
+    return new ResponseRead<>(
+        envelopes.fragmentBytes(),
+        (unused, ignored) -> next(),
+        page ->
+            page instanceof Page.Read read
+                ? read.answers.stream().mapToLong(EncodedAnswer::size).sum()
+                : 0);
   }
 
   private Page next() {

@@ -2,6 +2,7 @@ package dev.keelson.server.api.service;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Access;
+import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.LinearizableReads;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.state.auth.AuthSession;
@@ -55,7 +56,7 @@ record LeaseAccess(Access access, LinearizableReads reads) {
           if (reads.replica().isShedding()) {
             refused.accept(EtcdError.TIMEOUT); // the token is newer than this member's state
           } else {
-            sink.executeAfter(millis, retry);
+            sink.resumeAfter(millis, retry);
           }
         },
         refused,
@@ -94,6 +95,7 @@ record LeaseAccess(Access access, LinearizableReads reads) {
         () -> {
           if (!decided.get()) {
             sink.read(
+                Extent.RANGE,
                 view -> view.lease(lease).isPresent() ? check.apply(view) : UNKNOWN_LEASE,
                 refusal -> {
                   if (!refusal.equals(UNKNOWN_LEASE) || reads.replica().isShedding()) {
@@ -106,8 +108,8 @@ record LeaseAccess(Access access, LinearizableReads reads) {
     if (reads.replica().isShedding()) {
       checkLocally.run();
     } else {
-      sink.executeAfter(MAX_WAIT_MILLIS, checkLocally);
-      reads.read(sink, check, decide, failed);
+      sink.resumeAfter(MAX_WAIT_MILLIS, checkLocally);
+      reads.begin(sink, failed, () -> sink.read(Extent.RANGE, check, decide, failed));
     }
   }
 }

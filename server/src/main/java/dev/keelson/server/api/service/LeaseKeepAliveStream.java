@@ -73,18 +73,12 @@ final class LeaseKeepAliveStream implements StreamReceiver<LeaseKeepAliveRequest
     access.requireRenewal(
         request.getID(),
         sink,
-        error -> sink.execute(() -> settle(slot, new Outcome.Failure<>(error))),
+        error -> sink.resume(() -> settle(slot, new Outcome.Failure<>(error))),
         () -> renew(request.getID(), slot));
   }
 
   private void renew(long lease, Slot slot) {
-    sink.retain();
-    leases.keepAlive(
-        lease,
-        outcome -> {
-          sink.execute(() -> settle(slot, outcome));
-          sink.release();
-        });
+    leases.keepAlive(lease, sink.onOutcome(outcome -> settle(slot, outcome)));
   }
 
   private void settle(Slot slot, Outcome<LeaseTime> outcome) {

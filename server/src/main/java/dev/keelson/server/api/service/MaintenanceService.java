@@ -166,14 +166,15 @@ final class MaintenanceService {
   /** Reads and writes continue. The rewrite completes even if the client gives up. */
   void defragment(DefragmentRequest request, CallContext call, Answer<DefragmentResponse> answer) {
     store.defragment(
-        result -> {
-          switch (result) {
-            case SpaceReclaimer.Result.Done unused ->
-                answer.success(DefragmentResponse.getDefaultInstance());
-            case SpaceReclaimer.Result.Refused(var reason) ->
-                answer.fail(StatusCode.RESOURCE_EXHAUSTED, reason);
-          }
-        });
+        call.callback(
+            result -> {
+              switch (result) {
+                case SpaceReclaimer.Result.Done unused ->
+                    answer.success(DefragmentResponse.getDefaultInstance());
+                case SpaceReclaimer.Result.Refused(var reason) ->
+                    answer.fail(StatusCode.RESOURCE_EXHAUSTED, reason);
+              }
+            }));
   }
 
   void moveLeader(MoveLeaderRequest request, CallContext call, Answer<MoveLeaderResponse> answer) {

@@ -6,10 +6,9 @@ import dev.keelson.api.status.StatusCode;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3electionpb.LeaderResponse;
 import dev.keelson.server.api.call.Access;
-import dev.keelson.server.api.call.Admission;
-import dev.keelson.server.api.call.ClientAccount;
 import dev.keelson.server.api.call.LinearizableReads;
 import dev.keelson.server.api.call.Permit;
+import dev.keelson.server.api.call.ResponseRead;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.state.apply.WireBytes;
@@ -33,6 +32,9 @@ import java.util.function.Consumer;
  */
 final class ObserveStream implements StreamReceiver<LeaderRequest> {
   private static final int MAX_WAITING = 64;
+
+  /** A change of users or roles is published shortly after it has invalidated a session. */
+  private static final long AUTH_RETRY_MILLIS = 50;
 
   private final StreamSink<LeaderResponse> sink;
   private final Consumer<LeaderResponse> out;
@@ -64,7 +66,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     this.out = out;
     this.watch = watch;
     this.access = access;
-    this.permit = new Permit(access, () -> sink.execute(this::checkPermission));
+    this.permit = new Permit(access, () -> sink.resume(this::checkPermission));
     this.reads = reads;
     this.headers = headers;
   }
@@ -74,7 +76,6 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     if (!begun) {
       begun = true;
       prefix = QueueKeys.prefix(request.getName());
-      charge();
       look();
     }
   }
@@ -86,7 +87,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
       whenTaken = this::look;
       return;
     }
-    access.identify(sink.credentials(), sink::executeAfter, this::fail, this::look);
+    access.identify(sink.credentials(), sink::resumeAfter, this::fail, this::look);
   }
 
   /** As the range of the line's keys that it is. */
@@ -97,23 +98,17 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
       return;
     }
     permit.grant(session, sink.credentials());
-    reads.read(
-        sink,
-        view -> access.stillHolds(session) ? admitted(first(view)) : Optional.<Seen>empty(),
+    var read =
+        new ResponseRead<Optional<Seen>>(
+            0,
+            (view, unused) ->
+                access.stillHolds(session) ? Optional.of(first(view)) : Optional.empty(),
+            seen -> seen.flatMap(Seen::leader).map(ReadMemory::footprint).orElse(0L));
+    Consumer<Optional<Seen>> then =
         seen ->
             seen.ifPresentOrElse(
-                this::looked, () -> sink.executeAfter(Admission.ROOM_LOOK_MILLIS, this::look)),
-        this::fail);
-  }
-
-  /** Charges a large value, which may wait for the connection's thread. Empty without memory. */
-  private Optional<Seen> admitted(Seen seen) {
-    long bytes = seen.leader.map(ReadMemory::footprint).orElse(0L);
-    if (bytes > ClientAccount.SMALL_BYTES && !sink.hasResponseMemory()) {
-      return Optional.empty();
-    }
-    sink.holdResponses(bytes);
-    return Optional.of(seen);
+                this::looked, () -> sink.resumeAfter(AUTH_RETRY_MILLIS, this::look));
+    reads.begin(sink, this::fail, () -> sink.readResponse(read, then, this::fail));
   }
 
   /** Fails the call if its client may no longer read the election. */
@@ -132,7 +127,6 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   private void looked(Seen seen) {
-    sink.holdResponses(0);
     if (seen.leader.isPresent()) {
       var leader = seen.leader.get();
       tell(seen.revision, leader);
@@ -161,7 +155,6 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
 
   private void followLeader(KeyRange.Single leader, long fromRevision) {
     leaderKeyBytes = leader.key().length();
-    charge();
     follow(leader, fromRevision, changes -> leaderChanged(leader, changes));
   }
 
@@ -188,6 +181,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     following =
         Optional.of(
             watch.follow(
+                sink,
                 range,
                 fromRevision,
                 new KeyWatch.Listener() {
@@ -211,7 +205,7 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   private void inRound(int expected, Runnable work) {
-    sink.execute(
+    sink.resume(
         () -> {
           if (round == expected) {
             work.run();
@@ -238,8 +232,9 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
   }
 
   /** The hub holds both ends of the watched range, or the leader's key. */
-  private void charge() {
-    sink.hold(2L * prefix.size() + leaderKeyBytes + waitingBytes);
+  @Override
+  public long stateBytes() {
+    return 2L * prefix.size() + leaderKeyBytes + waitingBytes;
   }
 
   private void fail(EtcdError error) {
@@ -258,7 +253,6 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
       waitingBytes -= next.getSerializedSize();
       out.accept(next);
     }
-    charge();
     if (waiting.isEmpty()) {
       var next = whenTaken;
       whenTaken = () -> {};
@@ -274,10 +268,5 @@ final class ObserveStream implements StreamReceiver<LeaderRequest> {
     permit.close();
     unfollow();
     waiting.clear();
-  }
-
-  @Override
-  public void whenReleased(Runnable action) {
-    watch.whenReleased(action);
   }
 }

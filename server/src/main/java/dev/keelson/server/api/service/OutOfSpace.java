@@ -4,6 +4,7 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.state.apply.Quota;
+import java.util.function.Consumer;
 
 /**
  * Refuses writes for which there is no room: not before the alarm stands, so that a client that is
@@ -22,7 +23,8 @@ record OutOfSpace(Quota quota) {
   /** Answers what the log refused. */
   void refuse(EtcdError error, CallContext call, Answer<?> answer) {
     if (error == EtcdError.NO_SPACE) {
-      quota.whenAlarmStands(() -> call.resume(() -> answer.fail(error)));
+      Consumer<EtcdError> respond = call.callback(answer::fail);
+      quota.whenAlarmStands(() -> respond.accept(error));
     } else {
       answer.fail(error);
     }

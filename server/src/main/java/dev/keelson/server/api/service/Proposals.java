@@ -110,7 +110,7 @@ record Proposals(
       Command command, CallContext call, Answer<?> answer, Consumer<ApplyResult> result) {
     Runnable write = () -> writes.propose(command, call, call.then(answer, result));
     if (returnsValues(command)) {
-      call.reserveResult(write);
+      call.proposeWithResult(write);
     } else {
       write.run();
     }

@@ -129,7 +129,7 @@ final class QueueWaiter {
   private void follow(KeyRange older, long fromRevision) {
     unfollow(); // two changes of one key may have made us look twice
     if (provisional) {
-      following = Optional.of(watch.follow(older, fromRevision, new Leaving()));
+      following = Optional.of(watch.follow(call, older, fromRevision, new Leaving()));
     }
   }
 

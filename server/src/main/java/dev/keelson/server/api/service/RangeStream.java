@@ -4,14 +4,13 @@ import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.server.api.call.Access;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.AnswerPart;
 import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.RequestChecks;
+import dev.keelson.server.api.call.ResponseRead;
 import dev.keelson.server.api.call.StreamReceiver;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.call.StreamingLimits;
-import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.replication.replica.Replica;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
@@ -50,20 +49,13 @@ final class RangeStream {
   private final Replica replica;
   private final ResponseHeaders headers;
   private final Access access;
-  private final Admission admission;
   private final RateGate rates;
 
-  RangeStream(
-      Replica replica,
-      ResponseHeaders headers,
-      Access access,
-      Admission admission,
-      RateGate rates) {
+  RangeStream(Replica replica, ResponseHeaders headers, Access access, RateGate rates) {
     this.rates = rates;
     this.replica = replica;
     this.headers = headers;
     this.access = access;
-    this.admission = admission;
   }
 
   /** Begins a call, whose answers are sent in this form. */
@@ -100,7 +92,6 @@ final class RangeStream {
    * @param sent keys sent
    */
   private record Position(RangeRequest request, long pinned, long headerRevision, long sent) {
-
     static Position before(RangeRequest request) {
       return new Position(request, Math.max(0, request.getRevision()), 0, 0);
     }
@@ -146,11 +137,11 @@ final class RangeStream {
   /** A message of a sorted range, whose objects take more memory than its encoding. */
   private record Chunk(RangeAnswer message, long heapBytes) {}
 
-  private Piece read(Position before, ReadView view) {
+  private Piece read(Position before, ReadView view, ReadMemory memory) {
     var position = before.isFirst() ? before.pinnedTo(view) : before;
     var request = position.request();
     if (request.getSortTarget() != RangeRequest.SortTarget.KEY && !request.getCountOnly()) {
-      return sorted(request, view);
+      return sorted(request, view, memory);
     }
     var error = StreamedRanges.revisionError(position.pinned(), view);
     if (error.isPresent()) {
@@ -176,8 +167,8 @@ final class RangeStream {
   }
 
   /** R26: etcd sorts each of its pieces by itself; only one that is the whole answer is right. */
-  private Piece sorted(RangeRequest request, ReadView view) {
-    try (var memory = admission.readMemory()) {
+  private Piece sorted(RangeRequest request, ReadView view, ReadMemory memory) {
+    try {
       return switch (view.range(WireKeyValues.queryOf(request), memory)) {
         case RangeOutcome.Found found -> new Piece.Sorted(cut(found, view.revision()));
         case RangeOutcome.Compacted unused -> new Piece.Refused(EtcdError.COMPACTED);
@@ -207,8 +198,8 @@ final class RangeStream {
     return List.copyOf(messages);
   }
 
-  /** One call; all on its connection's thread but for {@link #ended} as others ask it. */
-  private final class Call<R> implements StreamReceiver<RangeRequest>, Completion<Long> {
+  /** One call. Confined to its connection's thread. */
+  private final class Call<R> implements StreamReceiver<RangeRequest> {
     private final StreamSink<R> sink;
     private final Function<RangeStreamAnswer, R> form;
     private final ArrayDeque<Chunk> sorted = new ArrayDeque<>();
@@ -219,7 +210,6 @@ final class RangeStream {
     private boolean paused;
 
     private boolean asked;
-    private volatile boolean ended;
 
     Call(StreamSink<R> sink, Function<RangeStreamAnswer, R> form) {
       this.sink = sink;
@@ -239,14 +229,13 @@ final class RangeStream {
         replica.servesSerializableRead();
         judge();
       } else {
-        sink.retain();
-        replica.awaitReadIndex(this);
+        replica.awaitReadIndex(sink.onOutcome(this::caughtUp));
       }
     }
 
     /** Once, before the first piece. */
     private void judge() {
-      access.identify(sink.credentials(), sink::executeAfter, sink::fail, this::judge);
+      access.identify(sink.credentials(), sink::resumeAfter, sink::fail, this::judge);
     }
 
     private void judge(AuthSession judged) {
@@ -255,7 +244,7 @@ final class RangeStream {
       judged
           .keyPermissions()
           .mayRead(WireBytes.of(request.getKey()), WireBytes.of(request.getRangeEnd()))
-          .ifPresentOrElse(sink::fail, () -> rates.read(request, sink, this::readOn));
+          .ifPresentOrElse(sink::fail, () -> rates.read(request, sink, sink::fail, this::readOn));
     }
 
     /** I21 for the first piece, R27 for the others. */
@@ -263,21 +252,11 @@ final class RangeStream {
       return session == null || access.stillHolds(session);
     }
 
-    @Override
-    public void complete(Outcome<Long> outcome) {
-      sink.execute(
-          () -> {
-            switch (outcome) {
-              case Outcome.Success<Long> unused -> judge();
-              case Outcome.Failure<Long>(var error) -> sink.fail(error);
-            }
-          });
-      sink.release();
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return ended;
+    private void caughtUp(Outcome<Long> outcome) {
+      switch (outcome) {
+        case Outcome.Success<Long> unused -> judge();
+        case Outcome.Failure<Long>(var error) -> sink.fail(error);
+      }
     }
 
     @Override
@@ -301,40 +280,17 @@ final class RangeStream {
     }
 
     private void readOn() {
-      readOn(admission.roomPatienceMillis());
-    }
-
-    /** Once the answers of others leave room: it holds none meanwhile. */
-    private void readOn(long patienceMillis) {
-      if (!sink.hasResponseMemory()) {
-        awaitMemory(patienceMillis);
-        return;
-      }
       var position = waiting.orElseThrow();
-      // The reads that were queued before this one may have taken the memory.
-      sink.<Optional<Piece>>read(
-          view ->
-              sink.hasResponseMemory() ? Optional.of(pieceAt(position, view)) : Optional.empty(),
-          piece -> piece.ifPresentOrElse(this::deliver, () -> awaitMemory(patienceMillis)),
+      sink.readResponse(
+          new ResponseRead<Piece>(
+              CHUNK_BYTES,
+              (view, memory) ->
+                  stillHolds()
+                      ? read(position, view, memory)
+                      : new Piece.Refused(EtcdError.AUTH_OLD_REVISION),
+              piece -> bytesOf(piece)),
+          this::deliver,
           sink::fail);
-    }
-
-    private void awaitMemory(long patienceMillis) {
-      if (patienceMillis > 0) {
-        long wait = Admission.ROOM_LOOK_MILLIS;
-        sink.executeAfter(wait, () -> readOn(patienceMillis - wait));
-      } else {
-        sink.fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
-      }
-    }
-
-    private Piece pieceAt(Position position, ReadView view) {
-      if (!stillHolds()) {
-        return new Piece.Refused(EtcdError.AUTH_OLD_REVISION);
-      }
-      var piece = read(position, view);
-      sink.holdResponses(bytesOf(piece)); // it may wait for the connection's thread
-      return piece;
     }
 
     private static long bytesOf(Piece piece) {
@@ -351,7 +307,6 @@ final class RangeStream {
     }
 
     private void deliver(Piece piece) {
-      sink.holdResponses(0); // what is sent is charged by the connection
       switch (piece) {
         case Piece.Kvs(var message, var next) -> {
           // The next piece is read while this one is encrypted and written.
@@ -390,7 +345,6 @@ final class RangeStream {
       do {
         send(sorted.remove().message());
       } while (!sorted.isEmpty() && sink.isWritable());
-      sink.holdResponses(bytesOf(sorted));
       paused = true;
       if (sorted.isEmpty()) {
         finish();
@@ -406,8 +360,12 @@ final class RangeStream {
     }
 
     @Override
+    public long unsentBytes() {
+      return sorted.isEmpty() ? 0 : bytesOf(sorted);
+    }
+
+    @Override
     public void ended() {
-      ended = true;
       sorted.clear();
     }
   }

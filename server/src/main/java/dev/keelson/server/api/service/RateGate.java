@@ -14,10 +14,11 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.Access;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.Answer;
 import dev.keelson.server.api.call.CallContext;
+import dev.keelson.server.api.call.CallScope;
 import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.StreamSink;
 import dev.keelson.server.api.fair.RateLimits;
 import dev.keelson.server.api.fair.RateLimits.Limit;
@@ -35,13 +36,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Delays or rejects the requests that exceed a rate quota or come from a blocked client. Lease
  * renewals, logins and administration never pass through here, so no rule can prevent its removal.
  */
-record RateGate(RateLimits rates, Admission admission) {
+record RateGate(RateLimits rates, MemoryBudget memoryBudget) {
   /** Continues with a command, perhaps later. For a prefix only puts count, so deletes pass. */
   void write(
       Command command, AuthSession session, CallContext call, Answer<?> answer, Runnable then) {
@@ -97,7 +97,7 @@ record RateGate(RateLimits rates, Admission admission) {
         var rule = rates.admit(blocks, 0, sink.client()).clientRule();
         if (rule.isPresent()) {
           blocked.set(true);
-          sink.executeAfter(
+          sink.resumeAfter(
               TimeUnit.NANOSECONDS.toMillis(RateLimits.MAX_WAIT_NANOS),
               () -> reject(rule, sink::fail));
         }
@@ -117,27 +117,18 @@ record RateGate(RateLimits rates, Admission admission) {
   }
 
   /** Continues with a range or a read-only transaction that its caller may read. */
-  void read(Object request, CallContext call, Answer<?> answer, Runnable then) {
-    var limits = readLimits(request, call::client, call::credentials);
+  void read(
+      Object request, CallScope call, BiConsumer<StatusCode, String> rejected, Runnable then) {
+    var limits = readLimits(request, call);
     if (limits.isEmpty()) {
       then.run();
     } else {
-      call.chargeReadsTo(bytes -> rates.chargeRead(limits, bytes));
-      pass(limits, call.client(), call::resumeAfter, answer::fail, then);
+      call.reportReadsTo(bytes -> rates.chargeRead(limits, bytes));
+      pass(limits, call.client(), call::resumeAfter, rejected, then);
     }
   }
 
-  /** The same for the start of a RangeStream. */
-  void read(RangeRequest request, StreamSink<?> sink, Runnable then) {
-    var limits = readLimits(request, sink::client, sink::credentials);
-    if (!limits.isEmpty()) {
-      sink.chargeReadsTo(bytes -> rates.chargeRead(limits, bytes));
-    }
-    pass(limits, sink.client(), sink::executeAfter, sink::fail, then);
-  }
-
-  private List<Limit> readLimits(
-      Object request, Supplier<Client> client, Supplier<Credentials> credentials) {
+  private List<Limit> readLimits(Object request, CallScope call) {
     if (!rates.hasAny(Rate.READ)) {
       return List.of();
     }
@@ -147,7 +138,7 @@ record RateGate(RateLimits rates, Admission admission) {
     } else {
       keys.add(WireBytes.of(((RangeRequest) request).getKey()));
     }
-    return limitsOf(Rate.READ, keys, client.get(), credentials.get());
+    return limitsOf(Rate.READ, keys, call.client(), call.credentials());
   }
 
   /**
@@ -164,7 +155,7 @@ record RateGate(RateLimits rates, Admission admission) {
       then.run();
       return;
     }
-    long maxWait = admission.isHalfFull() ? 0 : RateLimits.MAX_WAIT_NANOS;
+    long maxWait = memoryBudget.isHalfFull() ? 0 : RateLimits.MAX_WAIT_NANOS;
     var decision = rates.admit(limits, maxWait, client);
     var wait = decision.waitNanos();
     Runnable next = wait.isPresent() ? then : () -> reject(decision.clientRule(), rejected);

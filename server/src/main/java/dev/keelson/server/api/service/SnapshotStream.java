@@ -111,13 +111,13 @@ final class SnapshotStream implements StreamHandler<SnapshotRequest, SnapshotRes
 
     private void announce() {
       if (announced.compareAndSet(false, true)) {
-        sink.execute(this::sendAnnounced);
+        sink.resume(this::sendAnnounced);
       }
     }
 
     private void goOnLater() {
       if (announced.compareAndSet(false, true)) {
-        sink.executeAfter(0, this::sendAnnounced);
+        sink.resumeAfter(0, this::sendAnnounced);
       }
     }
 

@@ -6,7 +6,6 @@ import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.raft.Bytes;
 import dev.keelson.server.api.call.Access;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.Permit;
 import dev.keelson.server.api.call.StreamReceiver;
@@ -54,7 +53,6 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       "etcdserver: watch stream closed because authentication was enabled or the password changed;"
           + " log in and resume after the last revision received";
 
-  private final WatchHub hub;
   private final StreamSink<?> sink;
   private final WatchAnswers answers;
   private final Access access;
@@ -99,12 +97,12 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       Access access,
       StreamSink<?> sink,
       Consumer<EncodedAnswer> out) {
-    this.hub = hub;
     this.sink = sink;
     this.answers = answers;
     this.access = access;
     this.out = out;
     this.stream = hub.open(this);
+    sink.endThrough(stream::close);
     this.permit = new Permit(access, stream::checkPermissions);
     sink.requestMore(MAX_REQUESTS - 1);
   }
@@ -142,7 +140,7 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     judging = true;
     access.identify(
         sink.credentials(),
-        sink::executeAfter,
+        sink::resumeAfter,
         error -> judged(() -> open(request, spec, Optional.of(error))),
         session -> judged(() -> open(request, spec, admit(request, session))));
   }
@@ -217,13 +215,6 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     fragments.clear();
     held.clear();
     permit.close();
-    stream.close();
-  }
-
-  /** A busy hub still holds the keys of the watchers and of the queued requests. */
-  @Override
-  public void whenReleased(Runnable action) {
-    hub.afterQueuedRequests(action);
   }
 
   @Override
@@ -240,13 +231,13 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
   public void deliver(List<Delivery> deliveries, int handled) {
     turns.add(new Turn(deliveries, handled));
     if (!announced.getAndSet(true)) {
-      sink.execute(this::takeTurns);
+      sink.resume(this::takeTurns);
     }
   }
 
   @Override
   public void evicted() {
-    sink.execute(() -> sink.fail(StatusCode.UNAVAILABLE, EVICTED));
+    sink.resume(() -> sink.fail(StatusCode.UNAVAILABLE, EVICTED));
   }
 
   private void takeTurns() {
@@ -281,19 +272,15 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
       }
       var answer = fragments.remove();
       bytesSinceProgress += answer.size();
-      if (answer.size() >= PROGRESS_BYTES) {
-        reportMemory(); // or a large response would be counted twice
-      }
       out.accept(answer);
     }
-    reportMemory();
     if (over || !sink.isWritable()) {
       return;
     }
     if (large != null) {
       if (!readsPage) {
         readsPage = true;
-        readPage(large);
+        sink.readResponse(large.nextPage(), this::take, sink::fail);
       }
       return;
     }
@@ -313,35 +300,8 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     return !fragments.isEmpty() || (large == null && !waiting.isEmpty());
   }
 
-  /** Waits without a limit while the member is busy, since the stream holds nothing meanwhile. */
-  private void readPage(LargeRevisionReader reader) {
-    Runnable later = () -> sink.executeAfter(Admission.ROOM_LOOK_MILLIS, () -> readPage(reader));
-    if (!sink.hasResponseMemory()) {
-      later.run();
-      return;
-    }
-    sink.read(
-        unused -> reader.next(sink::hasResponseMemory, this::charge),
-        this::take,
-        error -> {
-          if (error == EtcdError.REQUEST_TOO_MANY_REQUESTS) {
-            later.run();
-          } else {
-            sink.fail(error);
-          }
-        });
-  }
-
-  /** On a read thread: the page may wait for the connection's thread. */
-  private void charge(Page page) {
-    if (page instanceof Page.Read(var read, var unused)) {
-      sink.holdResponses(read.stream().mapToLong(EncodedAnswer::size).sum());
-    }
-  }
-
   private void take(Page page) {
     readsPage = false;
-    sink.holdResponses(0);
     switch (page) {
       case Page.Failed(var code, var message) -> sink.fail(code, message);
       case Page.Read(var read, boolean last) -> {
@@ -353,12 +313,13 @@ final class WatchCall implements StreamReceiver<WatchRequest>, WatchOutlet {
     }
   }
 
-  /** Charges the connection's budget with all but what was sent, which the transport counts. */
-  private void reportMemory() {
+  /** Excludes the responses that were sent, which the transport charges. */
+  @Override
+  public long stateBytes() {
     long bytes = stream.heldBytes() - sentBytes;
     for (var fragment : fragments) {
       bytes += fragment.size();
     }
-    sink.hold(Math.max(0, bytes));
+    return Math.max(0, bytes);
   }
 }

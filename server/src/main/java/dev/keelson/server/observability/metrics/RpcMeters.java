@@ -1,7 +1,7 @@
 package dev.keelson.server.observability.metrics;
 
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallMeasures;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.MethodMeasures;
 import dev.keelson.server.api.fair.RateMeasures;
 import java.util.List;
@@ -77,15 +77,15 @@ record RpcMeters(CallMeasures calls) {
     families.gauge(
         "keelson_client_memory_bytes",
         "Memory held by client connections in bytes.",
-        () -> calls.budget().map(Admission::usedBytes).orElse(0L));
+        () -> calls.budget().map(MemoryBudget::usedBytes).orElse(0L));
     families.gauge(
         "keelson_client_memory_limit_bytes",
         "Size of the client memory budget in bytes.",
-        () -> calls.budget().map(Admission::limitBytes).orElse(0L));
+        () -> calls.budget().map(MemoryBudget::limitBytes).orElse(0L));
     families.counter(
         "keelson_client_memory_evictions_total",
         "Number of client connections closed to free memory.",
-        () -> calls.budget().map(Admission::evictions).orElse(0L));
+        () -> calls.budget().map(MemoryBudget::evictions).orElse(0L));
   }
 
   private void registerRates(MetricFamilies families) {

@@ -210,9 +210,13 @@ public final class WatchHub implements ChangeListener {
     wakeUp.run();
   }
 
-  void close(WatchStream stream) {
+  void close(WatchStream stream, Runnable then) {
     streamsClosed.incrementAndGet();
-    post(hub -> hub.close(stream));
+    post(
+        hub -> {
+          hub.close(stream);
+          then.run();
+        });
   }
 
   void waiting(long bytes) {

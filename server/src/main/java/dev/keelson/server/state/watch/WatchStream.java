@@ -94,8 +94,17 @@ public final class WatchStream {
 
   /** Ends all watchers. Deliveries under way may still arrive. */
   public void close() {
+    close(() -> {});
+  }
+
+  /**
+   * The same, and runs the action once the hub has dropped the watchers and the queued requests.
+   */
+  public void close(Runnable then) {
     if (!ended.getAndSet(true)) {
-      hub.close(this);
+      hub.close(this, then);
+    } else {
+      hub.afterQueuedRequests(then);
     }
   }
 

@@ -48,7 +48,7 @@ class BoundedViewTest {
   @Tag("MEM-bound")
   void aPageThatIsTooLargeIsCutAndARangeWithoutLimitRefused() {
     var engine = MemoryEngine.open(new SimulatedDisk(1), Path.of("/state"));
-    var admission = new Admission(new CallBudget(1, 1, 2 << 20, 1));
+    var memoryBudget = new MemoryBudget(new CallBudget(1, 1, 2 << 20, 1));
     try (var store = MvccStore.open(engine, MvccConfig.defaults())) {
       var txn = store.begin();
       for (int key = 1; key <= 30; key++) {
@@ -58,7 +58,7 @@ class BoundedViewTest {
       store.commitBatch(new LogPosition(1, 1));
       var all = RangeQuery.all(new KeyRange.From(Bytes.wrap(new byte[] {1})));
       try (var view = store.openView()) {
-        try (var memory = admission.readMemory()) {
+        try (var memory = memoryBudget.readMemory()) {
           var outcome = new BoundedView(view, memory).range(all.withLimit(30));
 
           assertThat(outcome).isInstanceOf(RangeOutcome.Found.class);
@@ -67,7 +67,7 @@ class BoundedViewTest {
           assertThat(page.more()).isTrue();
           assertThat(page.count()).isEqualTo(30);
         }
-        try (var memory = admission.readMemory()) {
+        try (var memory = memoryBudget.readMemory()) {
           var bounded = new BoundedView(view, memory);
           assertThatThrownBy(() -> bounded.range(all)).isInstanceOf(AnswerTooLargeException.class);
         }

@@ -9,17 +9,20 @@ import dev.keelson.api.etcdserverpb.PutRequest;
 import dev.keelson.api.etcdserverpb.PutResponse;
 import dev.keelson.api.etcdserverpb.RangeRequest;
 import dev.keelson.api.etcdserverpb.RangeResponse;
+import dev.keelson.api.etcdserverpb.TxnResponse;
+import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.etcdserverpb.WatchResponse;
-import dev.keelson.server.api.fair.Flow;
+import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.port.IdleReader;
-import io.grpc.Status;
-import io.netty.channel.DefaultEventLoop;
+import dev.keelson.server.api.service.MemoryStore;
+import dev.keelson.server.replication.replica.Completion;
+import dev.keelson.server.replication.replica.Outcome;
+import dev.keelson.server.state.apply.ApplyResult;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("MEM-bound")
 class EndedCallMemoryTest {
   private static final int CALLS = 100;
+  private static final int LARGE_BYTES = 1 << 20;
   private static final long CALL_BYTES = 1 << 10;
   private static final long HOUR_MILLIS = 3_600_000;
 
@@ -50,7 +54,7 @@ class EndedCallMemoryTest {
         KVGrpc.newBlockingStub(port.channel).put(PutRequest.getDefaultInstance());
       }
 
-      assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
+      assertThat(port.memoryBudget.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
     }
   }
 
@@ -71,140 +75,121 @@ class EndedCallMemoryTest {
       new IdleReader(port.channel, 7).send(RangeRequest.getDefaultInstance());
       await().until(() -> handled.get() == 7);
 
-      assertThat(port.admission.isHalfFull()).isFalse();
+      assertThat(port.memoryBudget.isHalfFull()).isFalse();
     }
   }
 
   @Test
   void aStreamStaysChargedAfterAReadHasFailedAtItsEnd() {
-    var failures = new AtomicInteger();
-    StreamHandler<WatchRequest, WatchResponse> handler =
-        sink -> {
-          sink.hold(CALLS * CALL_BYTES);
-          sink.chargeReadsTo(
-              _ -> {
-                throw new IllegalStateException("planted");
-              });
-          sink.read(_ -> 0, _ -> {}, _ -> sink.executeAfter(0, failures::incrementAndGet));
-          return new StreamCalls().receiver(sink, StreamCalls.Manner.KEEP);
-        };
-    try (var port = StreamPort.serving(handler)) {
-      port.open().take(1);
-      await().until(() -> failures.get() == 1);
+    var call =
+        stream(
+            sink -> {
+              failAfterReading(sink);
+              sink.read(Extent.RANGE, _ -> 0, _ -> {}, _ -> {});
+            });
+    call.run();
 
-      assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
-    }
+    assertThat(call.failures).hasSize(1);
+    assertThat(call.account.heldBytes()).isGreaterThanOrEqualTo(CALL_BYTES);
+  }
+
+  @Test
+  void aUnaryCallStaysChargedAfterAReadHasFailedAtItsEnd() {
+    var call =
+        unary(
+            scope -> {
+              failAfterReading(scope);
+              scope.read(Extent.RANGE, _ -> {});
+            });
+    call.run();
+
+    assertThat(call.failures).hasSize(1);
+    assertThat(call.account.heldBytes()).isGreaterThanOrEqualTo(CALL_BYTES);
   }
 
   @Test
   void aResponseStaysChargedWhileItWaitsForTheThreadOfItsEndedStream() {
-    long responseBytes = 1 << 20;
-    var admission = new AtomicReference<Admission>();
-    var chargedAtTheEnd = new CompletableFuture<Long>();
-    StreamHandler<WatchRequest, WatchResponse> handler =
-        sink -> {
-          sink.executeAfter(
-              0,
-              () -> {
-                var read = new CompletableFuture<Boolean>();
-                sink.read(
-                    _ -> {
-                      sink.holdResponses(responseBytes);
-                      return read.complete(true);
-                    },
-                    _ -> {},
-                    sink::fail);
-                read.join();
-                sink.complete();
-              });
-          return new StreamReceiver<>() {
-            @Override
-            public void message(WatchRequest request) {}
+    var call =
+        stream(
+            sink ->
+                sink.readResponse(
+                    new ResponseRead<>(0, (_, _) -> 0, _ -> LARGE_BYTES), _ -> {}, sink::fail));
+    call.tasks.remove().run();
 
-            @Override
-            public void halfClosed() {}
-
-            @Override
-            public void writable() {}
-
-            @Override
-            public void ended() {
-              chargedAtTheEnd.complete(admission.get().usedBytes());
-            }
-          };
-        };
-    try (var port = StreamPort.serving(handler)) {
-      admission.set(port.admission);
-      port.open().take(1);
-
-      assertThat(chargedAtTheEnd.join()).isGreaterThan(responseBytes);
-      await().until(() -> port.admission.usedBytes() < responseBytes);
-    }
+    assertChargedUntilItsTasksHaveRun(call);
   }
 
   @Test
   void aPartOfACancelledResponseStaysChargedWhileItWaitsForItsThread() {
-    int partBytes = 1 << 20;
-    var loop = new DefaultEventLoop();
-    var busy = new CompletableFuture<Void>();
-    AnswerSource.Opener opener =
-        resources -> {
-          resources.memory().take(partBytes);
-          return Optional.of(() -> new AnswerPart(new byte[partBytes], 0, partBytes));
-        };
-    try (var port = StreamPort.serving(new StreamCalls().handler(StreamCalls.Manner.KEEP))) {
-      loop.execute(busy::join);
-      await().until(() -> loop.pendingTasks() == 0);
-      var lane = new CallLane(loop, port.environment.readPool()::openView);
-      var account = port.admission.open("client", () -> {});
-      var answer =
-          new StreamedAnswer(opener, new NoCall(), port.environment, lane, account, Flow.NONE);
-      answer.start();
-      await().until(() -> loop.pendingTasks() == 1);
+    var call =
+        unary(
+            scope ->
+                scope.stream(
+                    resources -> {
+                      resources.memory().take(LARGE_BYTES);
+                      return Optional.of(
+                          () -> new AnswerPart(new byte[LARGE_BYTES], 0, LARGE_BYTES));
+                    }));
+    call.tasks.remove().run();
+    call.tasks.remove().run();
 
-      answer.close();
-
-      assertThat(account.heldBytes()).isGreaterThanOrEqualTo(partBytes);
-      busy.complete(null);
-      await().until(() -> account.heldBytes() == 0);
-    } finally {
-      busy.complete(null);
-      loop.shutdownGracefully(0, 0, TimeUnit.SECONDS).syncUninterruptibly();
-    }
+    assertChargedUntilItsTasksHaveRun(call);
   }
 
-  private static final class NoCall implements StreamedAnswer.Target {
-    @Override
-    public boolean isReady() {
-      return false;
-    }
+  @Test
+  void theResultOfACancelledWriteEvictsNobody() {
+    var pending = new CompletableFuture<Completion<ApplyResult>>();
+    var call = unary(scope -> pending.complete(scope.onOutcome(_ -> {})));
+    call.takeResponseMemory();
+    call.cancel();
+    var response = TxnResponse.newBuilder();
+    response
+        .addResponsesBuilder()
+        .getResponsePutBuilder()
+        .getPrevKvBuilder()
+        .setValue(ByteString.copyFrom(new byte[4 * LARGE_BYTES]));
 
-    @Override
-    public void send(AnswerPart part) {}
+    pending.join().complete(new Outcome.Success<>(new ApplyResult.TxnDone(1, response.build())));
 
-    @Override
-    public void retainRequest() {}
+    assertThat(call.budget.evictions()).isZero();
+  }
 
-    @Override
-    public void releaseRequest() {}
+  private static void assertChargedUntilItsTasksHaveRun(ManualCall<?, ?> call) {
+    call.cancel();
+    assertThat(call.account.heldBytes()).isGreaterThan(LARGE_BYTES);
+    call.run();
+    assertThat(call.budget.isUnused()).isTrue();
+  }
 
-    @Override
-    public void scanned(long bytes) {}
+  private static void failAfterReading(CallScope scope) {
+    scope.reportReadsTo(
+        _ -> {
+          throw new IllegalStateException("planted");
+        });
+  }
 
-    @Override
-    public void close(Status status) {}
+  private static ManualCall<?, ?> unary(Consumer<CallContext> handler) {
+    var call = new ManualCall<>(KVGrpc.getRangeMethod(), new MemoryStore()::openView);
+    call.unary(RangeRequest.getDefaultInstance(), (_, scope, _) -> handler.accept(scope));
+    return call;
+  }
 
-    @Override
-    public void failUnexpectedly(RuntimeException cause) {
-      throw cause;
-    }
+  private static ManualCall<?, ?> stream(Consumer<StreamSink<?>> opened) {
+    var call = new ManualCall<>(WatchGrpc.getWatchMethod(), new MemoryStore()::openView);
+    call.stream(
+        WatchRequest.getDefaultInstance(),
+        sink -> {
+          opened.accept(sink);
+          return new StreamCalls().receiver(sink, StreamCalls.Manner.KEEP);
+        });
+    return call;
   }
 
   @Test
   void aStreamStaysChargedWhileATaskRefersToIt() throws Exception {
     StreamHandler<WatchRequest, WatchResponse> handler =
         sink -> {
-          sink.executeAfter(HOUR_MILLIS, () -> {});
+          sink.resumeAfter(HOUR_MILLIS, () -> {});
           return new StreamCalls().receiver(sink, StreamCalls.Manner.ECHO);
         };
     try (var port = StreamPort.serving(handler)) {
@@ -212,7 +197,7 @@ class EndedCallMemoryTest {
         assertThat(port.open().take(1).halfClose().awaitEnd().isOk()).isTrue();
       }
 
-      assertThat(port.admission.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
+      assertThat(port.memoryBudget.usedBytes()).isGreaterThan(CALLS * CALL_BYTES);
     }
   }
 }

@@ -45,11 +45,11 @@ class StreamCallTest {
       await().until(() -> calls.requests.contains(1L));
 
       var sink = calls.sinks.getFirst();
-      sink.execute(() -> sink.requestMore(1));
+      sink.resume(() -> sink.requestMore(1));
 
       await().until(() -> calls.requests.contains(2L));
       // The third is asked for by nobody: an answer goes through, and it still has not come.
-      sink.execute(() -> sink.send(StreamCalls.answer(9)));
+      sink.resume(() -> sink.send(StreamCalls.answer(9)));
       await().until(() -> client.received().contains(9L));
       assertThat(calls.requests).containsExactly(1L, 2L);
     }
@@ -66,7 +66,7 @@ class StreamCallTest {
 
       var sink = calls.sinks.getFirst();
       for (int asked : new int[] {1, 150, 100}) {
-        sink.execute(() -> sink.requestMore(asked));
+        sink.resume(() -> sink.requestMore(asked));
       }
 
       await().until(() -> calls.requests.equals(all));
@@ -135,7 +135,7 @@ class StreamCallTest {
 
       var ran = new AtomicInteger();
       var sink = calls.sinks.getFirst();
-      sink.execute(ran::incrementAndGet);
+      sink.resume(ran::incrementAndGet);
       var next = port.open().take(10).send(2);
       await().until(() -> next.received().size() == 1);
       assertThat(ran).hasValue(0);

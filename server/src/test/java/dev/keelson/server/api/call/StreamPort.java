@@ -52,7 +52,7 @@ public final class StreamPort implements AutoCloseable {
   private final ReadPool readPool;
   private final Server server;
   final ManagedChannel channel;
-  final Admission admission;
+  final MemoryBudget memoryBudget;
   final CallEnvironment environment;
 
   public StreamPort(CallBudget budget, StreamHandler<WatchRequest, WatchResponse> handler) {
@@ -64,7 +64,7 @@ public final class StreamPort implements AutoCloseable {
   }
 
   private StreamPort(CallBudget budget, ApiMethod<?, ?> method, RaftStatus initial) {
-    admission = new Admission(budget);
+    memoryBudget = new MemoryBudget(budget);
     status = initial;
     Supplier<RaftStatus> statusNow = () -> status;
     streams = new OpenStreams(statusNow, clock, ELECTION_TIMEOUT_MILLIS);
@@ -73,7 +73,7 @@ public final class StreamPort implements AutoCloseable {
     environment =
         new CallEnvironment(
             new CallGate(statusNow, 1),
-            admission,
+            memoryBudget,
             readPool,
             new FailureLog(new SystemClock(), (thread, cause) -> {}),
             new SlowCalls(new SystemClock(), Long.MAX_VALUE),
@@ -81,7 +81,7 @@ public final class StreamPort implements AutoCloseable {
             measures,
             TestAccess.OFF,
             MAX_MESSAGE_BYTES);
-    var lane = new CallLane(loops.group().next(), store::openView);
+    var executor = new EventLoopExecutor(loops.group().next(), store::openView);
     var service =
         new ServiceBinder(environment, CallDecorator.NONE, CallAudit.NONE)
             .bind(List.of(method))
@@ -93,7 +93,7 @@ public final class StreamPort implements AutoCloseable {
                     new Connections(
                         GrpcMethods.of(List.of(service), new UnknownMethods(Set.of())),
                         environment,
-                        Attributes.newBuilder().set(ServiceBinder.LANE, lane).build())))
+                        Attributes.newBuilder().set(ServiceBinder.EXECUTOR, executor).build())))
             .channelType(loops.channelType())
             .bossEventLoopGroup(loops.group())
             .workerEventLoopGroup(loops.group())
@@ -159,7 +159,7 @@ public final class StreamPort implements AutoCloseable {
       return new ChannelInboundHandlerAdapter() {
         @Override
         public void handlerAdded(ChannelHandlerContext context) {
-          ConnectionMeter.install(context.channel(), environment.admission(), false);
+          ConnectionMeter.install(context.channel(), environment.memoryBudget(), false);
           calls.belongsTo(context.channel(), client);
           context
               .pipeline()

@@ -8,18 +8,18 @@ import dev.keelson.api.etcdserverpb.WatchResponse;
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.raft.RaftStatus;
 import dev.keelson.raft.Role;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.CallEnvironment;
+import dev.keelson.server.api.call.CallExecutors;
 import dev.keelson.server.api.call.CallGate;
-import dev.keelson.server.api.call.CallLanes;
 import dev.keelson.server.api.call.CallMeasures;
 import dev.keelson.server.api.call.ConnectionMeter;
 import dev.keelson.server.api.call.EncodedAnswer;
 import dev.keelson.server.api.call.FailureLog;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.OpenStreams;
 import dev.keelson.server.api.call.ReadPool;
 import dev.keelson.server.api.call.Right;
@@ -52,7 +52,7 @@ import java.util.function.Supplier;
 final class GatewayPort implements AutoCloseable {
   static final int MAX_MESSAGE_BYTES = 1_000;
 
-  final Admission admission = new Admission(CallBudget.DEFAULT);
+  final MemoryBudget memoryBudget = new MemoryBudget(CallBudget.DEFAULT);
   final OpenStreams streams;
   volatile RaftStatus status = FakeReplica.status(Role.LEADER, FakeReplica.MEMBER);
   private final EventLoops loops = EventLoops.start(1, TestAccess.NO_BUGS);
@@ -67,7 +67,7 @@ final class GatewayPort implements AutoCloseable {
     var environment =
         new CallEnvironment(
             new CallGate(statusNow, 1),
-            admission,
+            memoryBudget,
             readPool,
             new FailureLog(new SystemClock(), (thread, cause) -> {}),
             new SlowCalls(new SystemClock(), Long.MAX_VALUE),
@@ -81,7 +81,7 @@ final class GatewayPort implements AutoCloseable {
             api,
             new ServiceBinder(environment, CallDecorator.NONE, CallAudit.NONE).bind(api),
             new UnknownMethods(Set.of()),
-            new CallLanes(store::openView),
+            new CallExecutors(store::openView),
             environment);
     var routes = new HttpRoutes(Map.of(), Map.of("/v3/", gateway), HttpPolicy.OPEN, () -> true);
     server =
@@ -93,7 +93,7 @@ final class GatewayPort implements AutoCloseable {
                 new ChannelInitializer<>() {
                   @Override
                   protected void initChannel(Channel channel) {
-                    ConnectionMeter.install(channel, admission, false);
+                    ConnectionMeter.install(channel, memoryBudget, false);
                     routes.serve(channel.pipeline());
                   }
                 })
@@ -132,7 +132,7 @@ final class GatewayPort implements AutoCloseable {
     try {
       await("all memory is released")
           .pollDelay(Duration.ZERO)
-          .until(admission::usedBytes, used -> used == 0);
+          .until(memoryBudget::usedBytes, used -> used == 0);
     } finally {
       loops.close();
       readPool.close();

@@ -92,10 +92,10 @@ class GatewayStreamTest {
       await().until(() -> calls.requests.contains(1L));
 
       var sink = calls.sinks.getFirst();
-      sink.execute(() -> sink.requestMore(1));
+      sink.resume(() -> sink.requestMore(1));
 
       await().until(() -> calls.requests.contains(2L));
-      sink.execute(() -> sink.send(WatchResponse.newBuilder().setWatchId(9).build()));
+      sink.resume(() -> sink.send(WatchResponse.newBuilder().setWatchId(9).build()));
       assertThat(number(client)).isEqualTo(9);
       assertThat(calls.requests).containsExactly(1L, 2L);
     }
@@ -129,15 +129,15 @@ class GatewayStreamTest {
           .pollInterval(Duration.ofMillis(200))
           .until(() -> before.getAndSet(pushed.get()) == pushed.get());
       assertThat(pushed.get()).isLessThan(pushes / 2);
-      await().until(() -> port.admission.usedBytes() > 0);
-      assertThat(port.admission.usedBytes()).isLessThan(256 << 10);
+      await().until(() -> port.memoryBudget.usedBytes() > 0);
+      assertThat(port.memoryBudget.usedBytes()).isLessThan(256 << 10);
       assertThat(calls.requests).hasSize(1);
 
       client.close();
       pusher.join();
       // That it has gone is behind what it sent.
       var sink = calls.sinks.getFirst();
-      sink.execute(() -> sink.requestMore(Integer.MAX_VALUE));
+      sink.resume(() -> sink.requestMore(Integer.MAX_VALUE));
       calls.awaitEnded(1);
     }
   }

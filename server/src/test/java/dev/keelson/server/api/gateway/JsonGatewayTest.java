@@ -62,9 +62,9 @@ class JsonGatewayTest {
 
   @Test
   void putWithinTheDefaultLimitIsNotVeryLarge() throws Exception {
-    var admission = port.measures.budget().orElseThrow();
-    var other = admission.open("other", () -> {}).holding(Use.STATE);
-    assertThat(other.setRequest(admission.limitBytes() / 10)).isTrue();
+    var memoryBudget = port.measures.budget().orElseThrow();
+    var other = memoryBudget.open("other", () -> {}).reservation(Use.STATE);
+    assertThat(other.setRequest(memoryBudget.limitBytes() / 10)).isTrue();
 
     var put = post("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"" + "A".repeat(2_000_000) + "\"}");
 

@@ -1,19 +1,22 @@
 package dev.keelson.server.api.inspect;
 
 import com.google.protobuf.Message;
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.api.status.StatusCode;
 import dev.keelson.machine.disk.MemoryDisk;
 import dev.keelson.machine.testing.ManualWorker;
 import dev.keelson.raft.LogPosition;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.Answer;
+import dev.keelson.server.api.call.AnswerSource;
 import dev.keelson.server.api.call.ApiMethod;
 import dev.keelson.server.api.call.CallAudit;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.CallContext;
 import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.TestAccess;
 import dev.keelson.server.api.call.UnaryMethod;
+import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.api.service.ClientServices;
 import dev.keelson.server.api.service.Monitoring;
 import dev.keelson.server.api.service.ServiceDependencies;
@@ -22,10 +25,13 @@ import dev.keelson.server.maintenance.usage.LoadTables;
 import dev.keelson.server.maintenance.usage.MemberUsage;
 import dev.keelson.server.maintenance.usage.SpaceScan;
 import dev.keelson.server.replication.PeerSurvey;
+import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.transport.MemberTransport;
 import dev.keelson.server.state.apply.LiveStore;
 import dev.keelson.server.state.apply.MemberRegister;
 import dev.keelson.server.state.auth.AuthState;
+import dev.keelson.server.state.auth.Caller;
+import dev.keelson.server.state.auth.Client;
 import dev.keelson.server.state.auth.NoTokens;
 import dev.keelson.server.state.auth.PublishedAuthState;
 import dev.keelson.storage.mvcc.MvccConfig;
@@ -37,9 +43,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** A store behind a member's real Inspect handlers, on clocks that make each call repeatable. */
 final class TenantStore implements AutoCloseable {
@@ -101,7 +110,7 @@ final class TenantStore implements AutoCloseable {
             member.leases(),
             TestAccess.dependencies(new PublishedAuthState(auth), new NoTokens()));
     var limits = new ServerConfig.Limits(1 << 30, 1 << 20, 128, 100, 0, List.of(), "");
-    services = new ClientServices(own, limits, new Admission(CallBudget.DEFAULT));
+    services = new ClientServices(own, limits, new MemoryBudget(CallBudget.DEFAULT));
   }
 
   private static <T> T unused(Class<T> type) {
@@ -187,6 +196,64 @@ final class TenantStore implements AutoCloseable {
     public void whenOver(Runnable work) {}
 
     @Override
+    public void respondOn(Executor thread, Runnable work) {
+      try {
+        thread.execute(() -> resume(work));
+      } catch (RejectedExecutionException e) {
+        fail(EtcdError.REQUEST_TOO_MANY_REQUESTS);
+      }
+    }
+
+    @Override
+    public <T> Completion<T> track(Completion<T> callback) {
+      return callback;
+    }
+
+    @Override
+    public void identified(Caller caller) {}
+
+    @Override
+    public void endThrough(Executor hub) {}
+
+    @Override
+    public void reportReadsTo(LongConsumer bytes) {}
+
+    @Override
+    public Client client() {
+      return Client.LOCAL;
+    }
+
+    @Override
+    public Flow flow() {
+      return Flow.NONE;
+    }
+
+    @Override
+    public void proposeWithResult(Runnable write) {
+      write.run();
+    }
+
+    @Override
+    public boolean hasResultMemory() {
+      return true;
+    }
+
+    @Override
+    public void stream(AnswerSource.Opener opener) {
+      throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public void readOrStream(Extent extent, Consumer<ReadView> read, AnswerSource.Opener opener) {
+      stream(opener);
+    }
+
+    @Override
+    public CallContext detachedOnceProposed() {
+      return this;
+    }
+
+    @Override
     public CallContext detached() {
       return this;
     }
@@ -197,7 +264,7 @@ final class TenantStore implements AutoCloseable {
     }
 
     @Override
-    public boolean hasAnswerMemory() {
+    public boolean hasResponseMemory() {
       return true;
     }
 

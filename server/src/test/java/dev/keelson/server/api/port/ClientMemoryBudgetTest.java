@@ -15,10 +15,10 @@ import dev.keelson.api.etcdserverpb.WatchCreateRequest;
 import dev.keelson.api.etcdserverpb.WatchGrpc;
 import dev.keelson.api.etcdserverpb.WatchRequest;
 import dev.keelson.api.status.EtcdError;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.ClientAccount.Use;
-import dev.keelson.server.api.call.Holding;
+import dev.keelson.server.api.call.MemoryBudget;
+import dev.keelson.server.api.call.MemoryReservation;
 import dev.keelson.server.api.call.MethodMeasures;
 import dev.keelson.server.api.http.JsonStream;
 import io.grpc.CallOptions;
@@ -48,7 +48,7 @@ class ClientMemoryBudgetTest {
 
   private final TestPort port =
       TestPort.start(new CallBudget(16 << 20, 1_000, 4 << 20, 4 << 20, 100, 120_000));
-  private final Admission budget = port.measures.budget().orElseThrow();
+  private final MemoryBudget budget = port.measures.budget().orElseThrow();
 
   @AfterEach
   void close() {
@@ -94,12 +94,12 @@ class ClientMemoryBudgetTest {
       patiently().until(() -> putMeasures().started() == 2);
 
       // Connections that hold less each exhaust the budget, so that the two real ones rank first.
-      var others = new ArrayList<Holding>();
+      var others = new ArrayList<MemoryReservation>();
       while (budget.evictions() == 0) {
-        others.add(budget.open("other", () -> {}).holding(Use.STATE));
+        others.add(budget.open("other", () -> {}).reservation(Use.STATE));
         others.getLast().set(1_000);
       }
-      others.forEach(Holding::close);
+      others.forEach(MemoryReservation::close);
 
       assertThat(grpc.awaitTrailers()).contains(EXHAUSTED);
       assertThat(json.status()).isEqualTo(503);

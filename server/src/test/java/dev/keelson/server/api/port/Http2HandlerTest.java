@@ -9,9 +9,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.keelson.machine.testing.ManualClock;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.ConnectionMeter;
+import dev.keelson.server.api.call.MemoryBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -44,7 +44,7 @@ class Http2HandlerTest {
   @BeforeEach
   void connect() {
     channel.freezeTime();
-    ConnectionMeter.install(channel, new Admission(CallBudget.DEFAULT), false);
+    ConnectionMeter.install(channel, new MemoryBudget(CallBudget.DEFAULT), false);
     channel.pipeline().addLast(handler);
     channel.writeInbound(Http2CodecUtil.connectionPrefaceBuf());
     send(SETTINGS, 0, 0, new byte[0]);

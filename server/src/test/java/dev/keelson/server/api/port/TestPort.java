@@ -2,10 +2,10 @@ package dev.keelson.server.api.port;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.time.SystemClock;
-import dev.keelson.server.api.call.Admission;
 import dev.keelson.server.api.call.CallBudget;
 import dev.keelson.server.api.call.CallDecorator;
 import dev.keelson.server.api.call.CallMeasures;
+import dev.keelson.server.api.call.MemoryBudget;
 import dev.keelson.server.api.call.StreamTiming;
 import dev.keelson.server.api.call.TestAccess;
 import dev.keelson.server.api.http.HealthMeasures;
@@ -293,7 +293,7 @@ public final class TestPort implements AutoCloseable {
 
   /** What the port serves, to be called without it. */
   public ClientServices services() {
-    return new ClientServices(dependencies, config.limits(), new Admission(config.budget()));
+    return new ClientServices(dependencies, config.limits(), new MemoryBudget(config.budget()));
   }
 
   public InetSocketAddress address() {

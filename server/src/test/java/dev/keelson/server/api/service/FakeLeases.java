@@ -1,6 +1,7 @@
 package dev.keelson.server.api.service;
 
 import dev.keelson.raft.RandomSource;
+import dev.keelson.server.api.call.CallScope;
 import dev.keelson.server.lease.LeaseStats;
 import dev.keelson.server.lease.LeaseTime;
 import dev.keelson.server.lease.Leases;
@@ -35,7 +36,8 @@ public final class FakeLeases implements Leases {
   /** Nobody is told of anything. */
   public record NoWatch() implements KeyWatch {
     @Override
-    public Registration follow(KeyRange range, long fromRevision, Listener listener) {
+    public Registration follow(
+        CallScope call, KeyRange range, long fromRevision, Listener listener) {
       return () -> {};
     }
   }

@@ -97,10 +97,10 @@ class LargeValueIsolationTest {
   void unreadResponsesDoNotDelayTheWritesOfOtherConnections() throws Exception {
     try (var port = portWithSmallHeap()) {
       deleteLargeValues(port, KVGrpc.newFutureStub(port.channel()), 1);
-      var admission = port.measures.budget().orElseThrow();
+      var memoryBudget = port.measures.budget().orElseThrow();
       // Not OUTPUT, which would be evicted after some seconds.
-      var unread = admission.open("flooder", () -> {}).holding(Use.BUILDING);
-      unread.set(admission.limitBytes() / 4 * 3 - (512 << 10));
+      var unread = memoryBudget.open("flooder", () -> {}).reservation(Use.BUILDING);
+      unread.set(memoryBudget.limitBytes() / 4 * 3 - (512 << 10));
       var kv = KVGrpc.newFutureStub(port.channel());
 
       var put = PutRequest.newBuilder().setKey(copyFromUtf8("k")).setPrevKv(true).build();

@@ -4,31 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
-import dev.keelson.api.status.EtcdError;
-import dev.keelson.api.status.StatusCode;
+import dev.keelson.api.v3electionpb.ElectionGrpc;
 import dev.keelson.api.v3electionpb.LeaderRequest;
 import dev.keelson.api.v3electionpb.LeaderResponse;
 import dev.keelson.raft.Bytes;
-import dev.keelson.server.api.call.CallContext.Extent;
-import dev.keelson.server.api.call.Credentials;
+import dev.keelson.server.api.call.CallScope;
 import dev.keelson.server.api.call.LinearizableReads;
-import dev.keelson.server.api.call.StreamSink;
+import dev.keelson.server.api.call.ManualCall;
 import dev.keelson.server.api.call.TestAccess;
 import dev.keelson.server.api.port.TestPort;
 import dev.keelson.server.cluster.ServerIdentity;
 import dev.keelson.server.state.apply.WireBytes;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
-import dev.keelson.storage.mvcc.ReadView;
 import dev.keelson.storage.mvcc.Revision;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,19 +32,9 @@ class ObserveStreamTest {
 
   private final MemoryStore store = new MemoryStore();
   private final FakeReplica replica = new FakeReplica(store);
-  private final Sink sink = new Sink(store);
+  private final ManualCall<LeaderRequest, LeaderResponse> call =
+      new ManualCall<>(ElectionGrpc.getObserveMethod(), store::openView);
   private final Watch watch = new Watch();
-  private final ObserveStream observer =
-      new ObserveStream(
-          sink,
-          sink::send,
-          watch,
-          TestAccess.OFF,
-          new LinearizableReads(replica, TestAccess.OFF),
-          new ResponseHeaders(
-              new ServerIdentity(TestPort.CLUSTER, FakeReplica.MEMBER),
-              replica::status,
-              store::revision));
 
   @AfterEach
   void close() {
@@ -61,23 +44,23 @@ class ObserveStreamTest {
   @Test
   @Tag("MEM-bound")
   void watchedRangeStaysCharged() {
-    observe();
+    var observer = observe();
     observer.writable();
 
-    assertThat(sink.held).isEqualTo(2L * "e/".length());
+    assertThat(observer.stateBytes()).isEqualTo(2L * "e/".length());
   }
 
   @Test
   @Tag("MEM-bound")
   void endedObserverIsReleasedOnlyWithItsWatch() {
-    var released = new AtomicBoolean();
-    observer.ended();
+    observe();
+    followed();
+    call.cancel();
+    call.run();
 
-    observer.whenReleased(() -> released.set(true));
-
-    assertThat(released).isFalse();
+    assertThat(call.account.heldBytes()).isPositive();
     watch.release.run();
-    assertThat(released).isTrue();
+    assertThat(call.budget.isUnused()).isTrue();
   }
 
   @Test
@@ -85,33 +68,60 @@ class ObserveStreamTest {
   void largeValueWaitsForMemoryAndIsChargedUntilItsTurn() {
     int valueBytes = 1 << 20;
     store.put(KEY, Bytes.wrap(new byte[valueBytes]), 0);
-    sink.refusals = 2;
-    sink.writable = true;
-
+    var other = call.takeResponseMemory();
     observe();
-    followed();
+    await()
+        .pollInSameThread()
+        .until(
+            () -> {
+              call.run();
+              return call.budget.waitingCalls() == 1;
+            });
+    assertThat(call.account.heldBytes()).isLessThan(valueBytes);
 
-    assertThat(sink.refusals).isNegative();
-    assertThat(sink.sent).hasSize(1);
-    assertThat(sink.heldResponses.getFirst()).isGreaterThan(valueBytes);
-    assertThat(sink.heldResponses.getLast()).isZero();
+    other.close();
+    long queued = 0;
+    while (call.sent.isEmpty()) {
+      queued = call.account.outputBytes();
+      call.tasks.remove().run();
+    }
+    assertThat(queued).isGreaterThan(valueBytes);
+    assertThat(call.account.outputBytes()).isZero();
   }
 
   @Test
   @Tag("MEM-bound")
   void watchedKeyIsChargedAndDoesNotKeepItsValue() {
     store.put(Bytes.wrap(Arrays.copyOf(KEY.toArray(), 1 << 20), 0, KEY.length()), Bytes.EMPTY, 0);
-    sink.writable = true;
 
-    observe();
+    var observer = observe();
     followed();
 
     assertThat(((KeyRange.Single) watch.range).key().backingArray()).isEqualTo(KEY.toArray());
-    assertThat(sink.held).isEqualTo(2L * "e/".length() + KEY.length());
+    assertThat(observer.stateBytes()).isEqualTo(2L * "e/".length() + KEY.length());
   }
 
-  private void observe() {
-    observer.message(LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build());
+  private ObserveStream observe() {
+    var observer = new CompletableFuture<ObserveStream>();
+    var headers =
+        new ResponseHeaders(
+            new ServerIdentity(TestPort.CLUSTER, FakeReplica.MEMBER),
+            replica::status,
+            store::revision);
+    call.stream(
+        LeaderRequest.newBuilder().setName(ByteString.copyFromUtf8("e")).build(),
+        sink -> {
+          observer.complete(
+              new ObserveStream(
+                  sink,
+                  sink::send,
+                  watch,
+                  TestAccess.OFF,
+                  new LinearizableReads(replica, TestAccess.OFF),
+                  headers));
+          return observer.join();
+        });
+    return observer.join();
   }
 
   private KeyWatch.Listener followed() {
@@ -119,7 +129,7 @@ class ObserveStreamTest {
         .pollInSameThread()
         .until(
             () -> {
-              sink.run();
+              call.run();
               return watch.listener.isPresent();
             });
     var listener = watch.listener.orElseThrow();
@@ -133,19 +143,19 @@ class ObserveStreamTest {
   void leadersThatComeAndGoAreHeldUpToABoundForAClientThatTakesNone() {
     store.put(KEY, Bytes.EMPTY, 0);
     observe();
+    call.setReady(false);
     int looks = 0;
     while (looks < replica.barriers()) {
       looks = replica.barriers();
       followed().changed(List.of(new Change.Delete(new Revision(2, 0), KEY)));
-      sink.run();
+      call.run();
       assertThat(looks).isLessThan(100);
     }
-    assertThat(sink.sent).isEmpty();
+    assertThat(call.sent).isEmpty();
 
-    sink.writable = true;
-    observer.writable();
+    call.setReady(true);
 
-    assertThat(sink.sent).hasSize(looks);
+    assertThat(call.sent).hasSize(looks);
     assertThat(replica.barriers()).as("goes on").isEqualTo(looks + 1);
   }
 
@@ -153,9 +163,10 @@ class ObserveStreamTest {
   void aMemberThatHasNoRoomToFollowSaysSo() {
     observe();
     followed().refused("etcdserver: too many requests");
-    sink.run();
+    call.run();
 
-    assertThat(sink.failure).isEqualTo("UNKNOWN etcdserver: too many requests");
+    assertThat(call.status.getCode() + " " + call.status.getDescription())
+        .isEqualTo("UNKNOWN etcdserver: too many requests");
   }
 
   private static final class Watch implements KeyWatch {
@@ -164,96 +175,11 @@ class ObserveStreamTest {
     KeyRange range = new KeyRange.Single(KEY);
 
     @Override
-    public Registration follow(KeyRange range, long fromRevision, Listener told) {
+    public Registration follow(CallScope scope, KeyRange range, long fromRevision, Listener told) {
+      scope.endThrough(action -> release = action);
       listener = Optional.of(told);
       this.range = range;
       return () -> {};
-    }
-
-    @Override
-    public void whenReleased(Runnable action) {
-      release = action;
-    }
-  }
-
-  private static final class Sink implements StreamSink<LeaderResponse> {
-    final ConcurrentLinkedQueue<Runnable> work = new ConcurrentLinkedQueue<>();
-    final List<LeaderResponse> sent = new ArrayList<>();
-    String failure = "";
-    boolean writable;
-    long held;
-    int refusals;
-    final List<Long> heldResponses = new ArrayList<>();
-    private final MemoryStore store;
-
-    Sink(MemoryStore store) {
-      this.store = store;
-    }
-
-    void run() {
-      for (var next = work.poll(); next != null; next = work.poll()) {
-        next.run();
-      }
-    }
-
-    @Override
-    public boolean isWritable() {
-      return writable;
-    }
-
-    @Override
-    public void send(LeaderResponse message) {
-      sent.add(message);
-    }
-
-    @Override
-    public void hold(long bytes) {
-      held = bytes;
-    }
-
-    @Override
-    public void holdResponses(long bytes) {
-      heldResponses.add(bytes);
-    }
-
-    @Override
-    public boolean hasResponseMemory() {
-      return refusals-- <= 0;
-    }
-
-    @Override
-    public void requestMore(int count) {}
-
-    @Override
-    public void complete() {}
-
-    @Override
-    public void fail(StatusCode code, String message) {
-      failure = code + " " + message;
-    }
-
-    @Override
-    public void execute(Runnable next) {
-      work.add(next);
-    }
-
-    @Override
-    public void executeAfter(long millis, Runnable next) {
-      work.add(next);
-    }
-
-    @Override
-    public <T> void read(
-        Extent extent, Function<ReadView, T> read, Consumer<T> then, Consumer<EtcdError> failed) {
-      try (var view = store.openView()) {
-        var found = read.apply(view);
-        work.add(() -> then.accept(found));
-      }
-    }
-
-    @Override
-    public Credentials credentials() {
-      return Credentials.NONE;
     }
   }
 }

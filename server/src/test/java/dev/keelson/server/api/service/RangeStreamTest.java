@@ -224,7 +224,8 @@ class RangeStreamTest {
     port = TestPort.start(new CallBudget(100, 1 << 20, 8 << 20, 10));
     kv = KVGrpc.newBlockingStub(port.channel());
     fill(1, 10);
-    var others = port.measures.budget().orElseThrow().open("others", () -> {}).holding(Use.OUTPUT);
+    var others =
+        port.measures.budget().orElseThrow().open("others", () -> {}).reservation(Use.OUTPUT);
     port.views =
         () -> {
           others.set(8 << 20);

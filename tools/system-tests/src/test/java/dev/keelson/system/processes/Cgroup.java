@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** A memory cgroup, version 1 or 2, below that of this process. */
+/** A memory cgroup, version 1 or 2, as close to that of this process as possible. */
 final class Cgroup implements AutoCloseable {
   private static final Path MOUNT = Path.of("/sys/fs/cgroup");
 
@@ -21,7 +21,11 @@ final class Cgroup implements AutoCloseable {
   /** Skips the test if the machine does not let it create a cgroup with a memory limit. */
   static Cgroup withLimit(long bytes) {
     try {
-      var cgroup = new Cgroup(Files.createDirectory(own().resolve("keelson-" + UUID.randomUUID())));
+      var cgroup =
+          new Cgroup(
+              Files.createDirectory(
+                  parent(MOUNT, Files.readAllLines(Path.of("/proc/self/cgroup")))
+                      .resolve("keelson-" + UUID.randomUUID())));
       try {
         cgroup.limit(bytes);
       } catch (IOException e) {
@@ -35,21 +39,28 @@ final class Cgroup implements AutoCloseable {
     }
   }
 
-  private static Path own() throws IOException {
+  /** Where a process with these lines in {@code /proc/self/cgroup} can create a memory cgroup. */
+  static Path parent(Path mount, List<String> memberships) throws IOException {
     Path unified = null;
-    for (String line : Files.readAllLines(Path.of("/proc/self/cgroup"))) {
+    for (String line : memberships) {
       String[] fields = line.split(":", 3);
       if (fields[1].equals("memory")) {
-        return inMount(MOUNT.resolve("memory"), fields[2]);
+        return inMount(mount.resolve("memory"), fields[2]);
       }
       if (fields[1].isEmpty()) {
-        unified = inMount(MOUNT, fields[2]);
+        unified = inMount(mount, fields[2]);
       }
     }
     if (unified == null) {
       throw new IOException("this process is in no memory cgroup");
     }
-    return unified;
+    // In version 2, a cgroup with processes cannot pass the memory controller to its children.
+    for (Path group = unified; group.startsWith(mount); group = group.resolveSibling("")) {
+      if (Files.readString(group.resolve("cgroup.subtree_control")).contains("memory")) {
+        return group;
+      }
+    }
+    throw new IOException("no cgroup above this process enables the memory controller");
   }
 
   /** A container may have only its own cgroup mounted. */

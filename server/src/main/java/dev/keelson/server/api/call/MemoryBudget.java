@@ -13,14 +13,11 @@ import org.jspecify.annotations.Nullable;
  * the total is reached: one for requests in progress, and one for responses. Near the total, {@link
  * Eviction} closes connections. Thread-safe.
  */
-public final class Admission {
-  /** Between two looks whether there is room for another large answer. */
-  public static final long ROOM_LOOK_MILLIS = 50;
-
+public final class MemoryBudget {
   /** Between two calls of {@link #tick}. */
   public static final long TICK_MILLIS = 250;
 
-  /** Calls are counted above the bytes, so that one atomic step judges both. */
+  /** Calls are counted above the bytes, so that one atomic step checks both. */
   private static final int BYTE_BITS = 40;
 
   private static final long BYTE_MASK = (1L << BYTE_BITS) - 1;
@@ -47,6 +44,7 @@ public final class Admission {
 
   private final CallBudget budget;
   private final Eviction eviction = new Eviction(this);
+  private final MemoryWaiters waiters = new MemoryWaiters();
   private final AtomicLong used = new AtomicLong();
 
   /** The part of {@link #used} that closed connections are about to release. */
@@ -57,7 +55,7 @@ public final class Admission {
   private final AtomicInteger streams = new AtomicInteger();
   private final AtomicLong outboundBytes = new AtomicLong();
 
-  /** Whether a response found no room since the last tick. */
+  /** Whether a response found no memory since the last tick. */
   private volatile boolean outboundWanted;
 
   /** Whether a very large request was refused while it arrived, since the last tick. */
@@ -68,7 +66,7 @@ public final class Admission {
 
   private volatile @Nullable WriteQueue writes;
 
-  public Admission(CallBudget budget) {
+  public MemoryBudget(CallBudget budget) {
     this.budget = budget;
     this.veryLarge = new VeryLargeShare(budget);
   }
@@ -90,6 +88,26 @@ public final class Admission {
   /** The bytes that all connections hold. */
   public long usedBytes() {
     return used.get();
+  }
+
+  /** The number of calls that wait for memory. */
+  public int waitingCalls() {
+    return waiters.size();
+  }
+
+  /** Whether nothing is charged to the total or to any share, and no call waits. */
+  public boolean isUnused() {
+    return (used.get()
+            | leaving.get()
+            | inbound.get()
+            | outboundBytes.get()
+            | streams.get()
+            | waiters.size())
+        == 0;
+  }
+
+  MemoryWaiters waiters() {
+    return waiters;
   }
 
   public long limitBytes() {
@@ -117,6 +135,8 @@ public final class Admission {
     }
     if (used.addAndGet(bytes) > level(EVICT_ABOVE) && bytes > 0 && needsEviction()) {
       eviction.freeMemory();
+    } else if (bytes < 0) {
+      waiters.signal();
     }
   }
 
@@ -153,6 +173,7 @@ public final class Admission {
   /** Advances the time by which stalls are measured; called by one thread. */
   public void tick() {
     eviction.tick();
+    waiters.tick();
     if (outboundWanted) {
       outboundWanted = false;
       eviction.freeResponses(budget.maxOutboundBytes());
@@ -249,8 +270,8 @@ public final class Admission {
 
   // The share of responses
 
-  /** Room for what one range read returns, until it is closed. */
-  public CallReadMemory readMemory() {
+  /** Memory for the result of one range read, until it is closed. */
+  CallReadMemory readMemory() {
     return new CallReadMemory(this, unused -> false);
   }
 
@@ -283,7 +304,7 @@ public final class Admission {
   /** Records the size of the response to such a write. */
   void resultSeen(long bytes) {
     if (bytes > ClientAccount.SMALL_BYTES || expectedResultBytes.get() > 0) {
-      expectedResultBytes.accumulateAndGet(bytes, Admission::expectedAfter);
+      expectedResultBytes.accumulateAndGet(bytes, MemoryBudget::expectedAfter);
     }
   }
 
@@ -298,9 +319,9 @@ public final class Admission {
     return budget.maxOutboundBytes();
   }
 
-  /** How long a range read waits until there is room for its answer. */
-  public long roomPatienceMillis() {
-    return budget.roomPatienceMillis();
+  /** How long a call waits for the memory of its response. */
+  long memoryTimeoutMillis() {
+    return budget.memoryTimeoutMillis();
   }
 
   public StreamingLimits streaming() {
@@ -321,7 +342,11 @@ public final class Admission {
   }
 
   boolean hasOutboundMemory() {
-    if (outboundBytes.get() < budget.maxOutboundBytes()) {
+    return hasOutboundMemory(1);
+  }
+
+  boolean hasOutboundMemory(long bytes) {
+    if (outboundBytes.get() + bytes <= budget.maxOutboundBytes()) {
       return true;
     }
     outboundWanted = true;
@@ -330,5 +355,8 @@ public final class Admission {
 
   void chargeOutbound(long bytes) {
     outboundBytes.addAndGet(bytes);
+    if (bytes < 0) {
+      waiters.signal();
+    }
   }
 }

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class CallLaneTest {
+class EventLoopExecutorTest {
   /** The loop reads its sockets between two runs of its scheduled tasks. */
   @Test
   void partsOfLargeResponsesAreSentOneForEachTurnOfTheLoop() throws Exception {
@@ -18,11 +18,11 @@ class CallLaneTest {
     var events = new CopyOnWriteArrayList<String>();
     try {
       var loop = group.next();
-      var lane = new CallLane(loop, () -> null);
+      var executor = new EventLoopExecutor(loop, () -> null);
       loop.execute(
           () -> {
             for (String name : List.of("a", "b", "c")) {
-              lane.executeInTurn(
+              executor.executeInTurn(
                   () -> {
                     events.add("part " + name);
                     loop.execute(() -> events.add("write " + name));

@@ -3,7 +3,7 @@ package dev.keelson.server.api.call;
 import dev.keelson.server.api.call.ClientAccount.Use;
 
 /** The memory of one owner, such as a buffer or a call, in a connection's account. Thread-safe. */
-public final class Holding {
+public final class MemoryReservation {
   private final ClientAccount account;
   private final Use use;
 
@@ -13,7 +13,7 @@ public final class Holding {
   private boolean refused;
   private boolean closed;
 
-  Holding(ClientAccount account, Use use) {
+  MemoryReservation(ClientAccount account, Use use) {
     this.account = account;
     this.use = use;
   }
@@ -21,9 +21,9 @@ public final class Holding {
   /**
    * Records how much the owner holds now, whatever the result. Has no effect after {@link #close}.
    *
-   * @return false if the holding grew although the budget is exhausted or the connection evicted:
-   *     the owner should end its call instead of allocating more. Setting the same size again
-   *     repeats that check.
+   * @return false if the reservation grew although the budget is exhausted or the connection
+   *     evicted: the owner should end its call instead of allocating more. Setting the same size
+   *     again repeats that check.
    */
   public synchronized boolean set(long now) {
     if (closed || (now == bytes && !refused)) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.keelson.api.status.EtcdError;
 import dev.keelson.server.api.call.ClientAccount.Use;
+import dev.keelson.server.api.call.MemoryWaiters.Ticket;
 import dev.keelson.server.api.call.RangeThreads.Length;
 import dev.keelson.server.api.fair.Flow;
 import dev.keelson.server.state.apply.AnswerTooLargeException;
@@ -13,7 +14,6 @@ import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * part is a task of its own in the read pool, so that no thread waits for the client. Confined to
  * the connection's thread, except for {@link Reader}.
  */
-final class StreamedAnswer {
+final class StreamedResponse {
   // A view keeps compacted data on the disk. Time is counted in checks, so that a pause of this
   // process is not blamed on the client.
   private static final int MAX_STALLED_CHECKS = 600;
@@ -42,86 +42,47 @@ final class StreamedAnswer {
           "etcdserver: response canceled because this member installed a snapshot; retry the"
               + " request");
 
-  private final Target target;
-  private final CallEnvironment environment;
-  private final CallLane lane;
+  private final UnaryCall<?, ?> call;
+  private final ReadPool readPool;
   private final ClientAccount account;
   private final StreamingLimits limits;
   private final Reader reader;
   private final Flow flow;
-  private final AtomicReference<@Nullable StreamedAnswer> whileOpen = new AtomicReference<>(this);
-  private long patienceMillis;
+  private final AtomicReference<@Nullable StreamedResponse> whileOpen = new AtomicReference<>(this);
+  private @Nullable Ticket ticket;
   private boolean waitsForClient;
   private int stalledChecks;
   private int checks;
   private volatile boolean closed;
 
-  /** The call that the response belongs to. */
-  interface Target {
-    boolean isReady();
-
-    /** Sends a part, and ends the call after the last one. */
-    void send(AnswerPart part);
-
-    /** See {@link CallContext#retainRequest}. */
-    void retainRequest();
-
-    /** Thread-safe. */
-    void releaseRequest();
-
-    /** See {@link ReadTurn#scanBytes}. Thread-safe. */
-    void scanned(long bytes);
-
-    void close(Status status);
-
-    /** Thread-safe. */
-    void failUnexpectedly(RuntimeException cause);
-  }
-
-  StreamedAnswer(
-      AnswerSource.Opener opener,
-      Target target,
-      CallEnvironment environment,
-      CallLane lane,
-      ClientAccount account,
-      Flow flow) {
-    this.flow = flow;
-    this.target = target;
-    this.environment = environment;
-    this.lane = lane;
-    this.account = account;
-    this.limits = environment.admission().streaming();
-    this.patienceMillis = environment.admission().roomPatienceMillis();
+  StreamedResponse(AnswerSource.Opener opener, UnaryCall<?, ?> call) {
+    this.call = call;
+    this.flow = call.flow();
+    this.account = call.account;
+    this.readPool = call.environment.readPool();
+    this.limits = account.memoryBudget().streaming();
     this.reader = new Reader(opener);
   }
 
-  void start() {
-    if (closed) {
-      return;
+  /** Takes the ticket of an earlier wait, if there was one. */
+  void start(@Nullable Ticket waited) {
+    ticket = waited;
+    if (!closed && !call.offerStep(flow, Length.UNKNOWN, reader::read)) {
+      awaitMemory(0);
     }
-    if (!offerRead(Length.UNKNOWN)) {
-      waitForMemory();
-    }
-  }
-
-  private boolean offerRead(Length length) {
-    target.retainRequest(); // the queue holds it, even after the call is cancelled
-    boolean queued = environment.readPool().offer(flow, length, reader::read);
-    if (!queued) {
-      target.releaseRequest();
-    }
-    return queued;
   }
 
   /** The timer must not keep this response, and with it the request, after the call has ended. */
-  private void schedule(long millis, Consumer<StreamedAnswer> step) {
+  private void scheduleCheck() {
     var reference = whileOpen;
-    lane.schedule(millis, () -> Optional.ofNullable(reference.get()).ifPresent(step));
+    call.executor.schedule(
+        limits.checkMillis(),
+        () -> Optional.ofNullable(reference.get()).ifPresent(StreamedResponse::check));
   }
 
-  /** The client may have room for more. */
+  /** The client may accept more. */
   void writable() {
-    if (waitsForClient && target.isReady()) {
+    if (waitsForClient && call.transport.isReady()) {
       waitsForClient = false;
       stalledChecks = 0;
       readNext();
@@ -136,8 +97,8 @@ final class StreamedAnswer {
   }
 
   private void readNext() {
-    if (!closed && !offerRead(reader.nextLength)) {
-      schedule(Admission.ROOM_LOOK_MILLIS, StreamedAnswer::readNext);
+    if (!closed && !call.offerStep(flow, reader.nextLength, reader::read)) {
+      call.await(null, false, () -> readPool.accepts(flow), unused -> readNext());
     }
   }
 
@@ -146,15 +107,15 @@ final class StreamedAnswer {
       return;
     }
     if (part.isFirst() && !part.isLast()) {
-      schedule(limits.checkMillis(), StreamedAnswer::check);
+      scheduleCheck();
     }
-    boolean clientKeepsUp = target.isReady();
+    boolean clientKeepsUp = call.transport.isReady();
     try {
-      target.send(part);
+      call.sendPart(part);
       part.release();
     } catch (RuntimeException e) {
       close();
-      target.failUnexpectedly(e);
+      call.failUnexpectedly(e);
     }
     if (part.isLast()) {
       close();
@@ -168,14 +129,14 @@ final class StreamedAnswer {
   }
 
   /** Nothing was sent yet, so the read starts again. */
-  private void waitForMemory() {
-    if (patienceMillis > 0) {
-      patienceMillis -= Admission.ROOM_LOOK_MILLIS;
-      schedule(Admission.ROOM_LOOK_MILLIS, StreamedAnswer::start);
-    } else {
-      var error = EtcdError.REQUEST_TOO_MANY_REQUESTS;
-      fail(Status.fromCodeValue(error.code().number()).withDescription(error.message()));
-    }
+  private void awaitMemory(long bytes) {
+    call.await(
+        ticket,
+        true,
+        () ->
+            (bytes == 0 || (account.hasResponseMemory(bytes) && account.admits(bytes)))
+                && readPool.accepts(flow),
+        this::start);
   }
 
   private void check() {
@@ -187,14 +148,14 @@ final class StreamedAnswer {
     } else if (++checks > MAX_CHECKS || (waitsForClient && ++stalledChecks > MAX_STALLED_CHECKS)) {
       fail(STALLED);
     } else {
-      schedule(limits.checkMillis(), StreamedAnswer::check);
+      scheduleCheck();
     }
   }
 
   private void fail(Status status) {
     if (!closed) {
       close();
-      target.close(status);
+      call.close(status);
     }
   }
 
@@ -203,10 +164,10 @@ final class StreamedAnswer {
    * reserved at its peak, so that a response that has begun never waits for others.
    */
   private final class Reader implements ReadMemory {
-    private final Holding building = account.holding(Use.BUILDING);
+    private final MemoryReservation building = account.reservation(Use.BUILDING);
 
     /** The reservation while it is the client's turn. */
-    private final Holding waiting = account.holding(Use.OUTPUT);
+    private final MemoryReservation waiting = account.reservation(Use.OUTPUT);
 
     private final LargeValueTurn large = new LargeValueTurn();
     private final AnswerSource.Opener opener;
@@ -234,18 +195,12 @@ final class StreamedAnswer {
       this.opener = opener;
     }
 
-    void read(ReadTurn turn) {
-      // A postponed read throws, and keeps the request for its next turn.
+    Runnable read(ReadTurn turn) {
       Optional<Runnable> next = enter() ? step(turn) : Optional.empty();
-      lane.executeInTurn(
-          () -> {
-            dequeue();
-            try {
-              next.ifPresent(Runnable::run);
-            } finally {
-              target.releaseRequest();
-            }
-          });
+      return () -> {
+        dequeue();
+        next.ifPresent(Runnable::run);
+      };
     }
 
     /** Returns what the connection's thread does next; empty if the call has ended. */
@@ -253,7 +208,7 @@ final class StreamedAnswer {
       currentTurn = turn;
       try (large) {
         var part = nextPart(turn);
-        target.scanned(turn.scanBytes());
+        call.reportRead(turn.scanBytes());
         if (part.isPresent()) {
           if (begun && turn.wasLong()) {
             nextLength = Length.LONG;
@@ -270,14 +225,13 @@ final class StreamedAnswer {
         release();
         throw e;
       } catch (AnswerTooLargeException e) {
+        long wanted = reservedBytes;
         release();
         return Optional.of(
-            begun
-                ? () -> fail(account.admission().exhausted())
-                : StreamedAnswer.this::waitForMemory);
+            begun ? () -> fail(account.memoryBudget().exhausted()) : () -> awaitMemory(wanted));
       } catch (RuntimeException e) {
         closed = true;
-        target.failUnexpectedly(e);
+        call.failUnexpectedly(e);
       } finally {
         leave();
       }
@@ -286,7 +240,7 @@ final class StreamedAnswer {
 
     private void reserveAhead() {
       int bytes = limits.partBytes() * 5 / 4;
-      if (account.admission().hasSpareResponseMemory(bytes)
+      if (account.memoryBudget().hasSpareResponseMemory(bytes)
           && building.set(reservedBytes + bytes)) {
         reservedBytes += bytes;
         usedBytes += bytes;
@@ -298,11 +252,11 @@ final class StreamedAnswer {
       if (source != null) {
         requireNonNull(view).observeScans(turn::keyScanned);
       } else {
-        var opened = environment.readPool().openView();
+        var opened = readPool.openView();
         view = opened;
         opened.observeScans(turn::keyScanned);
         opened.observeLoads(large::take);
-        long sortBytes = account.admission().maxOutboundBytes() / SORT_FRACTION;
+        long sortBytes = account.memoryBudget().maxOutboundBytes() / SORT_FRACTION;
         source =
             opener.open(new AnswerSource.Resources(opened, this, sortBytes, limits)).orElse(null);
       }
@@ -329,7 +283,7 @@ final class StreamedAnswer {
     @Override
     public boolean couldTake(long bytes) {
       return usedBytes + bytes <= MAX_OPTIONAL_BYTES
-          && account.admission().hasSpareResponseMemory(bytes);
+          && account.memoryBudget().hasSpareResponseMemory(bytes);
     }
 
     boolean isReplaced() {

@@ -13,12 +13,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * The calls of one event loop: what other threads have prepared for them goes on here. Point reads
- * that have gathered share one view of the store, opened after all of them were handed over, so
- * that none sees less than it waited for.
+ * Runs the steps of calls on one Netty event loop. Queued point reads share one view of the store,
+ * which is opened after the last of them was queued, so each sees at least what it waited for.
  */
-public final class CallLane {
-  /** Reads between two looks at the sockets. */
+final class EventLoopExecutor implements CallExecutor {
+  /** The loop reads its sockets after at most this many reads. */
   private static final int MAX_BATCH = 256;
 
   private final EventLoop loop;
@@ -30,12 +29,13 @@ public final class CallLane {
   /** At most one for each call. Confined to the loop. */
   private final Queue<Runnable> turns = new ArrayDeque<>();
 
-  CallLane(EventLoop loop, Supplier<ReadView> views) {
+  EventLoopExecutor(EventLoop loop, Supplier<ReadView> views) {
     this.loop = loop;
     this.views = views;
   }
 
-  void execute(Runnable task) {
+  @Override
+  public void execute(Runnable task) {
     if (loop.inEventLoop()) {
       task.run();
     } else {
@@ -43,19 +43,16 @@ public final class CallLane {
     }
   }
 
-  /** Runs a task later; not at all if the port is closed by then. */
-  void schedule(long millis, Runnable task) {
+  @Override
+  public void schedule(long millis, Runnable task) {
     submit(
         () -> {
           var unused = loop.schedule(task, millis, TimeUnit.MILLISECONDS);
         });
   }
 
-  /**
-   * Runs a task that sends a part of a large response. The loop reads its sockets after each, so
-   * that a small request waits for one part, and not for one of every large response.
-   */
-  void executeInTurn(Runnable task) {
+  @Override
+  public void executeInTurn(Runnable task) {
     submit(
         () -> {
           turns.add(task);
@@ -78,13 +75,14 @@ public final class CallLane {
     task.run();
   }
 
-  /** What waits here; costs time for each read that does. */
+  /** The number of queued steps. Takes time in proportion to the queued reads. */
   int depth() {
     int steps = loop instanceof SingleThreadEventExecutor executor ? executor.pendingTasks() : 0;
     return steps + reads.size();
   }
 
-  void read(ViewRead read) {
+  @Override
+  public void read(ViewRead read) {
     reads.add(read);
     scheduleDrain();
   }
