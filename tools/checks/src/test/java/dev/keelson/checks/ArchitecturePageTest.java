@@ -29,7 +29,12 @@ class ArchitecturePageTest {
 
   /** Names that match but are no threads: an attribute's key, and the prefix of a file. */
   private static final List<String> NO_THREADS =
-      List.of("keelson-lane", "keelson-member", "keelson-certificate-user", "keelson-cluster-id");
+      List.of(
+          "keelson-executor",
+          "keelson-changes",
+          "keelson-member",
+          "keelson-certificate-user",
+          "keelson-cluster-id");
 
   /** The classes of the command line that start threads in a member's process. */
   private static final List<String> MEMBER_PROCESS =
