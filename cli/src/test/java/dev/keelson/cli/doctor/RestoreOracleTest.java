@@ -92,7 +92,7 @@ class RestoreOracleTest {
         case BLOCKED_CLIENT -> limit("--client=app --block", "quota of client app");
         case RATE_LIMIT -> limit("fence --read-rate=1", "quota fence");
         case LOST_FILE -> loseFile();
-        case RESTORE -> restoreWithoutOneMember();
+        case RESTORE -> restoreTwice();
         case DISK_ROLLBACK -> rollBackDisks();
         case UNSERVED_ADDRESS -> misconfigureAddress();
       }
@@ -186,8 +186,13 @@ class RestoreOracleTest {
     }
   }
 
-  private void restoreWithoutOneMember() throws Exception {
-    restore("snapshot restore" + restorePoints.get(random.nextInt(restorePoints.size())) + BUMP, 2);
+  /** Restores the same revision twice, the second time without one member. */
+  private void restoreTwice() throws Exception {
+    String command =
+        "snapshot restore" + restorePoints.get(random.nextInt(restorePoints.size())) + BUMP;
+    restore(command, 3);
+    assertHealthy(true);
+    restore(command, 2);
     soon().untilAsserted(() -> cluster.run("put other 1" + ROOT));
     start(3); // with its old data
     assertThat(cluster.doctor(ROOT.strip()).problems()).isNotEmpty();
