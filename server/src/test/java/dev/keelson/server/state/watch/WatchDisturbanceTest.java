@@ -176,7 +176,7 @@ class WatchDisturbanceTest {
       // Each of these holds less than a real connection, so the real ones are evicted first.
       var budget = port.measures.budget().orElseThrow();
       while (budget.evictions() == 0) {
-        budget.open("other", () -> {}).holding(Use.STATE).set(1_000);
+        budget.open("other", () -> {}).reservation(Use.STATE).set(1_000);
       }
 
       watches.forEach(this::check);
