@@ -232,6 +232,21 @@ class StandbyTest {
         .containsSubsequence("will now be blocked", "copied the last revision");
   }
 
+  /** Otherwise, a JWT that the old cluster has revoked would be valid again. */
+  @Test
+  void copiedPasswordsAlsoRaiseTheAuthRevision() throws Exception {
+    followUntil("k");
+    run(fresh, "user add alice:first");
+    run(old, "user add alice:first");
+    run(old, "user delete alice");
+    run(old, "user add alice:second");
+
+    assertThat(migrate("--cut-over", "--stop-timeout=1s").awaitEnd().said())
+        .containsSubsequence("passwords may have changed", "passwords of alice");
+
+    assertThat(run(fresh, "auth status")).isEqualTo(run(old, "auth status"));
+  }
+
   @Test
   void failedStopCommandReturnsToTheOldCluster() throws Exception {
     Run failed = migrate("--cut-over", "--stop-command=exit 3").awaitEnd();

@@ -3,6 +3,7 @@ package dev.keelson.server.backup;
 import static dev.keelson.server.backup.BackupMember.HOUR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.keelson.machine.disk.PosixDisk;
 import dev.keelson.machine.testing.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -137,5 +138,39 @@ class BackupRepairTest {
 
     assertThat(member.files("keelson-")).hasSize(2);
     assertThat(member.restorable()).containsExactly("1-7");
+  }
+
+  @Test
+  void damageIsFoundAfterTheFileNumbersHaveRestarted() throws IOException {
+    var _ = member.backups().request(false);
+    member.runAfter(1);
+    member.put("key", "begins a file");
+    member.runAfter(5);
+    for (String name : member.files("changes-")) {
+      Files.delete(directory.resolve(name));
+    }
+    member.put("key", "later");
+    for (int i = 0; i < 3; i++) {
+      member.runAfter(1);
+    }
+    int backups = member.files("keelson-").size();
+    member.put("key", "last");
+    member.runAfter(1);
+
+    damage(directory.resolve(member.files("changes-").getLast()), "flip");
+    member.runAfter(60);
+
+    assertThat(member.files("keelson-")).hasSize(backups + 1);
+  }
+
+  @Test
+  void backupInAFolderKnowsTheRevisionsOfItsLocation() throws IOException {
+    String name = member.files("keelson-").getFirst();
+    Path copy =
+        Files.copy(
+            directory.resolve(name),
+            Files.createDirectory(directory.resolve("restore-0")).resolve(name));
+
+    assertThat(IssuedRevisions.around(copy, new PosixDisk()).highest()).isEqualTo(7);
   }
 }
