@@ -169,7 +169,8 @@ final class ClusterCalls implements Cluster, Addresses {
       }
     } catch (IOException e) {
       throw new MigrationException(
-          "failed to compare passwords, which needs disk space for a snapshot of the %s cluster in %s: %s"
+          ("failed to compare passwords, which needs disk space for a snapshot of the %s"
+                  + " cluster in %s: %s")
               .formatted(name, directory, e.getMessage()));
     }
   }

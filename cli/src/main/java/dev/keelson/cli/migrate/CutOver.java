@@ -80,7 +80,9 @@ final class CutOver {
       if (options.halts() && options.stopCommand().isEmpty()) {
         report.accept(
             News.warning(
-                "writes to the old cluster will now be blocked until you stop all of its members, for up to %d s (--stop-timeout). Scripts must pass --stop-command or --writers-stopped"
+                ("writes to the old cluster will now be blocked until you stop all of its members,"
+                        + " for up to %d s (--stop-timeout). Scripts must pass --stop-command or"
+                        + " --writers-stopped")
                     .formatted(options.stopTimeout().toSeconds())));
       }
       catchUp(migration);

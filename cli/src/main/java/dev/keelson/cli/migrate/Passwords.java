@@ -91,7 +91,8 @@ record Passwords(Cluster source, Cluster target) {
   void requireCopyable(List<User> differing) throws InterruptedException, MigrationException {
     if (Access.of(target).changes().isEmpty()) {
       throw new MigrationException(
-          "the passwords of %s have changed since the snapshot, and cannot be copied to etcd 3.4. Restore the new members from a new snapshot"
+          ("the passwords of %s have changed since the snapshot, and cannot be copied to"
+                  + " etcd 3.4. Restore the new members from a new snapshot")
               .formatted(names(differing)));
     }
   }

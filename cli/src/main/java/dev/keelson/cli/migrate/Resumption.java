@@ -141,14 +141,16 @@ record Resumption(
       if (known.isEmpty()) {
         report.accept(
             News.warning(
-                "the old member at %s does not report its revision, so later writes there cannot be ruled out"
+                ("the old member at %s does not report its revision, so later writes there"
+                        + " cannot be ruled out")
                     .formatted(url)));
       }
       long revision = known.orElse(0);
       if (revision > record.revision()) {
         CutOverRecord.delete(file);
         throw new MigrationException(
-            "the old member at %s has revision %d, but only %d was copied. Start the other old members, and run the same command"
+            ("the old member at %s has revision %d, but only %d was copied. Start the other"
+                    + " old members, and run the same command")
                 .formatted(url, revision, record.revision()));
       }
     }
@@ -264,7 +266,9 @@ record Resumption(
               || (!addresses.isOtherCluster(url, old.getSourceClusterId())
                   && addresses.memberAt(url, targetId).isEmpty()))) {
         throw new MigrationException(
-            "--old-cluster-stopped is set, but a process still listens at %s, the address of an old member. Stop all old members, or add the running ones to --endpoints and cut over without that flag. If it is another program, add --ignore-urls=%1$s"
+            ("--old-cluster-stopped is set, but a process still listens at %s, the address of an"
+                 + " old member. Stop all old members, or add the running ones to --endpoints and"
+                 + " cut over without that flag. If it is another program, add --ignore-urls=%1$s")
                 .formatted(url));
       }
     }

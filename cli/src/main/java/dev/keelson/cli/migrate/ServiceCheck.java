@@ -88,7 +88,9 @@ final class ServiceCheck {
     for (var address : addresses) {
       if (address.state().equals("nonlocal")) {
         problem(
-            "the new member at %s cannot listen on %s, because its machine does not have that address. Correct its --takeover-client-urls, or add --ignore-urls=%2$s if you move the address in the cut-over"
+            ("the new member at %s cannot listen on %s, because its machine does not have that"
+                 + " address. Correct its --takeover-client-urls, or add --ignore-urls=%2$s if you"
+                 + " move the address in the cut-over")
                 .formatted(address.endpoint(), address.url()));
       } else if (address.isTakeover()) {
         compare(address, usual);
@@ -145,7 +147,9 @@ final class ServiceCheck {
         ? old.get() != address.protection()
         : (isAdvertised || !address.isLoopback()) && address.protection().compareTo(usual) < 0) {
       problem(
-          "the new member at %s would serve %s with %s, but the old cluster uses %s. Restart it with the old member's scheme in --takeover-client-urls, and with the same TLS flags"
+          ("the new member at %s would serve %s with %s, but the old cluster uses %s. Restart it"
+                  + " with the old member's scheme in --takeover-client-urls, and with the same TLS"
+                  + " flags")
               .formatted(
                   address.endpoint(),
                   address.url(),
@@ -162,11 +166,13 @@ final class ServiceCheck {
             .map(ClientAddress::portOf)
             .noneMatch(ClientAddress.portOf(address.url())::equals)) {
       problem(
-          "the new member at %s would take over %s, which the old cluster does not serve. Correct its --takeover-client-urls"
+          ("the new member at %s would take over %s, which the old cluster does not serve."
+                  + " Correct its --takeover-client-urls")
               .formatted(address.endpoint(), address.url()));
     } else {
       note(
-          "%s (%s) of the new member at %s was not compared, because no old member responds there from this machine"
+          ("%s (%s) of the new member at %s was not compared, because no old member responds"
+                  + " there from this machine")
               .formatted(address.url(), address.protection().text, address.endpoint()));
     }
   }
@@ -203,7 +209,8 @@ final class ServiceCheck {
               "the new cluster takes over %s with %s".formatted(url, address.protection().text)));
     } catch (IOException e) {
       problem(
-          "clients of %s would fail the TLS handshake with the new member at %s (%s). Give it the old member's certificate and CA"
+          ("clients of %s would fail the TLS handshake with the new member at %s (%s). Give"
+                  + " it the old member's certificate and CA")
               .formatted(url, address.endpoint(), e.getMessage()));
     }
   }
@@ -307,11 +314,13 @@ final class ServiceCheck {
           && urls.stream()
               .allMatch(url -> !ignored.contains(url) && PortProbe.of(url) == PortProbe.REFUSED)) {
         problem(
-            "the new member %s is not running, so it serves no address of the old cluster. Start it, or add --ignore-urls=%s"
+            ("the new member %s is not running, so it serves no address of the old cluster."
+                    + " Start it, or add --ignore-urls=%s")
                 .formatted(member.getName(), urls.getFirst()));
       } else {
         note(
-            "the client addresses of %s were not checked: only a running member of Keelson 0.3.0 or later reports them"
+            ("the client addresses of %s were not checked: only a running member of Keelson"
+                    + " 0.3.0 or later reports them")
                 .formatted(member.getName()));
       }
     }

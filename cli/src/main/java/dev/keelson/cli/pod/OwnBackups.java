@@ -66,7 +66,10 @@ record OwnBackups(Pods pods, String location, List<SavedTimeline> timelines) {
         && timelines.isEmpty()
         && settings.generation() <= emptyAt) {
       throw new IOException(
-          "no pod has data, and initialClusterState is existing. %s may be left over from an earlier restore. To use it, set restore.generation=%d and restore.confirm=%2$d, or set initialClusterState=new. If it was restored before, also raise restore.bumpRevision"
+          ("no pod has data, and initialClusterState is existing. %s may be left over from an"
+               + " earlier restore. To use it, set restore.generation=%d and restore.confirm=%2$d,"
+               + " or set initialClusterState=new. If it was restored before, also raise"
+               + " restore.bumpRevision")
               .formatted(String.join(", ", settings.selection()), settings.generation() + 1));
     }
   }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,6 +92,9 @@ class DoctorScenarioTest {
     String look = finding.command("recover").replace("DATA_DIR", "" + cluster.dataDir(survivor));
     cluster.run(commandIn(cluster.run(look), "recover"));
     cluster.start(survivor);
+    IntStream.rangeClosed(1, 3)
+        .filter(member -> member != survivor)
+        .forEach(cluster::removeEndpoint);
     cluster.awaitRepaired();
   }
 
@@ -472,6 +476,7 @@ class DoctorScenarioTest {
       cluster.stop(3);
       var finding = cluster.awaitFinding(both, second, "if the member has moved");
       soon().untilAsserted(() -> cluster.run(finding.command("member update")));
+      cluster.removeEndpoint(3);
       cluster.awaitRepaired();
 
       String former = cluster.dataDir(3).toString();

@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -29,6 +31,7 @@ import org.awaitility.core.ConditionFactory;
 final class DrillCluster implements AutoCloseable {
   private final Path folder;
   private final int size;
+  private final Set<Integer> removedEndpoints = new HashSet<>();
   private final Map<Integer, ReservedPort> clientPorts = new HashMap<>();
   private final Map<Integer, ReservedPort> peerPorts = new HashMap<>();
   private final Map<Integer, KeelsonServer> running = new HashMap<>();
@@ -147,7 +150,10 @@ final class DrillCluster implements AutoCloseable {
 
   Map<String, String> environment() {
     String endpoints =
-        IntStream.rangeClosed(1, size).mapToObj(this::endpoint).collect(Collectors.joining(","));
+        IntStream.rangeClosed(1, size)
+            .filter(member -> !removedEndpoints.contains(member))
+            .mapToObj(this::endpoint)
+            .collect(Collectors.joining(","));
     return Map.of("ETCDCTL_ENDPOINTS", endpoints, "ETCDCTL_COMMAND_TIMEOUT", "30s");
   }
 
@@ -167,6 +173,16 @@ final class DrillCluster implements AutoCloseable {
     var found = new AtomicReference<DoctorReport.Entry>();
     soon().untilAsserted(() -> found.set(doctor(arguments).about(subject, phrase)));
     return found.get();
+  }
+
+  /** Follows doctor's advice for an address that no member has any more. */
+  void removeEndpoint(int member) {
+    soon()
+        .untilAsserted(
+            () ->
+                assertThat(doctor("").about(endpoint(member), "does not respond").advice())
+                    .contains("remove it from --endpoints"));
+    removedEndpoints.add(member);
   }
 
   /** Waits until doctor finds nothing, every member has the key k, and writes succeed. */

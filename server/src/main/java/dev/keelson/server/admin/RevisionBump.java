@@ -37,12 +37,16 @@ public record RevisionBump(long amount, long issued) {
     long bump = from(restored);
     if (bump > amount) {
       return Optional.of(
-          "raised the revision by %d instead of %d, because revision %d was already issued. Every member must be restored to revision %d. If the restored cluster is already running, start this member with an empty data directory instead"
+          ("raised the revision by %d instead of %d, because revision %d was already issued. Every"
+                  + " member must be restored to revision %d. If the restored cluster is already"
+                  + " running, start this member with an empty data directory instead")
               .formatted(bump, amount, issued, restored + bump));
     }
     return amount > 0 && issued == 0
         ? Optional.of(
-            "the source does not show which later revisions were issued. If clients may have seen revision %d or higher, as after an earlier bumped restore, restore again with --above-revision=THEIR_REVISION"
+            ("the source does not show which later revisions were issued. If clients may have seen"
+                 + " revision %d or higher, as after an earlier bumped restore, restore again with"
+                 + " --above-revision=THEIR_REVISION")
                 .formatted(restored + bump))
         : Optional.empty();
   }

@@ -491,7 +491,8 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .haveNameMatching(
-                ".*\\.(MemoryReservation|ClientAccount|CallMemory|CallReadMemory|MemoryWaiters|CallExecutor)(\\$.*)?")
+                ".*\\.(MemoryReservation|ClientAccount|CallMemory"
+                    + "|CallReadMemory|MemoryWaiters|CallExecutor)(\\$.*)?")
             .because("only the scope of a call charges and releases its memory"));
   }
 }

@@ -69,7 +69,9 @@ final class Alarms {
             Level.ACT_NOW,
             Finding.CLUSTER,
             problem,
-            "If a cut-over is waiting for the old cluster to stop, finish it. Otherwise the migration has stopped, or does not keep up: run %s. If the old cluster has compacted the missing revisions, start over with a new snapshot."
+            ("If a cut-over is waiting for the old cluster to stop, finish it. Otherwise the"
+                    + " migration has stopped, or does not keep up: run %s. If the old cluster has"
+                    + " compacted the missing revisions, start over with a new snapshot.")
                 .formatted(migrate))
         : new Finding(
             Level.WARNING,

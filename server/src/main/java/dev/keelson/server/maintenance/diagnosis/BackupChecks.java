@@ -20,7 +20,9 @@ final class BackupChecks {
                 member.name(),
                 "has incomplete backups: a file that a restore of the newest state needs is missing"
                     + " or corrupt",
-                "The member writes a new full backup automatically. To wait for one, run %s. Then run `keelson snapshot verify LOCATION` to see which earlier revisions are lost."
+                ("The member writes a new full backup automatically. To wait for one, run"
+                        + " %s. Then run `keelson snapshot verify LOCATION` to see which earlier"
+                        + " revisions are lost.")
                     .formatted(cluster.command("snapshot backup"))));
       }
       member.metrics().named("keelson_backup_rollback").stream()
@@ -41,11 +43,15 @@ final class BackupChecks {
     return new Finding(
         last > shared ? Level.ACT_NOW : Level.WARNING,
         Finding.CLUSTER,
-        "was started from an older copy of its disks, or a copy writes to its backup location: it lacks %s of timeline %s"
+        ("was started from an older copy of its disks, or a copy writes to its backup"
+                + " location: it lacks %s of timeline %s")
             .formatted(
                 last > shared ? missing : "any changes of leases and users after revision " + last,
                 sample.label("timeline")),
-        "To get them back, restore all members with `keelson snapshot restore LOCATION --timeline=%s --bump-revision=1000000000 --mark-compacted`, which discards later writes. To keep the current data, run %s and restart the clients, because revisions are being reused."
+        ("To get them back, restore all members with `keelson snapshot restore LOCATION"
+             + " --timeline=%s --bump-revision=1000000000 --mark-compacted`, which discards later"
+             + " writes. To keep the current data, run %s and restart the clients, because"
+             + " revisions are being reused.")
             .formatted(
                 Words.forShell(sample.label("timeline")),
                 cluster.command("snapshot backup --accept-rollback")),

@@ -73,7 +73,9 @@ public final class Diagnosis {
         finding.level(),
         finding.about(),
         finding.problem(),
-        "A migration has halted cluster %x. If it is the old cluster, stop all of its members, and keep the new cluster running. Otherwise start its members, and resume the migration."
+        ("A migration has halted cluster %x. If it is the old cluster, stop all of its members, and"
+                + " keep the new cluster running. Otherwise start its members, and resume the"
+                + " migration.")
             .formatted(halted.id()));
   }
 
