@@ -1,6 +1,6 @@
 package dev.keelson.cli.ctl;
 
-import dev.keelson.api.backup.BackupGrpc;
+import dev.keelson.api.backup.BackupsGrpc;
 import dev.keelson.api.backup.CreateBackupRequest;
 import dev.keelson.api.backup.CreateBackupResponse;
 import dev.keelson.api.console.RightsRequest;
@@ -124,7 +124,7 @@ final class SnapshotBackupCommand implements CtlCommand {
   private static CreateBackupResponse create(CreateBackupRequest request, Session member)
       throws CtlException {
     // A stream is not retried, so the command ends if the member stops.
-    try (var call = Stream.local(member.client().raw(), BackupGrpc.getCreateMethod(), 1)) {
+    try (var call = Stream.local(member.client().raw(), BackupsGrpc.getCreateMethod(), 1)) {
       call.sendLast(request);
       return call.next(member.settings().commandTimeout())
           .orElseThrow(() -> CtlException.failed(Failures.TOO_LATE));

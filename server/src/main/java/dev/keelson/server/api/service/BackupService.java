@@ -3,7 +3,7 @@ package dev.keelson.server.api.service;
 import static dev.keelson.server.api.call.ApiMethod.unary;
 import static dev.keelson.server.api.call.Right.ADMIN;
 
-import dev.keelson.api.backup.BackupGrpc;
+import dev.keelson.api.backup.BackupsGrpc;
 import dev.keelson.api.backup.CreateBackupRequest;
 import dev.keelson.api.backup.CreateBackupResponse;
 import dev.keelson.api.status.StatusCode;
@@ -14,10 +14,10 @@ import dev.keelson.server.backup.Backups;
 import java.util.List;
 import java.util.Optional;
 
-/** keelson.backup.Backup: writes a full backup on request. */
+/** keelson.backup.Backups: writes a full backup on request. */
 record BackupService(Optional<Backups> backups, ResponseHeaders headers) {
   List<ApiMethod<?, ?>> methods() {
-    return List.of(unary(BackupGrpc.getCreateMethod(), unused -> true, this::create).needs(ADMIN));
+    return List.of(unary(BackupsGrpc.getCreateMethod(), unused -> true, this::create).needs(ADMIN));
   }
 
   private void create(

@@ -2,7 +2,7 @@ package dev.keelson.server.api.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.keelson.api.backup.BackupGrpc;
+import dev.keelson.api.backup.BackupsGrpc;
 import dev.keelson.api.etcdserverpb.AuthGrpc;
 import dev.keelson.api.etcdserverpb.ClusterGrpc;
 import dev.keelson.api.etcdserverpb.KVGrpc;
@@ -60,7 +60,7 @@ class ClientServicesTest {
             MigrationGrpc.getServiceDescriptor(),
             InspectGrpc.getServiceDescriptor(),
             QuotaGrpc.getServiceDescriptor(),
-            BackupGrpc.getServiceDescriptor(),
+            BackupsGrpc.getServiceDescriptor(),
             TimelineGrpc.getServiceDescriptor());
     var api = Stream.concat(ETCD.stream(), own);
 
