@@ -167,11 +167,23 @@ final class MovingClients implements AutoCloseable {
             new FastChecker(), new WatchChecker(), new LockChecker(), new LeaseChecker(BOUNDS)));
     Verdict verdict = Judge.judge(History.of(List.copyOf(items)), checkers);
     long ofEtcd =
-        verdict.violations().stream().filter(one -> isLockBugOfEtcd(one, keelsonIds)).count();
+        verdict.violations().stream()
+            .filter(one -> isLockBugOfEtcd(one, keelsonIds) || isTtlBugOfEtcd(one, keelsonIds))
+            .count();
     assertThat(verdict.gaps()).as("%s", verdict).isEmpty();
     assertThat(verdict.found().values().stream().mapToLong(Long::longValue).sum())
         .as("%s", verdict)
         .isEqualTo(ofEtcd);
+  }
+
+  /** During a leader change, etcd 3.4 can report the longest possible duration as a TTL. */
+  private static boolean isTtlBugOfEtcd(Violation violation, List<Long> keelsonIds) {
+    return violation.explanation().contains("was granted for")
+        && violation.evidence().getLast() instanceof Operation operation
+        && operation.outcome() instanceof Outcome.Ok ok
+        && ok.response() instanceof Response.LeaseTimeToLive lease
+        && lease.ttlSeconds() == Duration.ofNanos(Long.MAX_VALUE).toSeconds()
+        && !keelsonIds.contains(ok.memberId());
   }
 
   /** etcd 3.4 grants a lock to a waiter whose lease has expired. Guarded writes then fail. */
