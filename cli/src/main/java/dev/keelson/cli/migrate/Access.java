@@ -22,8 +22,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The users, roles and quotas of a cluster. A watch does not tell of their changes, and nobody
- * tells passwords.
+ * The users, roles and quotas of a cluster. Watches do not report their changes, and the API
+ * returns no passwords.
  *
  * @param enabled whether authentication is on
  * @param changes the count of all changes, including passwords; unknown before etcd 3.5

@@ -15,7 +15,7 @@ public final class CallExecutors {
     this.views = views;
   }
 
-  /** What waits in all of them, roughly: it is asked while they go on. */
+  /** The approximate number of queued steps in all executors. */
   public int depth() {
     return byLoop.values().stream().mapToInt(EventLoopExecutor::depth).sum();
   }
