@@ -17,8 +17,10 @@ func main() {
 		clients(os.Args[2:])
 	case len(os.Args) > 1 && os.Args[1] == "compare":
 		os.Exit(compare(os.Args[2:]))
+	case len(os.Args) > 1 && os.Args[1] == "reads":
+		reads(os.Args[2:])
 	default:
-		log.Fatal("usage: stall disk CONTROL DIRECTORY COMMAND... | stall clients FLAG... | stall compare FLAG...")
+		log.Fatal("usage: stall disk CONTROL DIRECTORY COMMAND... | stall clients FLAG... | stall compare FLAG... | stall reads COMMAND...")
 	}
 }
 

@@ -11,6 +11,7 @@ import dev.keelson.server.bootstrap.MemberEvents;
 import dev.keelson.server.bootstrap.MemberLookup;
 import dev.keelson.server.bootstrap.MemberStorage;
 import dev.keelson.server.bootstrap.StartupContext;
+import dev.keelson.server.config.MemoryPlan;
 import dev.keelson.server.config.ServerConfig;
 import dev.keelson.server.datadir.DataDirectory;
 import dev.keelson.server.datadir.StorageEnvironment;
@@ -72,7 +73,7 @@ public record Machine(
   public static Machine shared(
       ServerConfig config, long heapBytes, Workers workers, PeerFilter peers) {
     return new Machine(
-        MemberTuning.of(heapBytes),
+        MemberTuning.of(heapBytes, MemoryPlan.ofThisProcess(heapBytes).cacheBytes(config)),
         workers,
         new PosixDisk(),
         new RocksEngines(MemberStorage.engineConfig(config)),

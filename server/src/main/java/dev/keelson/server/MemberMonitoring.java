@@ -73,7 +73,8 @@ record MemberMonitoring(
             machine.epochSeconds(),
             runtime::clusterEpochSeconds,
             hasTakenOver,
-            config.resources().memoryBytes(Runtime.getRuntime().maxMemory()));
+            config.resources().memoryBytes(Runtime.getRuntime().maxMemory())
+                + machine.tuning().store().offHeapBytes());
     var metrics = new MemberMetrics(sources);
     closeStack.add(metrics);
     Supplier<Optional<NotReadyReason>> notReady = () -> watchdog.reason().or(runtime::waitsFor);

@@ -30,11 +30,17 @@ public record MemberTuning(
 
   /** What a member in production has, with so much heap. */
   public static MemberTuning of(long heapBytes) {
+    return of(heapBytes, 0);
+  }
+
+  /** The same with memory outside the heap, which the value cache uses if that makes it larger. */
+  static MemberTuning of(long heapBytes, long offHeapBytes) {
     // Members of one JVM do not refuse writes sooner for being several.
     long waitingBytes = HeapShare.ofThisProcess().of(RaftConfig.MAX_WAITING_BYTES);
     var store = MvccConfig.defaults();
+    long inHeap = new HeapShare(heapBytes).of(store.cacheBytes());
     return new MemberTuning(
-        store.withCacheBytes(new HeapShare(heapBytes).of(store.cacheBytes())),
+        offHeapBytes > inHeap ? store.withOffHeapCache(offHeapBytes) : store.withCacheBytes(inHeap),
         WalConfig.DEFAULT.withQueue(WalConfig.DEFAULT.queueAppends(), waitingBytes),
         WatchLimits.of(heapBytes),
         64L << 20,

@@ -68,7 +68,7 @@ public final class FaultyMachine implements PeerFilter {
             watch.maxAnswerBytes(),
             watch.maxScanBytes(),
             watch.maxScanChanges(),
-            watch.closingRevisions(),
+            watch.maxRecentBytes(),
             watch.maxRevisionBytes()),
         tuning.flushBytes(),
         tuning.flushAgeNanos(),

@@ -97,7 +97,7 @@ public final class ConsoleTraining {
     var member = directory.plan().members().getFirst();
     var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     var run =
-        MemberProcess.start(List.of(java, "-version"), List.of(), directory.memberLog(member));
+        MemberProcess.start(List.of(java, "-version"), List.of(), directory.memberLog(member), 1);
     run.process().waitFor();
     run.boundLog();
     run.lastLogLine();

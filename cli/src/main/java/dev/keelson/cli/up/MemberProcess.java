@@ -1,5 +1,6 @@
 package dev.keelson.cli.up;
 
+import dev.keelson.server.config.MemoryPlan;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +29,9 @@ final class MemberProcess {
 
   /**
    * @param command the java command that runs {@code keelson}, without arguments
+   * @param members how many share this machine's memory
    */
-  static MemberProcess start(List<String> command, List<String> flags, Path log)
+  static MemberProcess start(List<String> command, List<String> flags, Path log, int members)
       throws IOException {
     var line = new ArrayList<>(command);
     line.add("server");
@@ -42,6 +44,7 @@ final class MemberProcess {
         .environment()
         .keySet()
         .removeIf(name -> name.startsWith("KEELSON_") && !name.equals(MemberJvm.OPTIONS_VARIABLE));
+    builder.environment().put(MemoryPlan.MEMBERS_VARIABLE, Integer.toString(members));
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     return new MemberProcess(builder.start(), log);

@@ -107,7 +107,9 @@ final class Supervisor {
       var flags = new ArrayList<>(directory.flags(member));
       flags.add("--cors=" + cors);
       flags.addAll(moreFlags.apply(member));
-      var run = MemberProcess.start(javaCommand, flags, directory.memberLog(member));
+      var run =
+          MemberProcess.start(
+              javaCommand, flags, directory.memberLog(member), directory.plan().memberCount());
       var watched = members.get(member.name());
       if (watched == null) {
         members.put(member.name(), new Watched(member, run));

@@ -291,14 +291,26 @@ final class ConfigBuilder {
   }
 
   private ServerConfig.Resources resources() throws ConfigException {
-    return new ServerConfig.Resources(
-        typed.bytes(Flag.WAL_SEGMENT_BYTES, MEBIBYTE, GIBIBYTE),
-        typed.bytes(Flag.WAL_CACHE_BYTES, MEBIBYTE, Long.MAX_VALUE),
-        memory(Flag.BLOCK_CACHE_BYTES),
-        memory(Flag.MEMTABLE_BYTES),
-        typed.bytes(Flag.SNAPSHOT_SEND_RATE_BYTES, 0, Long.MAX_VALUE),
-        scrub(),
-        backup());
+    var resources =
+        new ServerConfig.Resources(
+            typed.bytes(Flag.WAL_SEGMENT_BYTES, MEBIBYTE, GIBIBYTE),
+            typed.bytes(Flag.WAL_CACHE_BYTES, MEBIBYTE, Long.MAX_VALUE),
+            typed.bytes(Flag.MEMORY_BYTES, 0, Long.MAX_VALUE),
+            memory(Flag.BLOCK_CACHE_BYTES),
+            memory(Flag.MEMTABLE_BYTES),
+            typed.bytes(Flag.SNAPSHOT_SEND_RATE_BYTES, 0, Long.MAX_VALUE),
+            scrub(),
+            backup());
+    long heap = Runtime.getRuntime().maxMemory();
+    long needed = resources.memoryBytes(heap);
+    if (resources.totalBytes() > 0 && resources.totalBytes() < needed) {
+      throw settings.refuse(
+          Flag.MEMORY_BYTES,
+          "must be 0, or at least %dMiB with a heap of %d MiB. "
+                  .formatted(Math.ceilDiv(needed, MEBIBYTE), heap >> 20)
+              + "For less, also reduce the heap with KEELSON_JAVA_OPTS=-XmxSIZE");
+    }
+    return resources;
   }
 
   /** What is set holds; a default shrinks with the heap. */

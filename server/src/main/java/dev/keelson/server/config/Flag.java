@@ -384,6 +384,12 @@ public enum Flag {
       "wal-cache-bytes",
       "1048576",
       "size of the in-memory cache of recent Raft log entries for followers"),
+  MEMORY_BYTES(
+      Section.RESOURCES,
+      "memory-bytes",
+      "0",
+      "total memory of the member, which sizes its value cache; with 0, caches may use a quarter"
+          + " of the machine's or container's memory"),
   BLOCK_CACHE_BYTES(
       Section.RESOURCES,
       "block-cache-bytes",

@@ -272,6 +272,7 @@ public record ServerConfig(
    * Resources that the member may use. All in bytes.
    *
    * @param walCacheBytes recent log entries kept in memory for followers
+   * @param totalBytes all memory of the member; 0 to size it by its machine
    * @param blockCacheBytes RocksDB's blocks in memory
    * @param memtableBytes RocksDB's memtables, all column families together
    * @param snapshotSendBytesPerSecond 0 for no bound
@@ -281,6 +282,7 @@ public record ServerConfig(
   public record Resources(
       long walSegmentBytes,
       long walCacheBytes,
+      long totalBytes,
       long blockCacheBytes,
       long memtableBytes,
       long snapshotSendBytesPerSecond,
@@ -292,7 +294,10 @@ public record ServerConfig(
     /** The buffers of connections beside the usual heap. */
     private static final long NETWORK_BYTES = 160L << 20;
 
-    /** The memory that a member may take with such a heap; memtables count as cached blocks. */
+    /**
+     * The memory of a member with this heap, without a value cache outside the heap. Memtables
+     * count as cached blocks.
+     */
     public long memoryBytes(long heapBytes) {
       long network = new HeapShare(heapBytes).of(NETWORK_BYTES);
       return heapBytes + Math.max(blockCacheBytes, memtableBytes) + JVM_BYTES + network;

@@ -15,7 +15,11 @@ import java.util.TreeMap;
 final class Variables {
   /** Read by the launcher or by the client commands. */
   private static final Set<String> OF_OTHERS =
-      Set.of("KEELSON_JAVA_HOME", "KEELSON_JAVA_OPTS", "KEELSON_ENDPOINTS");
+      Set.of(
+          "KEELSON_JAVA_HOME",
+          "KEELSON_JAVA_OPTS",
+          "KEELSON_ENDPOINTS",
+          MemoryPlan.MEMBERS_VARIABLE);
 
   /** Matter to etcd's own program alone. */
   private static final Set<String> OF_ETCDS_PROGRAM =

@@ -27,6 +27,7 @@ class HeapShareTest {
         new ServerConfig.Resources(
             MIB,
             MIB,
+            0,
             share.of(128 * MIB),
             share.of(64 * MIB),
             0,

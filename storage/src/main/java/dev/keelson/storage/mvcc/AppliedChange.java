@@ -11,10 +11,13 @@ public record AppliedChange(Change change, Previous previous) {
     /** The key did not exist. */
     record Absent() implements Previous {}
 
-    /** The batch did not read the key; it must be read at the revision before. */
-    record Unread() implements Previous {}
+    /**
+     * The batch did not read the key; it must be read at the revision before.
+     *
+     * @param bytes its expected size on the wire
+     */
+    record Unread(int bytes) implements Previous {}
   }
 
   static final Previous ABSENT = new Previous.Absent();
-  static final Previous UNREAD = new Previous.Unread();
 }

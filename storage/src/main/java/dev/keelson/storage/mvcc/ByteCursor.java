@@ -23,35 +23,40 @@ final class ByteCursor {
 
   byte next() {
     if (at >= end) { // not Invariant.check, which would box its arguments for each byte
-      throw new InvariantViolation("a stored record is truncated at byte " + at);
+      throw truncated();
     }
     return source[at++];
   }
 
+  private InvariantViolation truncated() {
+    return new InvariantViolation("a stored record is truncated at byte " + at);
+  }
+
   long varint() {
     long value = 0;
-    for (int shift = 0; shift < 64; shift += 7) {
-      byte part = next();
+    for (int shift = 0; shift < 64 && at < end; shift += 7) {
+      byte part = source[at++];
       value |= (part & 0x7fL) << shift;
       if (part >= 0) {
         return value;
       }
     }
-    throw new InvariantViolation("a stored number is not terminated at byte " + at);
+    throw at == end
+        ? truncated()
+        : new InvariantViolation("a stored number is not terminated at byte " + at);
   }
 
   long fixed64() {
-    long value = 0;
-    for (int i = 0; i < 8; i++) {
-      value = value << 8 | (next() & 0xff);
-    }
-    return value;
+    return (long) fixed32() << Integer.SIZE | Integer.toUnsignedLong(fixed32());
   }
 
   int fixed32() {
+    if (end - at < Integer.BYTES) {
+      throw truncated();
+    }
     int value = 0;
-    for (int i = 0; i < 4; i++) {
-      value = value << 8 | (next() & 0xff);
+    for (int i = 0; i < Integer.BYTES; i++) {
+      value = value << 8 | (source[at++] & 0xff);
     }
     return value;
   }

@@ -20,7 +20,7 @@ public final class ChangeLog implements AutoCloseable {
     long first = Math.max(from.main(), 0);
     long end = Math.max(first, to == Long.MAX_VALUE ? to : to + 1);
     byte[] start = KeyCodec.changeKey(first, Math.toIntExact(from.sub()));
-    this.entries = reader.iterate(Family.CHANGES, start, KeyCodec.changeKey(end, 0));
+    this.entries = reader.scan(Family.CHANGES, start, KeyCodec.changeKey(end, 0));
   }
 
   /** The next change; empty at the end. */

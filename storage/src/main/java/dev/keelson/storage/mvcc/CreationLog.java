@@ -5,6 +5,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
 
 /**
  * The latest creations and deletions of keys, which carry a count from one revision to another. The
@@ -16,6 +19,10 @@ final class CreationLog {
   static final int KEY_BYTES = 512;
 
   private static final int CHUNKS = 64;
+
+  /** Each page of a list searches the log again. */
+  private static final int MAX_SEARCHED_BYTES = 256 << 10;
+
   private static final int HEADER_BYTES = Long.BYTES + Byte.BYTES + Short.BYTES;
 
   private final int chunkBytes;
@@ -98,5 +105,28 @@ final class CreationLog {
       }
     }
     return new Excerpt(droppedRevision, wanted);
+  }
+
+  /**
+   * The keys within bounds that the revisions {@code (after, upTo]} deleted; empty if they are not
+   * known exactly, or would take long to find.
+   */
+  Optional<NavigableSet<Bytes>> deleted(ScanBounds bounds, long after, long upTo) {
+    var changes = after(after);
+    if (changes.since > after || (long) changes.chunks.size() * chunkBytes > MAX_SEARCHED_BYTES) {
+      return Optional.empty();
+    }
+    NavigableSet<Bytes> keys = new TreeSet<>();
+    changes.forEach(
+        after,
+        upTo,
+        (revision, key, delta) -> {
+          if (delta < 0 && (key.length() == KEY_BYTES || bounds.contains(key))) {
+            keys.add(key);
+          }
+        });
+    return keys.stream().anyMatch(key -> key.length() == KEY_BYTES)
+        ? Optional.empty()
+        : Optional.of(keys);
   }
 }

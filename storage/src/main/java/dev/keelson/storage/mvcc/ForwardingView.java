@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -42,6 +43,16 @@ public abstract class ForwardingView implements ReadView {
   @Override
   public void observeLoads(LongConsumer observer) {
     view.observeLoads(observer);
+  }
+
+  @Override
+  public void readDiskOnlyIf(BooleanSupplier allowed) {
+    view.readDiskOnlyIf(allowed);
+  }
+
+  @Override
+  public void scheduleReads(ReadScheduler scheduler) {
+    view.scheduleReads(scheduler);
   }
 
   @Override

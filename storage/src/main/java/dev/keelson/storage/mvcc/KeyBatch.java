@@ -1,7 +1,7 @@
 package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
-import dev.keelson.storage.mvcc.engine.EngineReader;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.function.Supplier;
 
@@ -15,8 +15,8 @@ final class KeyBatch implements EncodedRange {
   private static final int FULL_PACKED_BYTES = 60 << 10;
 
   private final RangeQuery query;
-  private final Supplier<EngineReader> reader;
-  private final LatestCache cache;
+  private final Supplier<CachedValues> reader;
+  private final ReadScheduler scheduler;
   private byte[] packed = new byte[0];
   private int packedBytes;
   private int bytes;
@@ -26,10 +26,10 @@ final class KeyBatch implements EncodedRange {
    *
    * @param reader of the view; fails once that is closed
    */
-  KeyBatch(RangeQuery query, Supplier<EngineReader> reader, LatestCache cache) {
+  KeyBatch(RangeQuery query, Supplier<CachedValues> reader, ReadScheduler scheduler) {
     this.query = query;
     this.reader = reader;
-    this.cache = cache;
+    this.scheduler = scheduler;
   }
 
   /** What a key adds to {@link #bytes}. */
@@ -43,7 +43,9 @@ final class KeyBatch implements EncodedRange {
   }
 
   private static KeyValue withoutValue(RangeQuery query, Bytes key, VersionHead head) {
-    return RangeReader.project(query, head.with(key, Bytes.EMPTY));
+    long lease = RangeReader.keepsLease(query) ? head.lease() : 0;
+    return new KeyValue(
+        key, head.createRevision(), head.main(), head.version(), Bytes.EMPTY, lease);
   }
 
   /** Adds a key, whose {@link #bytesOf} are given. */
@@ -64,8 +66,8 @@ final class KeyBatch implements EncodedRange {
     int at = packedBytes;
     packedBytes += added;
     if (packedBytes > packed.length) {
-      int doubled = Math.min(2 * packedBytes, FULL_PACKED_BYTES + (4 << 10));
-      packed = Arrays.copyOf(packed, Math.max(packedBytes, doubled));
+      int grown = Math.min(packedBytes * (hasValues(query) ? 2 : 8), FULL_PACKED_BYTES + (4 << 10));
+      packed = Arrays.copyOf(packed, Math.max(packedBytes, grown));
     }
     return at;
   }
@@ -91,17 +93,25 @@ final class KeyBatch implements EncodedRange {
       return;
     }
     var values = reader.get();
+    var misses = new ArrayList<Runnable>();
     int next = at;
     for (var cursor = new ByteCursor(packed, 0, packedBytes); cursor.hasNext(); ) {
       var key = cursor.bytes(cursor.varint());
       var head = VersionHead.read(cursor);
       int end = next + KeyValueCodec.fieldSize(head.wireBytes());
       int start = end - head.wireBytes();
-      if (!cache.encode(key, head, target, start)) {
-        StoredValues.copy(values, head, target, start);
+      int field = next;
+      if (values.cache().encode(key, head, target, start)) {
+        KeyValueCodec.beginField(target, field, head.wireBytes());
+      } else {
+        misses.add(
+            () -> {
+              values.copyUncached(head, target, start);
+              KeyValueCodec.beginField(target, field, head.wireBytes());
+            });
       }
-      KeyValueCodec.beginField(target, next, head.wireBytes());
       next = end;
     }
+    scheduler.runAll(misses);
   }
 }

@@ -81,6 +81,10 @@ final class KeyCounts {
     return count.total;
   }
 
+  CreationLog creations() {
+    return log;
+  }
+
   int spanCount() {
     return spans.size();
   }

@@ -29,12 +29,24 @@ final class KeyValueCodec {
 
   /** Writes the encoding and returns the position after it. */
   static int write(byte[] target, int at, KeyValue kv) {
+    var value = kv.value();
+    int valueAt = writeAroundValue(target, at, kv, value.length());
+    if (!value.isEmpty()) {
+      System.arraycopy(
+          value.backingArray(), value.backingOffset(), target, valueAt, value.length());
+    }
+    return valueAt + value.length() + numberSize(kv.lease());
+  }
+
+  /** Writes the encoding with a gap for a value of this length, and returns the gap's position. */
+  static int writeAroundValue(byte[] target, int at, KeyValue kv, int valueLength) {
     int next = writeBytes(target, at, KEY, kv.key());
     next = writeNumber(target, next, CREATE_REVISION, kv.createRevision());
     next = writeNumber(target, next, MOD_REVISION, kv.modRevision());
     next = writeNumber(target, next, VERSION, kv.version());
-    next = writeBytes(target, next, VALUE, kv.value());
-    return writeNumber(target, next, LEASE, kv.lease());
+    next = writeNumber(target, next, VALUE, valueLength);
+    writeNumber(target, next + valueLength, LEASE, kv.lease());
+    return next;
   }
 
   /** The length of an element of {@link EncodedRange} whose key-value has this size. */

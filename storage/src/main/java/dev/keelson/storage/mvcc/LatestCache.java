@@ -3,133 +3,113 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A cache of the newest versions of recently used keys: most puts and single gets need no read of
- * the engine.
+ * The value cache, which holds the newest version of as many keys as fit (ADR 35). Thread-safe.
  *
- * <p>An entry is always its key's newest version as of the last update that began. The apply thread
- * updates the cache before it publishes a state. A reader therefore finds the version visible in
- * its view, or a newer one, and then reads its snapshot instead. A reader may add what it has read
- * only if no update has begun since its view was published. That check and the addition are atomic
- * for the key, and a later update overwrites the entry.
- *
- * <p>The memory is allocated in advance: new versions overwrite the least recently used ones.
+ * <p>The apply thread updates the cache before it publishes a revision. A reader therefore finds
+ * the version that is visible in its view, or a newer one, and then reads its snapshot instead. A
+ * reader's version is added only if the key has not changed since the revision that it read. That
+ * check and the addition are atomic, and a later update overwrites the entry.
  */
 final class LatestCache {
-  private static final int MAX_STRIPES = 64;
-  private static final long STRIPE_BYTES = 1L << 20;
-  private static final int SMALLEST_RING_BYTES = 1 << 10;
-  // A larger value is not cached, as it would displace all others.
-  private static final int LARGEST_SHARE = 8;
-  private static final int GOLDEN_RATIO = 0x9E3779B9;
+  /** The revision at which the apply thread reads. */
+  static final long NEWEST = Long.MAX_VALUE;
+
+  /** The hash bits that select a stripe do not select a bucket of its index. */
+  private static final int MAX_STRIPES = CacheIndex.WAYS;
+
+  private static final long MIN_STRIPE_BYTES = 2L << 20;
 
   private final LatestStripe[] stripes;
-  private final long maxEntryBytes;
-  private final AtomicLong updates = new AtomicLong();
+  private final long maxBytes;
 
   /** A visible version. */
   record Entry(VersionHead head, KeyValue kv) {}
 
-  /**
-   * Creates an empty cache.
-   *
-   * @param maxBytes rounded down to a power of two; below 1 KiB nothing is cached
-   */
-  LatestCache(long maxBytes) {
-    int count = Long.numberOfTrailingZeros(Long.highestOneBit(maxBytes / STRIPE_BYTES | 1));
-    stripes = new LatestStripe[Math.min(1 << count, MAX_STRIPES)];
-    long share = Math.min(Long.highestOneBit(maxBytes / stripes.length | 1), 1L << 30);
-    int ringBytes = share < SMALLEST_RING_BYTES ? 1 : (int) share;
-    Arrays.setAll(stripes, unused -> new LatestStripe(ringBytes));
-    maxEntryBytes = ringBytes / LARGEST_SHARE;
+  /** An empty cache for a store that is at this revision. */
+  LatestCache(long maxBytes, boolean offHeap, long revision) {
+    this.maxBytes = maxBytes;
+    int count = Integer.highestOneBit(Math.clamp(maxBytes / MIN_STRIPE_BYTES, 1, MAX_STRIPES));
+    stripes = new LatestStripe[count];
+    Arrays.setAll(stripes, unused -> new LatestStripe(maxBytes / count, offHeap, revision));
   }
 
-  /** The number of updates begun so far. */
-  long updates() {
-    return updates.get();
+  /** An estimate that includes headers, the index and garbage. */
+  static long bytesFor(long keys, long wireBytes) {
+    return (wireBytes + keys * 64) * 5 / 4;
   }
 
-  /** The head of the newest version; exact on the apply thread. */
+  /** The head of the newest version. Apply thread only. */
   Optional<VersionHead> head(Bytes key) {
     int hash = hash(key);
     return stripe(hash).head(key, hash);
   }
 
-  /** The newest version; exact on the apply thread, see the class's description for readers. */
-  Optional<Entry> find(Bytes key) {
-    int hash = hash(key);
-    return stripe(hash).find(key, hash);
-  }
-
-  /** As {@link #find}, for a reader at this revision; keeps what it finds cached for longer. */
-  Optional<Entry> find(Bytes key, long revision) {
-    int hash = hash(key);
-    var stripe = stripe(hash);
-    var entry = stripe.find(key, hash);
-    if (entry.isEmpty() || entry.get().head.main() > revision) {
-      return Optional.empty();
-    }
-    if (stripe.isOld(key, hash)) {
-      stripe.renew(entry.get(), hash);
-    }
-    return entry;
-  }
-
   /**
-   * Writes this very version as on the wire, into an array that has the room. False if it is not
-   * cached; that room may hold anything then.
+   * The version that is visible at a revision, if it is still the newest.
+   *
+   * @param isUse true to keep the key cached for longer; false for a scan
    */
+  Optional<Entry> find(Bytes key, long revision, boolean isUse) {
+    int hash = hash(key);
+    return stripe(hash).find(key, hash, revision, isUse);
+  }
+
+  /** Writes this version as on the wire, for a scan. False if it is not cached. */
   boolean encode(Bytes key, VersionHead head, byte[] target, int at) {
     int hash = hash(key);
     return stripe(hash).encode(key, hash, head, target, at);
   }
 
   /**
-   * Adds what a reader's snapshot has shown.
+   * Counts a miss, and adds the version that the engine had at a revision.
    *
-   * @param updatesSeen {@link #updates} when the snapshot was published
+   * @param isUse true to evict others if necessary; false for a scan
    */
-  void offer(Entry entry, long updatesSeen) {
-    if (!isTooLarge(entry.head, entry.kv)) {
-      var key = entry.kv.key();
-      int hash = hash(key);
-      stripe(hash).offer(key, hash, entry, () -> updates.get() == updatesSeen);
-    }
-  }
-
-  /** Begins an update: readers cannot add what they read before. Apply thread only. */
-  void beginUpdate() {
-    updates.incrementAndGet();
+  void offer(Entry entry, long revision, boolean isUse) {
+    int hash = hash(entry.kv.key());
+    stripe(hash).offer(entry, hash, revision, isUse);
   }
 
   /** Replaces a key's version. Apply thread only. */
   void put(Bytes key, VersionHead head, Bytes value) {
     int hash = hash(key);
-    if (LatestStripe.bytes(head, key, value) > maxEntryBytes) {
-      stripe(hash).remove(key, hash);
-    } else {
-      stripe(hash).put(key, hash, head, value);
+    stripe(hash).put(key, hash, head, value);
+  }
+
+  /** Removes a key that this revision deletes. Apply thread only. */
+  void remove(Bytes key, long revision) {
+    int hash = hash(key);
+    stripe(hash).remove(key, hash, revision);
+  }
+
+  CacheStats stats() {
+    var sum = new CacheStats(maxBytes, 0, 0, 0);
+    for (var stripe : stripes) {
+      sum = stripe.addTo(sum);
+    }
+    return sum;
+  }
+
+  /** Frees the memory. All later reads miss. */
+  void disable() {
+    for (var stripe : stripes) {
+      stripe.disable();
     }
   }
 
-  /** Removes a deleted key. Apply thread only. */
-  void remove(Bytes key) {
-    int hash = hash(key);
-    stripe(hash).remove(key, hash);
-  }
-
-  private boolean isTooLarge(VersionHead head, KeyValue kv) {
-    return LatestStripe.bytes(head, kv.key(), kv.value()) > maxEntryBytes;
-  }
-
   private LatestStripe stripe(int hash) {
-    return stripes[(hash >>> 10) & (stripes.length - 1)];
+    return stripes[hash & (stripes.length - 1)];
   }
 
+  /** Never 0. {@link Bytes#hashCode} has too many collisions for binary keys. */
   private static int hash(Bytes key) {
-    int hash = key.hashCode() * GOLDEN_RATIO;
-    return hash ^ (hash >>> 15);
+    byte[] array = key.backingArray();
+    long sum = 1;
+    for (int i = key.backingOffset(), end = i + key.length(); i < end; i++) {
+      sum = sum * 257 + array[i];
+    }
+    return (int) ContentHash.scramble(sum) | Integer.MIN_VALUE;
   }
 }

@@ -2,20 +2,19 @@ package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.engine.EngineIterator;
-import dev.keelson.storage.mvcc.engine.EngineReader;
 import dev.keelson.storage.mvcc.engine.Family;
 
 /** The visible keys at the newest revision: one small entry each, however long their history is. */
 final class LatestVisibleKeys implements VisibleKeys {
-  private final EngineReader reader;
-  private final LatestCache cache;
+  private final CachedValues values;
   private final EngineIterator entries;
+  private final byte[] head = new byte[VersionHead.MAX_BYTES];
 
-  LatestVisibleKeys(EngineReader reader, LatestCache cache, KeyRange range) {
-    this.reader = reader;
-    this.cache = cache;
+  LatestVisibleKeys(CachedValues values, KeyRange range) {
+    this.values = values;
     var bounds = ScanBounds.latest(range);
-    this.entries = reader.iterate(Family.LATEST, bounds.from().toArray(), bounds.to().toArray());
+    this.entries =
+        values.engine().iterate(Family.LATEST, bounds.from().toArray(), bounds.to().toArray());
   }
 
   @Override
@@ -30,12 +29,12 @@ final class LatestVisibleKeys implements VisibleKeys {
 
   @Override
   public VersionHead head() {
-    return VersionHead.decode(entries.value());
+    return VersionHead.read(new ByteCursor(head, 0, entries.value(head)));
   }
 
   @Override
   public KeyValue load(Bytes key, VersionHead head) {
-    return StoredValues.load(reader, cache, key, head);
+    return values.load(key, head);
   }
 
   @Override

@@ -7,9 +7,10 @@ package dev.keelson.storage.mvcc;
  * @param compactionPauseMillis between two such writes
  * @param compactionHashMaxBytes a finished compaction keeps its hash (C13) only while all versions
  *     take no more than this, since hashing reads them all; 0 for never
- * @param cacheBytes heap for the newest versions of recently used keys
+ * @param cacheBytes the limit of the value cache
  * @param spillBytes heap for the changes of one command; a larger command is written in parts
  * @param spanKeys the fewest keys for which a count is remembered
+ * @param offHeapCache whether the value cache is outside the heap
  */
 public record MvccConfig(
     int compactionBatchChanges,
@@ -17,7 +18,8 @@ public record MvccConfig(
     long compactionHashMaxBytes,
     long cacheBytes,
     long spillBytes,
-    int spanKeys) {
+    int spanKeys,
+    boolean offHeapCache) {
   /** About 8,000 deleted keys. */
   private static final long SPILL_BYTES = 4L << 20;
 
@@ -35,7 +37,8 @@ public record MvccConfig(
         compactionHashMaxBytes,
         cacheBytes,
         SPILL_BYTES,
-        SPAN_KEYS);
+        SPAN_KEYS,
+        false);
   }
 
   public static MvccConfig defaults() {
@@ -49,7 +52,19 @@ public record MvccConfig(
         compactionHashMaxBytes,
         bytes,
         spillBytes,
-        spanKeys);
+        spanKeys,
+        offHeapCache);
+  }
+
+  public MvccConfig withOffHeapCache(long bytes) {
+    return new MvccConfig(
+        compactionBatchChanges,
+        compactionPauseMillis,
+        compactionHashMaxBytes,
+        bytes,
+        spillBytes,
+        spanKeys,
+        true);
   }
 
   public MvccConfig withSpillBytes(long bytes) {
@@ -59,7 +74,12 @@ public record MvccConfig(
         compactionHashMaxBytes,
         cacheBytes,
         bytes,
-        spanKeys);
+        spanKeys,
+        offHeapCache);
+  }
+
+  public long offHeapBytes() {
+    return offHeapCache ? cacheBytes : 0;
   }
 
   /** By default, about 70,000 creations and deletions. */

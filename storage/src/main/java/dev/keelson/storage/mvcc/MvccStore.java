@@ -51,11 +51,11 @@ public final class MvccStore implements AutoCloseable {
 
   private MvccStore(KvEngine engine, MvccConfig config, StoreState state) {
     this.engine = engine;
-    this.cache = new LatestCache(config.cacheBytes());
+    this.cache = new LatestCache(config.cacheBytes(), config.offHeapCache(), state.revision());
     var creations = new CreationLog(state.revision(), config.creationLogBytes());
     this.counts = new KeyCounts(creations, config.spanKeys());
     this.batch = new PendingBatch(engine, cache, creations, state, config.spillBytes());
-    this.published = new PublishedState(state, engine.snapshot(), cache.updates());
+    this.published = new PublishedState(state, engine.snapshot());
     this.applied = state.applied();
     this.compactor = new Compactor(engine, config, state.compactRevision(), this::republish);
   }
@@ -237,7 +237,7 @@ public final class MvccStore implements AutoCloseable {
 
   /** The keys of a lease, ascending, with changes of the open batch. Apply thread only. */
   public Iterable<Bytes> attachedKeys(long lease) {
-    return batch.attachedKeys(lease);
+    return batch.leases().cachedKeys(lease, batch.attachedKeys(lease));
   }
 
   /** The size of {@link #attachedKeys}, without reading them. Apply thread only. */
@@ -324,7 +324,7 @@ public final class MvccStore implements AutoCloseable {
 
   private void publish(StoreState state) {
     var old = published;
-    published = new PublishedState(state, engine.snapshot(), cache.updates());
+    published = new PublishedState(state, engine.snapshot());
     old.release();
   }
 
@@ -418,8 +418,8 @@ public final class MvccStore implements AutoCloseable {
   }
 
   /** See {@link KvEngine#rewriteFiles}. */
-  public boolean rewriteFiles() {
-    return engine.rewriteFiles();
+  public boolean rewriteFiles(long maxOtherBytes) {
+    return engine.rewriteFiles(maxOtherBytes);
   }
 
   /** See {@link KvEngine#cancelRewrites}. */
@@ -469,6 +469,26 @@ public final class MvccStore implements AutoCloseable {
     return engine.work();
   }
 
+  public CacheStats cacheStats() {
+    return cache.stats();
+  }
+
+  /** An estimate of the size at which the value cache would hold all keys. */
+  public long neededCacheBytes() {
+    var totals = published.state().totals();
+    return LatestCache.bytesFor(totals.keys(), totals.bytes());
+  }
+
+  /** Frees the value cache of a store that stays open only for its last readers. */
+  public void disableCache() {
+    cache.disable();
+  }
+
+  /** Sets whether applied changes carry the cached values that they replace. Apply thread only. */
+  public void reportPrevious(boolean wanted) {
+    batch.reportPrevious(wanted);
+  }
+
   public OperationCounts operations() {
     return operations;
   }
@@ -478,6 +498,7 @@ public final class MvccStore implements AutoCloseable {
    */
   @Override
   public void close() {
+    cache.disable();
     published.release();
     engine.close();
   }

@@ -45,7 +45,7 @@ final class PendingBatch {
   private final PendingLeases leases;
   private final StateJournal journal;
   private final CRC32C crc = new CRC32C();
-  private List<AppliedChange> changes = new ArrayList<>();
+  private final AppliedChanges changes;
   private StoreState committed;
   private boolean inCommand;
   private long revision;
@@ -86,6 +86,7 @@ final class PendingBatch {
     this.engine = engine;
     this.journal = new StateJournal(committed.revision());
     this.cache = cache;
+    this.changes = new AppliedChanges(cache);
     this.creations = creations;
     this.leases = new PendingLeases(engine);
     this.committed = committed;
@@ -265,13 +266,16 @@ final class PendingBatch {
     if (changedByKey.containsKey(key)) {
       return head(key).map(head -> load(key, head));
     }
-    var newest = cache.find(key);
+    var newest = cache.find(key, LatestCache.NEWEST, true);
     if (newest.isEmpty()) {
       newest =
           StoredValues.head(engine, key)
-              .map(head -> new LatestCache.Entry(head, StoredValues.load(engine, head)));
-      newest.ifPresent(entry -> cache.offer(entry, cache.updates()));
+              .map(
+                  head ->
+                      new LatestCache.Entry(
+                          head, values(LatestCache.NEWEST).loadUncached(head, true)));
     }
+    newest.ifPresent(changes::wasRead);
     return newest.map(LatestCache.Entry::kv);
   }
 
@@ -288,17 +292,21 @@ final class PendingBatch {
         return head.with(key, value);
       }
     }
-    return StoredValues.load(engine, cache, key, head);
+    return values(LatestCache.NEWEST).load(key, head);
+  }
+
+  private CachedValues values(long at) {
+    return new CachedValues(engine, cache, at);
   }
 
   /** The newest visible keys without this batch. */
   VisibleKeys latestCandidates(KeyRange range) {
-    return new LatestVisibleKeys(engine, cache, range);
+    return new LatestVisibleKeys(values(LatestCache.NEWEST), range);
   }
 
   /** The keys visible at a revision below {@link #storedRevision}. */
   VisibleKeys visibleKeysBefore(KeyRange range, long revision) {
-    return new VisibleKeysAtRevision(engine, cache, range, revision);
+    return new VisibleKeysAtRevision(values(revision), range);
   }
 
   boolean isUnchanged() {
@@ -345,7 +353,7 @@ final class PendingBatch {
             kv.lease(),
             wireBytes,
             (int) crc.getValue());
-    report(new Change.Put(new Revision(main, sub), kv), previous.isPresent());
+    report(new Change.Put(new Revision(main, sub), kv), previous);
     previous.ifPresentOrElse(old -> totals = totals.minus(old), () -> creations.add(main, key, 1));
     hashed(totals.plus(head));
     if (sizes != null) {
@@ -357,32 +365,18 @@ final class PendingBatch {
     remember(key, new Version.Put(head, kv.value()));
   }
 
-  private void report(Change change, boolean keyExists) {
+  private void report(Change change, Optional<VersionHead> replaced) {
     if (spilledBytes == 0) {
-      changes.add(new AppliedChange(change, previous(change.key(), keyExists)));
+      changes.add(change, replaced, changedByKey.get(change.key()));
     }
   }
 
-  /** The key before this command, if it is known without a read. */
-  private AppliedChange.Previous previous(Bytes key, boolean exists) {
-    var versions = changedByKey.get(key);
-    if (versions != null) {
-      return versions.getLast() instanceof Version.Put(var head, var value)
-              && head.main() <= revision
-          ? new AppliedChange.Previous.Known(head.with(key, value))
-          : AppliedChange.UNREAD;
-    }
-    if (!exists) {
-      return AppliedChange.ABSENT;
-    }
-    return cache
-        .find(key)
-        .<AppliedChange.Previous>map(entry -> new AppliedChange.Previous.Known(entry.kv()))
-        .orElse(AppliedChange.UNREAD);
+  void reportPrevious(boolean wanted) {
+    changes.reportPrevious(wanted);
   }
 
   void delete(Bytes key, VersionHead previous, int sub) {
-    report(new Change.Delete(new Revision(revision + 1, sub), key), true);
+    report(new Change.Delete(new Revision(revision + 1, sub), key), Optional.of(previous));
     subtract(key, previous);
     leases.move(key, previous.lease(), 0);
     putTombstone(key, sub);
@@ -398,7 +392,7 @@ final class PendingBatch {
     reserveHistory(key, revision + 1, sub, 0);
     records.delete(Family.LATEST, key.toArray());
     leases.detach(key, previous.lease(), records);
-    cache.remove(key); // readers cannot add it again, since the spill has begun an update
+    cache.remove(key, revision + 1);
     heldChanges++;
   }
 
@@ -474,7 +468,7 @@ final class PendingBatch {
   /** Continues the current revision after the engine has received {@link #sealSpill}. */
   void spilled() {
     storedRevision = revision + 1;
-    changes.clear();
+    var unused = changes.take();
     clearKeys();
     step();
   }
@@ -487,14 +481,10 @@ final class PendingBatch {
 
   /** Updates the cache, after the write and before readers see the batch. */
   void updateCache() {
-    if (changed.isEmpty()) {
-      return; // the cache is still current, so readers may keep adding to it
-    }
-    cache.beginUpdate();
     for (var change : changed.entrySet()) {
       switch (change.getValue().getLast()) {
         case Version.Put(var head, var value) -> cache.put(change.getKey(), head, value);
-        case Version.Delete unused -> cache.remove(change.getKey());
+        case Version.Delete delete -> cache.remove(change.getKey(), delete.main());
       }
     }
   }
@@ -541,12 +531,7 @@ final class PendingBatch {
 
   /** All changes of the batch, in order; none if it has spilled. The caller owns the list. */
   List<AppliedChange> takeChanges() {
-    if (changes.isEmpty()) {
-      return List.of();
-    }
-    var taken = changes;
-    changes = new ArrayList<>();
-    return taken;
+    return changes.take();
   }
 
   /** Starts the next batch after the written state. */

@@ -23,6 +23,7 @@ final class PendingLeases {
   private final Map<Long, Map<Bytes, Boolean>> attachments = new TreeMap<>();
   // Sizes of leases that were asked for since the store was opened; kept across batches.
   private final Map<Long, Attachments> sizes = new HashMap<>();
+  private final LeaseKeyCache cache = new LeaseKeyCache();
 
   /** The change of a lease's record. */
   private sealed interface RecordChange {
@@ -56,6 +57,7 @@ final class PendingLeases {
   void delete(long id) {
     records.put(id, new RecordChange.Deleted());
     sizes.remove(id);
+    cache.remove(id);
   }
 
   /** Moves a key between leases; 0 is no lease. The last put of a key decides (U6). */
@@ -65,10 +67,12 @@ final class PendingLeases {
     }
     if (from != 0) {
       attachmentsOf(from).put(key, false);
+      cache.detach(from, key);
       sizes.computeIfPresent(from, (unused, size) -> size.minus(key));
     }
     if (to != 0) {
       attachmentsOf(to).put(key, true);
+      cache.attach(to, key);
       sizes.computeIfPresent(to, (unused, size) -> size.plus(key));
     }
   }
@@ -77,12 +81,20 @@ final class PendingLeases {
   void detach(Bytes key, long lease, EngineBatch batch) {
     if (lease != 0) {
       write(batch, lease, key, false);
+      cache.detach(lease, key);
       sizes.computeIfPresent(lease, (unused, size) -> size.minus(key));
     }
   }
 
   private Map<Bytes, Boolean> attachmentsOf(long lease) {
     return attachments.computeIfAbsent(lease, unused -> new HashMap<>());
+  }
+
+  /** See {@link LeaseKeyCache#get}. */
+  Iterable<Bytes> cachedKeys(long lease, Iterable<Bytes> stored) {
+    return LeaseKeyCache.fits(sizes.getOrDefault(lease, Attachments.NONE))
+        ? cache.get(lease, stored)
+        : stored;
   }
 
   /** The size of a lease. Reads the keys at the first call, and counts from then on. */

@@ -10,25 +10,17 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class PublishedState {
   private final StoreState state;
   private final EngineSnapshot snapshot;
-  private final long cacheUpdates;
+
   // One use for the store while this is the newest state, and one for each open view.
   private final AtomicInteger users = new AtomicInteger(1);
 
-  /**
-   * @param cacheUpdates updates of the cache that this state contains
-   */
-  PublishedState(StoreState state, EngineSnapshot snapshot, long cacheUpdates) {
+  PublishedState(StoreState state, EngineSnapshot snapshot) {
     this.state = state;
     this.snapshot = snapshot;
-    this.cacheUpdates = cacheUpdates;
   }
 
   StoreState state() {
     return state;
-  }
-
-  long cacheUpdates() {
-    return cacheUpdates;
   }
 
   EngineSnapshot snapshot() {

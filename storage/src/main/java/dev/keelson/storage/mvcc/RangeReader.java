@@ -245,9 +245,13 @@ final class RangeReader {
     if (query.projection() == Projection.FULL) {
       return kv;
     }
-    long lease = query.target() == SortTarget.VALUE ? kv.lease() : 0;
+    long lease = keepsLease(query) ? kv.lease() : 0;
     return new KeyValue(
         kv.key(), kv.createRevision(), kv.modRevision(), kv.version(), Bytes.EMPTY, lease);
+  }
+
+  static boolean keepsLease(RangeQuery keysOnly) {
+    return keysOnly.target() == SortTarget.VALUE;
   }
 
   /** Whether the key is within the filters' bounds; 0 is no bound (R10). */

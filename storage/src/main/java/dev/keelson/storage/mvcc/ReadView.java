@@ -3,6 +3,7 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -47,6 +48,15 @@ public interface ReadView extends AutoCloseable {
    * it, whether or not the read returns it.
    */
   default void observeLoads(LongConsumer observer) {}
+
+  /**
+   * From now on, {@link #range} asks before it reads the disk, and throws {@link
+   * CacheMissException} if that is not allowed.
+   */
+  default void readDiskOnlyIf(BooleanSupplier allowed) {}
+
+  /** From now on, scans read the values that are not cached through this scheduler. */
+  default void scheduleReads(ReadScheduler scheduler) {}
 
   /** Whether a snapshot has replaced the store, which stays open for this view. Thread-safe. */
   default boolean isReplaced() {

@@ -45,4 +45,8 @@ record ScanBounds(Bytes from, Bytes to) {
     System.arraycopy(key.backingArray(), key.backingOffset(), next, 0, key.length());
     return Bytes.wrap(next);
   }
+
+  boolean contains(Bytes key) {
+    return from.compareTo(key) <= 0 && (to.isEmpty() || key.compareTo(to) < 0);
+  }
 }

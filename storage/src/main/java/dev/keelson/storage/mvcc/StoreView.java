@@ -3,11 +3,14 @@ package dev.keelson.storage.mvcc;
 import dev.keelson.raft.Bytes;
 import dev.keelson.raft.Invariant;
 import dev.keelson.storage.mvcc.engine.EngineReader;
+import dev.keelson.storage.mvcc.engine.Family;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A view of a published batch. */
 public final class StoreView implements ReadView {
@@ -18,6 +21,9 @@ public final class StoreView implements ReadView {
   private final StateJournal journal;
   private LongConsumer loads = unused -> {};
   private Runnable observer = () -> {};
+  private ReadScheduler scheduler = ReadScheduler.SEQUENTIAL;
+  private @Nullable HistoryLookup history;
+  private BooleanSupplier mayReadDisk = () -> true;
   private boolean closed;
 
   /** Takes over one use of the published state. */
@@ -51,7 +57,12 @@ public final class StoreView implements ReadView {
 
   @Override
   public RangeOutcome range(RangeQuery query, ReadMemory memory) {
-    operations.ranged(1);
+    var outcome = read(query, memory);
+    operations.ranged(1); // an interrupted read is repeated
+    return outcome;
+  }
+
+  private RangeOutcome read(RangeQuery query, ReadMemory memory) {
     long revision = query.revision() > 0 ? query.revision() : revision();
     if (revision > revision()) {
       return new RangeOutcome.Future(revision());
@@ -62,8 +73,18 @@ public final class StoreView implements ReadView {
     if (ScanBounds.isEmpty(query.range())) {
       return RangeReader.NOTHING;
     }
-    if (revision == revision() && query.range() instanceof KeyRange.Single(var key)) {
-      return latest(query, key, memory);
+    if (query.range() instanceof KeyRange.Single(var key)) {
+      var values = values(revision);
+      var cached = cache.find(key, revision, true);
+      if (cached.isPresent()) {
+        return RangeReader.single(query, key, cached.get().head(), cached.get()::kv, memory);
+      }
+      if (revision == revision()) {
+        return uncached(query, key, values, memory);
+      }
+    }
+    if (!mayReadDisk.getAsBoolean()) {
+      throw new CacheMissException();
     }
     try (var visible = visibleKeys(query.range(), revision)) {
       return RangeReader.read(
@@ -87,7 +108,7 @@ public final class StoreView implements ReadView {
             query,
             range -> visibleKeys(range, revision),
             range -> count(range, revision),
-            () -> new KeyBatch(query, this::reader, cache),
+            () -> new KeyBatch(query, () -> values(revision), scheduler),
             limits);
     scan.measure();
     return scan;
@@ -108,31 +129,52 @@ public final class StoreView implements ReadView {
     }
   }
 
-  private RangeOutcome latest(RangeQuery query, Bytes key, ReadMemory memory) {
-    var reader = reader();
-    var cached = cache.find(key, revision());
-    if (cached.isPresent()) {
-      return RangeReader.single(query, key, cached.get().head(), cached.get()::kv, memory);
+  private RangeOutcome uncached(
+      RangeQuery query, Bytes key, CachedValues values, ReadMemory memory) {
+    if (!mayReadDisk.getAsBoolean()) {
+      if (values.engine().mayExist(Family.LATEST, key.toArray())) {
+        throw new CacheMissException();
+      }
+      return RangeReader.NOTHING;
     }
-    var head = StoredValues.head(reader, key);
+    var head = StoredValues.head(values.engine(), key);
     return head.isPresent()
-        ? RangeReader.single(query, key, head.get(), () -> load(reader, head.get()), memory)
+        ? RangeReader.single(
+            query, key, head.get(), () -> values.loadUncached(head.get(), true), memory)
         : RangeReader.NOTHING;
   }
 
-  private KeyValue load(EngineReader reader, VersionHead head) {
-    var kv = StoredValues.load(reader, head);
-    cache.offer(new LatestCache.Entry(head, kv), published.cacheUpdates());
-    return kv;
+  private CachedValues values(long revision) {
+    return new CachedValues(reader(), cache, revision);
   }
 
   private VisibleKeys visibleKeys(KeyRange range, long revision) {
-    return new ObservedKeys(
+    var keys =
         revision == revision()
-            ? new LatestVisibleKeys(reader(), cache, range)
-            : new VisibleKeysAtRevision(reader(), cache, range, revision),
-        observer,
-        loads);
+            ? new LatestVisibleKeys(values(revision), range)
+            : earlierKeys(range, revision);
+    return new ObservedKeys(keys, observer, loads);
+  }
+
+  private VisibleKeys earlierKeys(KeyRange range, long revision) {
+    if (revision() - revision <= RecentVisibleKeys.MAX_REVISIONS
+        && !(range instanceof KeyRange.Single)) {
+      var deleted = counts.creations().deleted(ScanBounds.latest(range), revision, revision());
+      if (deleted.isPresent()) {
+        return new RecentVisibleKeys(values(revision), range, deleted.get());
+      }
+    }
+    return new VisibleKeysAtRevision(values(revision), range);
+  }
+
+  @Override
+  public void readDiskOnlyIf(BooleanSupplier allowed) {
+    mayReadDisk = allowed;
+  }
+
+  @Override
+  public void scheduleReads(ReadScheduler newScheduler) {
+    scheduler = newScheduler;
   }
 
   @Override
@@ -184,10 +226,27 @@ public final class StoreView implements ReadView {
     return new ChangeLog(reader(), from, Math.min(to, revision()));
   }
 
+  /** The key at the revision before a change; empty if it was absent, or is compacted (W10). */
+  public Optional<KeyValue> before(Change change) {
+    long revision = change.revision().main() - 1;
+    Invariant.check(revision <= revision(), "a change is newer than the view");
+    if (revision < compactRevision()) {
+      return Optional.empty();
+    }
+    var reader = reader();
+    if (history == null) {
+      history = new HistoryLookup(reader);
+    }
+    return history.at(change.key(), revision).map(head -> StoredValues.load(reader, head));
+  }
+
   @Override
   public void close() {
     if (!closed) {
       closed = true;
+      if (history != null) {
+        history.close();
+      }
       published.release();
     }
   }

@@ -15,14 +15,6 @@ final class StoredValues {
     return reader.get(Family.LATEST, key.toArray()).map(VersionHead::decode);
   }
 
-  /** Loads a version, from the cache if that holds this very version. */
-  static KeyValue load(EngineReader reader, LatestCache cache, Bytes key, VersionHead head) {
-    var cached = cache.find(key);
-    return cached.isPresent() && cached.get().head().equals(head)
-        ? cached.get().kv()
-        : load(reader, head);
-  }
-
   static KeyValue load(EngineReader reader, VersionHead head) {
     return ChangeCodec.keyValue(
         reader.get(Family.CHANGES, changeKey(head)).orElseThrow(() -> missing(head)));

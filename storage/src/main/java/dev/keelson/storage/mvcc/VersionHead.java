@@ -19,6 +19,9 @@ record VersionHead(
     int wireBytes,
     int checksum) {
 
+  /** Six numbers of up to ten bytes, and the checksum. */
+  static final int MAX_BYTES = 64;
+
   /** For a key without a version. */
   static final VersionHead NONE = new VersionHead(0, 0, 0, 0, 0, 0, 0);
 

@@ -2,7 +2,6 @@ package dev.keelson.storage.mvcc;
 
 import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.engine.EngineIterator;
-import dev.keelson.storage.mvcc.engine.EngineReader;
 import dev.keelson.storage.mvcc.engine.Family;
 
 /**
@@ -13,8 +12,7 @@ final class VisibleKeysAtRevision implements VisibleKeys {
   // After this many steps a seek is cheaper than stepping over the other versions of a key.
   private static final int STEPS_BEFORE_SEEK = 4;
 
-  private final EngineReader reader;
-  private final LatestCache cache;
+  private final CachedValues values;
   private final EngineIterator entries;
   private final long revision;
   private boolean onEntry;
@@ -25,12 +23,12 @@ final class VisibleKeysAtRevision implements VisibleKeys {
   private byte[] entry = new byte[0];
   private byte[] value = new byte[0];
 
-  VisibleKeysAtRevision(EngineReader reader, LatestCache cache, KeyRange range, long revision) {
-    this.reader = reader;
-    this.cache = cache;
-    this.revision = revision;
+  VisibleKeysAtRevision(CachedValues values, KeyRange range) {
+    this.values = values;
+    this.revision = values.revision();
     var bounds = ScanBounds.history(range);
-    this.entries = reader.iterate(Family.HISTORY, bounds.from().toArray(), bounds.to().toArray());
+    this.entries =
+        values.engine().iterate(Family.HISTORY, bounds.from().toArray(), bounds.to().toArray());
     isOn(entries.next());
   }
 
@@ -93,7 +91,7 @@ final class VisibleKeysAtRevision implements VisibleKeys {
 
   @Override
   public KeyValue load(Bytes key, VersionHead head) {
-    return StoredValues.load(reader, cache, key, head);
+    return values.load(key, head);
   }
 
   @Override

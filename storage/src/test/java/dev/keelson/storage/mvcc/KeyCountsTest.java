@@ -25,7 +25,7 @@ class KeyCountsTest {
   private final WatchedEngine engine =
       new WatchedEngine(TestEngines.memory(new SimulatedDisk(1)), new Random(1), -1);
   private final MvccStore store =
-      MvccStore.open(engine, new MvccConfig(1_000, 0, 0, 64 << 10, 4 << 10, SPAN));
+      MvccStore.open(engine, new MvccConfig(1_000, 0, 0, 64 << 10, 4 << 10, SPAN, false));
   private long index;
 
   KeyCountsTest() {
@@ -81,7 +81,9 @@ class KeyCountsTest {
                 ALL,
                 view.revision(),
                 KEYS,
-                range -> new LatestVisibleKeys(view.reader(), new LatestCache(0), range));
+                range ->
+                    new LatestVisibleKeys(
+                        new CachedValues(view.reader(), new LatestCache(0, false, 1), 0), range));
         assertThat(count).isEqualTo(KEYS - head - 4);
       }
     }

@@ -12,7 +12,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,7 +24,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LatestCacheTest {
   private static final int VALUE_BYTES = 100;
 
-  private final LatestCache cache = new LatestCache(100_000);
+  private final LatestCache cache = new LatestCache(100_000, true, 1);
+
+  @AfterEach
+  void free() {
+    cache.disable();
+  }
 
   private static Bytes bytes(String text) {
     return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
@@ -38,7 +45,7 @@ class LatestCacheTest {
   }
 
   private void update(LatestCache.Entry... entries) {
-    cache.beginUpdate();
+
     for (var entry : entries) {
       cache.put(entry.kv().key(), entry.head(), entry.kv().value());
     }
@@ -48,41 +55,101 @@ class LatestCacheTest {
   void aReaderIsNotShownAVersionThatItsViewDoesNotHave() {
     update(entry("a", 5));
 
-    assertThat(cache.find(bytes("a"), 5)).contains(entry("a", 5));
-    assertThat(cache.find(bytes("a"), 4)).isEmpty();
+    assertThat(cache.find(bytes("a"), 5, true)).contains(entry("a", 5));
+    assertThat(cache.find(bytes("a"), 4, true)).isEmpty();
   }
 
   @Test
-  void whatAReaderReadBeforeAnUpdateIsNotAddedAfterIt() {
-    long seen = cache.updates();
-    cache.beginUpdate();
+  void readerAddsAVersionOnlyIfItsKeyHasNotChangedSince() {
+    cache.remove(bytes("a"), 3);
 
-    cache.offer(entry("a", 2), seen);
+    cache.offer(entry("a", 2), 2, true);
+    cache.offer(entry("b", 2), 2, true);
 
-    assertThat(cache.find(bytes("a"))).isEmpty();
-    cache.offer(entry("a", 2), cache.updates());
-    assertThat(cache.find(bytes("a"))).contains(entry("a", 2));
+    assertThat(cache.find(bytes("a"), LatestCache.NEWEST, false)).isEmpty();
+    assertThat(cache.find(bytes("b"), LatestCache.NEWEST, false)).contains(entry("b", 2));
+  }
+
+  @Test
+  void versionFromBeforeTheStartMayBeOutdated() {
+    var restarted = new LatestCache(100_000, false, 9);
+
+    restarted.offer(entry("a", 2), 8, true);
+
+    assertThat(restarted.find(bytes("a"), LatestCache.NEWEST, false)).isEmpty();
+  }
+
+  @Test
+  void scanFillsFreeMemoryButEvictsNothing() {
+    fill(2, 100);
+
+    for (int i = 0; i < 10_000; i++) {
+      cache.offer(entry("listed-" + i, 1), 200, false);
+    }
+
+    assertThat(cache.find(bytes("listed-300"), LatestCache.NEWEST, false)).isPresent();
+    for (int i = 2; i < 102; i++) {
+      assertThat(cache.find(bytes("key-" + i), LatestCache.NEWEST, false)).isPresent();
+    }
+    assertThat(cache.stats().bytes()).isBetween(80_000L, 100_000L);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void memoryFollowsTheLiveData(long seed) {
+    var random = new Random(seed);
+    var large = new LatestCache(1L << 30, true, 1);
+    int keys = 20_000;
+    long liveBytes = keys * 3_000L;
+    long revision = 1;
+    for (int i = 0; i < 8 * keys; i++) {
+      var next =
+          entry("k" + (i < keys ? i : random.nextInt(keys)), ++revision, random.nextInt(6_000));
+      large.put(next.kv().key(), next.head(), next.kv().value());
+    }
+    assertThat(large.stats().bytes()).isBetween(liveBytes, liveBytes * 3 / 2);
+
+    for (int i = keys / 20; i < keys; i++) {
+      large.remove(bytes("k" + i), ++revision);
+    }
+
+    assertThat(large.stats().bytes()).isLessThan(liveBytes / 2);
+    assertThat(IntStream.range(0, keys).filter(i -> large.head(bytes("k" + i)).isPresent()).count())
+        .isBetween(980L, 1_000L);
+    large.disable();
+    assertThat(large.stats().bytes()).isLessThan(10_000);
+  }
+
+  @Test
+  void indexOfAFullCacheGrowsForSmallerValues() {
+    for (int i = 2; i < 100; i++) {
+      update(entry("large-" + i, i, 5_000));
+    }
+
+    fill(100, 2_000);
+
+    assertThat(IntStream.range(100, 2_100).filter(i -> cache.head(bytes("key-" + i)).isPresent()))
+        .hasSizeGreaterThan(400);
   }
 
   @Test
   void aReaderNeverReplacesWhatTheApplyThreadPut() {
     update(entry("a", 7));
 
-    cache.offer(entry("a", 3), cache.updates());
+    cache.offer(entry("a", 3), LatestCache.NEWEST, true);
 
-    assertThat(cache.find(bytes("a"))).contains(entry("a", 7));
+    assertThat(cache.find(bytes("a"), LatestCache.NEWEST, false)).contains(entry("a", 7));
   }
 
   @Test
   void aRemovedKeyIsGone() {
     update(entry("a", 2));
     fill(3, 200);
-    assertThat(cache.find(bytes("a"))).isPresent();
+    assertThat(cache.find(bytes("a"), LatestCache.NEWEST, false)).isPresent();
 
-    cache.beginUpdate();
-    cache.remove(bytes("a"));
+    cache.remove(bytes("a"), 300);
 
-    assertThat(cache.find(bytes("a"))).isEmpty();
+    assertThat(cache.find(bytes("a"), LatestCache.NEWEST, false)).isEmpty();
   }
 
   @Test
@@ -91,14 +158,14 @@ class LatestCacheTest {
     int found = 0;
     for (int round = 0; round < 20; round++) {
       fill(10 + round * 100, 100);
-      found += cache.find(bytes("used"), Long.MAX_VALUE).isPresent() ? 1 : 0;
+      found += cache.find(bytes("used"), Long.MAX_VALUE, true).isPresent() ? 1 : 0;
     }
 
     assertThat(found).isEqualTo(20);
-    assertThat(cache.find(bytes("unused"))).isEmpty();
+    assertThat(cache.find(bytes("unused"), LatestCache.NEWEST, false)).isEmpty();
     int present = 0;
     for (int i = 10; i < 2_010; i++) {
-      present += cache.find(bytes("key-" + i)).isPresent() ? 1 : 0;
+      present += cache.find(bytes("key-" + i), LatestCache.NEWEST, false).isPresent() ? 1 : 0;
     }
     assertThat(present).isBetween(200, 100_000 / VALUE_BYTES);
   }
@@ -114,18 +181,18 @@ class LatestCacheTest {
     update(entry("big", 2));
     update(entry("big", 3, 10_000));
 
-    assertThat(cache.find(bytes("big"))).isEmpty();
-    cache.offer(entry("big", 3, 10_000), cache.updates());
-    assertThat(cache.find(bytes("big"))).isEmpty();
+    assertThat(cache.find(bytes("big"), LatestCache.NEWEST, false)).isEmpty();
+    cache.offer(entry("big", 3, 10_000), LatestCache.NEWEST, true);
+    assertThat(cache.find(bytes("big"), LatestCache.NEWEST, false)).isEmpty();
   }
 
   @Test
   void nothingIsKeptWithoutMemory() {
-    var none = new LatestCache(0);
+    var none = new LatestCache(0, false, 1);
 
     none.put(bytes("a"), entry("a", 2).head(), bytes("value"));
 
-    assertThat(none.find(bytes("a"))).isEmpty();
+    assertThat(none.find(bytes("a"), LatestCache.NEWEST, false)).isEmpty();
   }
 
   static LongStream seeds() {
@@ -139,12 +206,12 @@ class LatestCacheTest {
     var newest = new HashMap<Bytes, LatestCache.Entry>();
     int found = 0;
     for (int main = 1; main < 50_000; main++) {
-      var change = entry("k" + random.nextInt(400), main, random.nextInt(300));
+      var change =
+          entry("k" + random.nextInt(400), main, random.nextInt(main % 50 == 0 ? 7_000 : 600));
       var key = change.kv().key();
       switch (random.nextInt(8)) {
         case 0 -> {
-          cache.beginUpdate();
-          cache.remove(key);
+          cache.remove(key, main);
           newest.remove(key);
         }
         case 1, 2, 3 -> {
@@ -152,7 +219,8 @@ class LatestCacheTest {
           newest.put(key, change);
         }
         default -> {
-          var hit = cache.find(key, Long.MAX_VALUE);
+          var hit = cache.find(key, Long.MAX_VALUE, true);
+          assertThat(cache.stats().bytes()).isLessThanOrEqualTo(100_000);
           var head = cache.head(key);
           if (hit.isPresent()) {
             found++;
@@ -179,7 +247,7 @@ class LatestCacheTest {
       var key = bytes("k" + random.nextInt(600));
       byte[] value = new byte[random.nextInt(200)];
       Arrays.fill(value, (byte) main);
-      cache.beginUpdate();
+
       cache.put(key, new VersionHead(main, 0, main, 1, 0, 0, 0), Bytes.wrap(value));
     }
     writing.set(false);
@@ -196,7 +264,7 @@ class LatestCacheTest {
     var random = new Random(seed);
     while (writing.get()) {
       var key = bytes("k" + random.nextInt(600));
-      var entry = cache.find(key, Long.MAX_VALUE);
+      var entry = cache.find(key, Long.MAX_VALUE, true);
       if (entry.isPresent()) {
         var kv = entry.get().kv();
         assertThat(kv.key()).isEqualTo(key);

@@ -19,14 +19,18 @@ class PendingBatchTest {
     try (var engine = TestEngines.MEMORY.open(directory)) {
       var earlier =
           new PendingBatch(
-              engine, new LatestCache(0), new CreationLog(1, 0), StoreState.FRESH, 1 << 20);
+              engine,
+              new LatestCache(0, false, 1),
+              new CreationLog(1, 0),
+              StoreState.FRESH,
+              1 << 20);
       var old = earlier.put(KEY, KEY, 0, 0);
       earlier.endCommand(true);
       engine.write(earlier.seal(FIRST));
       var batch =
           new PendingBatch(
               engine,
-              new LatestCache(1 << 20),
+              new LatestCache(1 << 20, false, 1),
               new CreationLog(1, 0),
               earlier.state(FIRST),
               1 << 20);

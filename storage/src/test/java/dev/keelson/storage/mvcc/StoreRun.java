@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 
 /** A store and a model that apply the same log, and all comparisons between them. */
 final class StoreRun {
-  static final MvccConfig CONFIG = new MvccConfig(3, 0, 1 << 20, 1 << 14, 4 << 20, 2);
+  static final MvccConfig CONFIG = new MvccConfig(3, 0, 1 << 20, 1 << 14, 4 << 20, 2, false);
 
   final List<Command> log = new ArrayList<>();
   ModelStore model = new ModelStore();
@@ -38,7 +38,9 @@ final class StoreRun {
 
   /** By turns: a spill after every change, after every other change, and never. */
   static MvccConfig configOf(long seed) {
-    return seed % 3 == 2 ? CONFIG : CONFIG.withSpillBytes(seed % 3 * 600);
+    // The cache of odd seeds holds only a few keys.
+    var config = seed % 2 == 0 ? CONFIG : CONFIG.withOffHeapCache(1 << 10);
+    return seed % 3 == 2 ? config : config.withSpillBytes(seed % 3 * 600);
   }
 
   /** Continues with the data after a crash: applies the log again from there. */
@@ -176,10 +178,29 @@ final class StoreRun {
         }
       }
     }
+    checkGets(commands);
     checkLeases();
     checkHash(model.compactRevision + random.nextInt(4));
     checkHash(0);
     checkTotals();
+  }
+
+  /** The lists of earlier revisions have offered old versions to the cache. */
+  private void checkGets(RandomCommands commands) {
+    var keys = new ArrayList<>(model.newest(Long.MAX_VALUE).keySet());
+    keys.add(commands.key());
+    try (var view = store.openView()) {
+      view.readDiskOnlyIf(() -> false);
+      for (var key : keys) {
+        var query = RangeQuery.all(new KeyRange.Single(key));
+        try {
+          checkRange(query, view.range(query), model.revision);
+        } catch (CacheMissException e) {
+          continue;
+        }
+      }
+    }
+    assertThat(store.cacheStats().bytes()).isLessThanOrEqualTo(config.cacheBytes());
   }
 
   private void checkLeases() {

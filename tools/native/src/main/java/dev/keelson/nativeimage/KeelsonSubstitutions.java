@@ -75,15 +75,15 @@ final class KeelsonSubstitutions {
     private final List<Long> addresses;
 
     @Substitute
-    NativeMemory() {
+    NativeMemory(boolean shared) {
       addresses = new ArrayList<>();
     }
 
     @Substitute
-    ByteBuffer copy(ByteBuffer bytes) {
-      VoidPointer memory = UnmanagedMemory.malloc(Math.max(1, bytes.remaining()));
+    public ByteBuffer allocate(int bytes) {
+      VoidPointer memory = UnmanagedMemory.calloc(Math.max(1, bytes));
       addresses.add(memory.rawValue());
-      return CTypeConversion.asByteBuffer(memory, bytes.remaining()).put(bytes).flip();
+      return CTypeConversion.asByteBuffer(memory, bytes);
     }
 
     @Substitute

@@ -76,6 +76,7 @@ record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.
               0,
               0,
               0,
+              0,
               new ServerConfig.Scrub(tasks.scrubSeconds() * SECOND, SCRUB_BYTES_PER_SECOND),
               backup),
           config.log(),
@@ -92,7 +93,7 @@ record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.
     // 25% of the runs treat a revision of a few changes as too large for memory.
     long spillBytes = sizes.compactionBatch() % 4 != 3 ? 4L << 20 : sizes.scanChanges() % 2 * 500L;
     return new MemberTuning(
-        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10, spillBytes, 2),
+        new MvccConfig(sizes.compactionBatch(), 2, 1L << 20, 64L << 10, spillBytes, 2, false),
         WalConfig.DEFAULT.withAllocationBytes(sizes.allocationBytes()),
         new WatchLimits(
             1_000,
@@ -105,7 +106,7 @@ record MemberSetup(Settings settings, List<String> flags, Optional<ServerConfig.
             1L << 20,
             1L << 20,
             sizes.scanChanges(),
-            8,
+            4L << 10,
             spillBytes),
         1L << 16,
         5 * SECOND,

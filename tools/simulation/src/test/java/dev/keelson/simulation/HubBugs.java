@@ -18,7 +18,7 @@ import java.util.function.UnaryOperator;
 
 /** Watch hubs with one wrong part: mutants 43 to 50 of docs/internals/testing.md. */
 final class HubBugs {
-  private static final AppliedChange.Previous UNREAD = new AppliedChange.Previous.Unread();
+  private static final AppliedChange.Previous UNREAD = new AppliedChange.Previous.Unread(0);
   private static final long NEVER = -1;
 
   private HubBugs() {}

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 public interface CallContext extends CallScope, Flow.Source {
   /** How much a read may look at. */
   enum Extent {
-    /** A few keys by name: read at once, on the connection's thread. */
+    /** A few keys by name: read on the connection's thread if they are cached. */
     POINT,
     /** Anything else: read on a thread for long reads. */
     RANGE,

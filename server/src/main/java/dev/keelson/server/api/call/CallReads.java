@@ -116,7 +116,7 @@ final class CallReads {
     try {
       read.accept(new BoundedView(view, limit));
     } catch (AnswerTooLargeException e) {
-      stream(opener);
+      call.stream(opener);
     }
   }
 

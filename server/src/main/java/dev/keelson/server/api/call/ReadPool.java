@@ -1,12 +1,18 @@
 package dev.keelson.server.api.call;
 
+import dev.keelson.api.status.EtcdError;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.time.SystemClock;
 import dev.keelson.machine.work.LowPriority;
+import dev.keelson.machine.work.WorkerThreads;
 import dev.keelson.server.api.call.CallContext.Extent;
 import dev.keelson.server.api.call.RangeThreads.Length;
 import dev.keelson.server.api.fair.Flow;
+import dev.keelson.server.state.apply.AnswerTooLargeException;
 import dev.keelson.server.support.LargeValueTurn;
+import dev.keelson.server.support.ReadWorkers;
+import dev.keelson.storage.mvcc.ReadMemory;
+import dev.keelson.storage.mvcc.ReadScheduler;
 import dev.keelson.storage.mvcc.ReadView;
 import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.List;
@@ -23,7 +29,8 @@ import java.util.function.Supplier;
 /**
  * The threads for reads that may take long ("keelson-read-N"), the one for those that read
  * everything ("keelson-hash"), and those that copy everything to a client ("keelson-save-N"), so
- * that they delay no others. Each read has a view of its own.
+ * that they delay no others. Gets that miss the cache, and the values of lists on a slow disk, are
+ * read by "keelson-disk-N". Each read has a view of its own.
  */
 public final class ReadPool implements AutoCloseable {
   private static final long CLOSE_SECONDS = 5;
@@ -34,6 +41,13 @@ public final class ReadPool implements AutoCloseable {
   /** Each holds a view of the store, and so the space of what is compacted meanwhile. */
   static final int MAX_COPIES = 4;
 
+  /** A get is charged only after its read, so a larger one is repeated as a range read. */
+  private static final int LARGE_POINT_BYTES = 256 << 10;
+
+  final MissLatency missLatency;
+
+  private final Executor disk;
+  private final ReadScheduler scheduler;
   private final List<ThreadPoolExecutor> pools;
   private final Executor everything;
   private final Executor copies;
@@ -66,6 +80,13 @@ public final class ReadPool implements AutoCloseable {
             LowPriority.ofThisThread(); // a copy takes all that it gets, for seconds or hours
           }
         };
+    this.disk =
+        new ReadWorkers(
+            new WorkerThreads(),
+            "keelson-disk-",
+            bug -> bugs.uncaughtException(Thread.currentThread(), bug));
+    this.scheduler = new ParallelReads(disk, new SystemClock());
+    this.missLatency = new MissLatency(new SystemClock());
     this.everything = hashing;
     this.copies = copying;
     this.pools = List.of(threads, hashing, copying);
@@ -75,6 +96,9 @@ public final class ReadPool implements AutoCloseable {
   public ReadPool(Executor threads, int maxQueued, Supplier<ReadView> views, Clock clock) {
     this.views = views;
     this.ranges = new RangeThreads(threads, 1, maxQueued, clock);
+    this.missLatency = new MissLatency(clock);
+    this.disk = threads;
+    this.scheduler = ReadScheduler.SEQUENTIAL;
     this.everything = threads;
     this.copies = threads;
     this.pools = List.of();
@@ -91,7 +115,8 @@ public final class ReadPool implements AutoCloseable {
    */
   boolean offer(Extent extent, Flow.Source call, ViewRead read) {
     return switch (extent) {
-      case POINT, RANGE -> offer(call.flow(), Length.UNKNOWN, turn -> run(read, turn));
+      case POINT -> offer(disk, () -> readPoints(read));
+      case RANGE -> offer(call.flow(), Length.UNKNOWN, turn -> run(read, turn));
       case EVERYTHING -> offer(everything, () -> ViewRead.runAll(List.of(read), views));
       case COPY -> offer(copies, () -> ViewRead.runAll(List.of(read), views));
     };
@@ -102,8 +127,26 @@ public final class ReadPool implements AutoCloseable {
     return ranges.offer(flow, length, step);
   }
 
+  private void readPoints(ViewRead read) {
+    long began = missLatency.now();
+    long[] bytes = {0};
+    ReadMemory loading =
+        more -> {
+          bytes[0] += more;
+          if (bytes[0] > LARGE_POINT_BYTES) {
+            throw new AnswerTooLargeException(EtcdError.ANSWER_TOO_LARGE);
+          }
+        };
+    try (var view = views.get()) {
+      read.run(new BoundedView(view, loading));
+      missLatency.record(began);
+    } catch (RuntimeException e) {
+      read.failed(e);
+    }
+  }
+
   private void run(ViewRead read, ReadTurn turn) {
-    try (var view = views.get();
+    try (var view = openView();
         var large = new LargeValueTurn()) {
       view.observeScans(turn::keyScanned);
       view.observeLoads(large::take);
@@ -128,10 +171,12 @@ public final class ReadPool implements AutoCloseable {
 
   /** A view for a read in several steps, which closes it. */
   ReadView openView() {
-    return views.get();
+    var view = views.get();
+    view.scheduleReads(scheduler);
+    return view;
   }
 
-  private static boolean offer(Executor pool, Runnable task) {
+  static boolean offer(Executor pool, Runnable task) {
     try {
       pool.execute(task);
       return true;
@@ -145,6 +190,9 @@ public final class ReadPool implements AutoCloseable {
   public void close() {
     ranges.close();
     pools.forEach(ThreadPoolExecutor::shutdownNow);
+    if (disk instanceof ReadWorkers workers) {
+      workers.close();
+    }
     try {
       for (var pool : pools) {
         pool.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);

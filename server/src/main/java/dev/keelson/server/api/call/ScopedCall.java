@@ -11,6 +11,7 @@ import dev.keelson.server.replication.replica.Completion;
 import dev.keelson.server.replication.replica.Outcome;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.Client;
+import dev.keelson.storage.mvcc.CacheMissException;
 import dev.keelson.storage.mvcc.ReadView;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -219,7 +220,7 @@ abstract class ScopedCall<Q, R> extends ServerCall.Listener<InputStream>
     }
     var tracked = new TrackedRead(read, failed);
     if (extent == Extent.POINT) {
-      executor.read(tracked);
+      executor.read(new CachedRead(tracked));
     } else if (!environment.readPool().offer(extent, this, tracked)) {
       tracked.release();
       return false;
@@ -347,6 +348,49 @@ abstract class ScopedCall<Q, R> extends ServerCall.Listener<InputStream>
   @Override
   public final void afterReading(Runnable work) {
     executor.afterReading(work);
+  }
+
+  /** Tries a point read on the connection's thread, which must not wait for the disk. */
+  private final class CachedRead implements ViewRead, BooleanSupplier {
+    private final TrackedRead read;
+    private boolean missed;
+    private long missedNanos;
+
+    CachedRead(TrackedRead read) {
+      this.read = read;
+    }
+
+    @Override
+    public void run(ReadView view) {
+      view.readDiskOnlyIf(this);
+      try {
+        read.run(view);
+        if (missed) {
+          environment.readPool().missLatency.record(missedNanos);
+        }
+      } catch (CacheMissException e) {
+        if (!environment.readPool().offer(Extent.POINT, ScopedCall.this, read)) {
+          fail(EtcdError.STOPPED);
+          read.release();
+        }
+      }
+    }
+
+    @Override
+    public boolean getAsBoolean() {
+      var latency = environment.readPool().missLatency;
+      if (missed) {
+        latency.record(missedNanos);
+      }
+      missedNanos = latency.now();
+      missed = latency.isLow(missedNanos);
+      return missed;
+    }
+
+    @Override
+    public void failed(RuntimeException cause) {
+      read.failed(cause);
+    }
   }
 
   /** Takes over a reference. */

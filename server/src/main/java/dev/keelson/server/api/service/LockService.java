@@ -88,15 +88,20 @@ final class LockService {
         RangeRequest.newBuilder().setKey(key).build(),
         call,
         new UnknownErrors<RangeResponse>(
-            found -> {
-              if (found.getKvsCount() == 0) {
-                answer.fail(StatusCode.UNKNOWN, "mutex: session is expired");
-              } else {
-                waiter.hold();
-                answer.success(
-                    LockResponse.newBuilder().setHeader(found.getHeader()).setKey(key).build());
-              }
-            },
+            found ->
+                call.resume(
+                    () -> {
+                      if (found.getKvsCount() == 0) {
+                        answer.fail(StatusCode.UNKNOWN, "mutex: session is expired");
+                      } else {
+                        waiter.hold();
+                        answer.success(
+                            LockResponse.newBuilder()
+                                .setHeader(found.getHeader())
+                                .setKey(key)
+                                .build());
+                      }
+                    }),
             answer));
   }
 

@@ -14,6 +14,9 @@ final class MemberChecks {
   private static final double DAYS_TO_RENEW = 14;
   private static final double DAYS_LEFT_NOW = 2;
   private static final long FEW_FILES = 4_096;
+  private static final double MANY_MISSES = 10_000;
+  private static final double HIGH_MISS_RATE = 0.2;
+  private static final double MIB = 1 << 20;
 
   /** For builds that do not report their limit. As in the alert KeelsonBackupLags. */
   private static final double BACKUP_LAG_SECONDS = 120;
@@ -39,6 +42,7 @@ final class MemberChecks {
     checks.checkAuditLog();
     checks.checkCertificates();
     checks.checkProcess();
+    checks.checkCache();
     return checks.found;
   }
 
@@ -207,6 +211,24 @@ final class MemberChecks {
           Level.WARNING,
           "has a low limit on open files and connections",
           "Raise the limit (ulimit -n) to 65536.");
+    }
+  }
+
+  /** Misses in a cache that is not full, such as those after a restart, need no more memory. */
+  private void checkCache() {
+    double limit = metrics.values("keelson_value_cache_limit_bytes").sum();
+    double needed = metrics.values("keelson_value_cache_needed_bytes").sum();
+    double misses = metrics.values("keelson_value_cache_misses_total").sum();
+    double missRate = misses / (misses + metrics.values("keelson_value_cache_hits_total").sum());
+    boolean isFull = metrics.values("keelson_value_cache_bytes").sum() > limit * NEARLY_FULL;
+    if (isFull && needed > limit && misses >= MANY_MISSES && missRate > HIGH_MISS_RATE) {
+      find(
+          Level.NOTE,
+          "would read faster with more memory: %.0f%% of its reads miss its %.0f MiB value cache"
+              .formatted(missRate * 100, limit / MIB),
+          "All values need about %.0f MiB. ".formatted(needed / MIB)
+              + "Set --memory-bytes to that plus the heap plus 512 MiB, and give its machine or"
+              + " container at least as much.");
     }
   }
 }

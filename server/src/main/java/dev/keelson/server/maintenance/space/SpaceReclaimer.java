@@ -170,13 +170,16 @@ public final class SpaceReclaimer implements AutoCloseable {
       }
     }
 
-    private boolean isDue(MvccStore store) {
+    private long freeableBytes(MvccStore store) {
       // While a view keeps removed data, only what was removed since the last rewrite can be freed.
       var compactor = store.compactor();
-      long removed =
-          compactor.removedBytes()
-              - (compactor.isRemovedDataInUse() ? rewrittenBytes : reclaimedBytes);
-      return removed >= Math.max(MIN_REMOVED_BYTES, store.storedBytes() / MAX_WRITE_AMPLIFICATION)
+      return compactor.removedBytes()
+          - (compactor.isRemovedDataInUse() ? rewrittenBytes : reclaimedBytes);
+    }
+
+    private boolean isDue(MvccStore store) {
+      return freeableBytes(store)
+              >= Math.max(MIN_REMOVED_BYTES, store.storedBytes() / MAX_WRITE_AMPLIFICATION)
           && clock.nanoTime() - attemptNanos >= MIN_INTERVAL_NANOS;
     }
 
@@ -195,8 +198,13 @@ public final class SpaceReclaimer implements AutoCloseable {
       long removed = store.compactor().removedBytes();
       boolean inUse = store.compactor().isRemovedDataInUse();
       long before = store.engineStats().bytesOnDisk();
+      // The journal and the leases may be far larger than the keys.
+      long maxOtherBytes =
+          waiting.isEmpty()
+              ? freeableBytes(store) * MAX_WRITE_AMPLIFICATION - store.storedBytes()
+              : Long.MAX_VALUE;
       try {
-        if (!setRewriting(store) || !store.rewriteFiles()) {
+        if (!setRewriting(store) || !store.rewriteFiles(maxOtherBytes)) {
           return new Result.Refused("the member is stopping");
         }
       } finally {

@@ -13,8 +13,10 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.server.state.auth.AuthState;
 import dev.keelson.server.state.auth.Caller;
 import dev.keelson.server.state.auth.KeyPermissions;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 
 /**
@@ -27,6 +29,7 @@ public final class CommandAccess {
   private final Caller caller;
   private final KeyPermissions keyPermissions;
   private final LongFunction<? extends Iterable<Bytes>> leaseKeys;
+  private final Set<Long> checkedLeases = new HashSet<>();
 
   private CommandAccess(
       AuthState state, Caller caller, LongFunction<? extends Iterable<Bytes>> leaseKeys) {
@@ -103,7 +106,7 @@ public final class CommandAccess {
 
   /** Keys attached to a lease are deleted together, so attaching one needs permission for all. */
   private Optional<EtcdError> ofAttachment(long lease) {
-    return lease == 0 || keyPermissions.isUnlimited()
+    return lease == 0 || keyPermissions.isUnlimited() || !checkedLeases.add(lease)
         ? Optional.empty()
         : keyPermissions.mayWriteAll(leaseKeys.apply(lease));
   }

@@ -192,6 +192,7 @@ public final class LiveStore implements AutoCloseable {
     members.reload(installed);
     auth.publish();
     old.store.compactor().succeededBy(installed.compactor());
+    old.store.disableCache();
     old.whenClosed = oldClosed;
     old.release();
     members.announce();

@@ -5,11 +5,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Brings lagging watchers up to date from history. One scan at a time serves all watchers at nearby
- * revisions. Scans begin in turn with the watcher that has waited longest and with the one nearest
- * to the present, so that neither kind blocks the other. What several scans find for one watcher is
- * sent as one answer, within bounds, as history may hold few events for it among many for others.
- * Confined to the hub's thread.
+ * Brings lagging watchers up to date, from {@link RecentChanges} or from the store. One scan of the
+ * store runs at a time, and serves all watchers that it reaches. Every other scan begins with the
+ * watcher that is furthest behind, so together they read the history about twice. The others begin
+ * in turn with the one nearest to the present and with the one that has waited longest. What
+ * several scans find for one watcher is sent as one answer, within bounds, as history may hold few
+ * events for it among many for others. Confined to the hub's thread.
  */
 final class CatchUp {
   /**
@@ -22,24 +23,32 @@ final class CatchUp {
   private final WatchHistory history;
   private final WatchLimits limits;
   private final Start start;
+  private final RecentChanges recent;
+
+  /** Watchers that were queued since the last turn. */
+  private List<Watcher> arrived = new ArrayList<>();
+
+  /** Watchers that wait for a scan of the store. */
   private List<Watcher> ready = new ArrayList<>();
 
   /** Bytes of events that were found for ready watchers and are not sent yet. */
   private long heldBytes;
 
   private boolean scanning;
-  private boolean nearestFirst = true;
+  private int scans;
 
   /** Runs scans of history without blocking the hub's thread. */
   interface Start {
     /** Scans on another thread, then calls {@link #finished} on the hub's thread. */
     void scan(List<Lag> lags);
 
-    /** Scans on this thread, up to a revision. Stops before a revision with many changes. */
-    void scanNow(List<Lag> lags, long to);
+    /** Scans the changes in memory, on this thread. */
+    void scanNow(List<Lag> lags, RecentChanges recent);
   }
 
-  CatchUp(HubState hub, WatchHistory history, WatchLimits limits, Start start) {
+  CatchUp(
+      HubState hub, WatchHistory history, RecentChanges recent, WatchLimits limits, Start start) {
+    this.recent = recent;
     this.hub = hub;
     this.history = history;
     this.limits = limits;
@@ -49,29 +58,61 @@ final class CatchUp {
   /** Queues a lagging watcher whose stream has room, as far as the hub knows. */
   void add(Watcher watcher) {
     if (watcher.state == State.LAGGING) {
-      ready.add(watcher);
+      arrived.add(watcher);
+      recent.keep();
     }
   }
 
-  /** Begins the next scan unless one is under way; returns whether it did. */
+  /** Serves watchers from memory and begins the next scan; returns whether it did either. */
   boolean scanNext() {
+    boolean worked = !arrived.isEmpty();
+    if (worked) {
+      serveFromMemory();
+    }
+    if (!scanning) {
+      ready.removeIf(this::isGone);
+    }
     if (scanning || ready.isEmpty()) {
-      return false;
+      return worked;
     }
-    ready.removeIf(this::isGone);
-    if (ready.isEmpty()) {
-      return false;
-    }
-    var first = ready.getFirst();
-    if (nearestFirst) {
-      for (var watcher : ready) {
-        first = watcher.position() > first.position() ? watcher : first;
+    scanning = true;
+    start.scan(takeFrom(nextStart()));
+    return true;
+  }
+
+  private void serveFromMemory() {
+    var watchers = arrived;
+    arrived = new ArrayList<>();
+    watchers.removeIf(this::isGone);
+    var lags = new ArrayList<Lag>();
+    for (var watcher : watchers) {
+      if (hub.isInMemory(watcher)) {
+        lags.add(resume(watcher));
+      } else {
+        ready.add(watcher);
       }
     }
-    nearestFirst = !nearestFirst;
-    scanning = true;
-    start.scan(takeNear(first));
-    return true;
+    if (!lags.isEmpty()) {
+      start.scanNow(lags, recent);
+      settle(lags);
+    }
+  }
+
+  private long nextStart() {
+    var positions = ready.stream().mapToLong(Watcher::position);
+    scans = (scans + 1) % 4;
+    long position =
+        switch (scans) {
+          case 1 -> positions.max().orElseThrow();
+          case 3 -> {
+            ready.add(ready.removeFirst()); // behind those that its scan takes but does not reach
+            yield ready.getLast().position();
+          }
+          default -> positions.min().orElseThrow();
+        };
+    // A scan near the present also takes the watchers just behind.
+    long reach = limits.maxScanRevisions();
+    return position > history.revision() - reach ? position - reach : position;
   }
 
   private boolean isGone(Watcher watcher) {
@@ -83,14 +124,8 @@ final class CatchUp {
   }
 
   /** Takes the watchers whose next revision one scan is likely to reach. */
-  private List<Lag> takeNear(Watcher first) {
-    // A scan near the present also takes watchers behind the first one, any other scan those ahead
-    // of it.
-    long reach = limits.maxScanRevisions();
-    long position = first.position();
-    boolean nearPresent = position > history.revision() - reach;
-    long from = nearPresent ? position - reach : position;
-    long to = position + reach;
+  private List<Lag> takeFrom(long from) {
+    long to = from + limits.maxScanRevisions() + limits.maxScanChanges();
     var lags = new ArrayList<Lag>();
     var others = new ArrayList<Watcher>();
     for (var watcher : ready) {
@@ -116,17 +151,11 @@ final class CatchUp {
 
   void finished(List<Lag> lags) {
     scanning = false;
-    var level = settle(lags);
-    if (!level.isEmpty()) {
-      // Few changes were applied during the scan: reading them here closes the gap.
-      start.scanNow(level, hub.processed());
-      settle(level).forEach(this::postpone);
-    }
+    settle(lags);
   }
 
-  /** Sends answers that are complete; returns the watchers that are nearly up to date. */
-  private List<Lag> settle(List<Lag> lags) {
-    var level = new ArrayList<Lag>();
+  /** Sends the responses that are complete, and queues the watchers that are still behind. */
+  private void settle(List<Lag> lags) {
     for (var lag : lags) {
       var watcher = lag.watcher;
       watcher.lag = null;
@@ -143,24 +172,10 @@ final class CatchUp {
           hub.goLive(watcher);
         }
       } else if (mayGrow(lag)) {
-        addTo(level, lag);
+        postpone(lag);
       } else if (send(lag)) {
-        var next = new Lag(watcher, hub.batchBytes(watcher));
-        if (lag.bytes() > limits.maxScanBytes()) {
-          postpone(next); // a scan now would hold its events in addition to these
-        } else {
-          addTo(level, next);
-        }
+        postpone(new Lag(watcher, hub.batchBytes(watcher)));
       }
-    }
-    return level;
-  }
-
-  private void addTo(List<Lag> level, Lag lag) {
-    if (hub.processed() - lag.reached < limits.closingRevisions()) {
-      level.add(lag);
-    } else {
-      postpone(lag);
     }
   }
 
@@ -196,6 +211,7 @@ final class CatchUp {
       watcher.lag = lag;
       heldBytes += lag.bytes();
     }
-    ready.add(watcher);
+    arrived.add(watcher);
+    recent.keep();
   }
 }

@@ -55,7 +55,7 @@ public sealed interface Delivery {
       long bytes = 0;
       boolean previous = watcher.options.previous();
       for (var event : events) {
-        bytes += event.wire(previous).size();
+        bytes += event.size(previous);
       }
       return new Events(watcher.id, revision, events, watcher.options, bytes);
     }

@@ -1,15 +1,13 @@
 package dev.keelson.server.state.watch;
 
 import dev.keelson.storage.mvcc.AppliedChange;
-import dev.keelson.storage.mvcc.Change;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Reads a range of history once for all watchers that lag in it. */
 final class HistoryScan {
-  private static final AppliedChange.Previous UNREAD = new AppliedChange.Previous.Unread();
-
   /** Up to this many watchers are checked one by one rather than through an index. */
   private static final int FEW = 4;
 
@@ -19,8 +17,16 @@ final class HistoryScan {
   private static final int REFERENCE_BYTES = 8;
 
   private final WatchLimits limits;
-  private final List<Lag> lags;
+
+  /** Ordered by the revision at which they begin. */
+  private final List<Lag> lags = new ArrayList<>();
+
   private final WatcherIndex index;
+
+  /** How many of the watchers the scan has reached, and how many of those take no more. */
+  private int reached;
+
+  private int full;
   private long revision;
   private long scanned;
   private long bytes;
@@ -30,81 +36,100 @@ final class HistoryScan {
 
   private long eventBytes;
 
-  private HistoryScan(WatchLimits limits, List<Lag> lags, RandomGenerator random) {
+  private HistoryScan(
+      List<Lag> all, long compactRevision, WatchLimits limits, RandomGenerator random) {
     this.limits = limits;
-    this.lags = lags;
     this.index = new WatcherIndex(random);
+    for (var lag : all) {
+      lag.scans++;
+      lag.scannedCompactRevision = compactRevision;
+      if (lag.reached < compactRevision) {
+        lag.compactRevision = compactRevision;
+      } else {
+        lag.watcher.lag = lag;
+        lags.add(lag);
+      }
+    }
+    lags.sort(Comparator.comparingLong(lag -> lag.reached));
   }
 
-  /**
-   * Scans on for these watchers and adds to each the events that match.
-   *
-   * @param to the last revision to scan; the store may be further
-   * @param maxChanges after which the scan stops even within a revision
-   */
-  static void run(
-      WatchHistory history,
+  /** Reads the next changes from the store, and adds to each watcher the events that match. */
+  static void ofStore(
+      WatchHistory history, List<Lag> lags, WatchLimits limits, RandomGenerator random) {
+    try (var view = history.open()) {
+      var scan = new HistoryScan(lags, view.compactRevision(), limits, random);
+      if (scan.lags.isEmpty()) {
+        return;
+      }
+      try (var changes = view.changes(scan.lags.getFirst().reached, view.revision())) {
+        while (changes.advance()) {
+          if (!scan.moveTo(changes.main())) {
+            return;
+          }
+          scan.offer(new WatchEvent(changes.change(), view));
+        }
+      }
+      scan.endBefore(view.revision() + 1);
+    }
+  }
+
+  /** The same for watchers whose next changes are in memory. Never reads the store. */
+  static void ofMemory(
+      RecentChanges recent,
+      long compactRevision,
       List<Lag> lags,
-      long to,
-      long maxChanges,
       WatchLimits limits,
       RandomGenerator random) {
-    try (var view = history.open()) {
-      var readable = new ArrayList<Lag>();
-      for (var lag : lags) {
-        lag.scans++;
-        lag.scannedCompactRevision = view.compactRevision();
-        if (lag.reached < view.compactRevision()) {
-          lag.compactRevision = view.compactRevision();
-        } else {
-          readable.add(lag);
-        }
-      }
-      if (!readable.isEmpty()) {
-        new HistoryScan(limits, readable, random)
-            .read(view, Math.min(to, view.revision()), maxChanges);
-      }
+    var scan = new HistoryScan(lags, compactRevision, limits, random);
+    if (scan.lags.isEmpty()) {
+      return;
     }
-  }
-
-  private void read(WatchHistory.View view, long to, long maxChanges) {
-    long from = Long.MAX_VALUE;
-    for (var lag : lags) {
-      from = Math.min(from, lag.reached);
-      lag.watcher.lag = lag;
-      if (lags.size() > FEW) {
-        index.add(lag.watcher);
-      }
-    }
-
-    try (var changes = view.changes(from, to)) {
-      while (changes.advance()) {
-        long main = changes.main();
-        if (scanned >= maxChanges || (main != revision && isEnough())) {
-          for (var lag : lags) {
-            lag.abandon(main);
-            lag.scannedBefore(main);
-          }
+    for (var changes : recent.from(scan.lags.getFirst().reached)) {
+      for (var applied : changes) {
+        if (!scan.moveTo(applied.change().revision().main())) {
           return;
         }
-        revisionBytes = main == revision ? revisionBytes + eventBytes : 0;
-        eventBytes = 0;
-        revision = main;
-        scanned++;
-        offer(changes.change(), view);
+        boolean isCompacted = scan.revision == compactRevision; // W10
+        scan.offer(
+            new WatchEvent(
+                isCompacted
+                    ? new AppliedChange(applied.change(), new AppliedChange.Previous.Absent())
+                    : applied));
       }
     }
-    lags.forEach(lag -> lag.scannedBefore(to + 1));
+    scan.endBefore(scan.revision + 1);
+  }
+
+  /** Prepares for the next change; false if the scan ends before its revision. */
+  private boolean moveTo(long main) {
+    if (main != revision && isEnough()) {
+      endBefore(main);
+      return false;
+    }
+    for (; reached < lags.size() && lags.get(reached).reached <= main; reached++) {
+      if (lags.size() > FEW) {
+        index.add(lags.get(reached).watcher);
+      }
+    }
+    revisionBytes = main == revision ? revisionBytes + eventBytes : 0;
+    eventBytes = 0;
+    revision = main;
+    scanned++;
+    return true;
+  }
+
+  private void endBefore(long main) {
+    lags.forEach(lag -> lag.scannedBefore(main));
   }
 
   private boolean isEnough() {
     return scanned >= limits.maxScanChanges()
         || bytes >= limits.maxScanBytes()
-        || (lags.size() == 1 && lags.getFirst().isFull());
+        || (full > 0 && full == reached);
   }
 
-  private void offer(Change change, WatchEvent.PreviousValues previous) {
-    var event = new WatchEvent(new AppliedChange(change, UNREAD), previous);
+  private void offer(WatchEvent event) {
+    var change = event.change();
     if (lags.size() > FEW) {
       index.forEach(change.key(), watcher -> offer(event, watcher));
     } else {
@@ -121,8 +146,10 @@ final class HistoryScan {
     if (lag == null) {
       return;
     }
+    boolean wasFull = lag.isFull();
     long kept =
         lag.offer(event, limits, revisionBytes / REVISION_SHARES > limits.maxRevisionBytes());
+    full += lag.isFull() && !wasFull ? 1 : 0;
     if (kept > 0) {
       bytes += kept;
       revisionBytes += REFERENCE_BYTES;

@@ -2,11 +2,12 @@ package dev.keelson.server.state.watch;
 
 import dev.keelson.server.state.watch.Watcher.State;
 import dev.keelson.storage.mvcc.AppliedChange;
-import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
@@ -32,6 +33,12 @@ final class HubState {
   private final DeliveryMemory memory;
   private final WatcherIndex index;
   private final CatchUp catchUp;
+  private final RecentChanges recent;
+  private final PreviousLoader loader;
+
+  /** Streams that wait for the {@link #loader}. */
+  private final Set<WatchStream> delayed = new LinkedHashSet<>();
+
   private final ProgressNotifier progressNotifier;
   private final List<WatchStream> touched = new ArrayList<>();
   private final List<Watcher> matching = new ArrayList<>();
@@ -54,12 +61,15 @@ final class HubState {
       WatchLimits limits,
       AtomicLong waitingBytes,
       RandomGenerator random,
-      CatchUp.Start startScan) {
+      CatchUp.Start startScan,
+      PreviousLoader loader) {
     this.history = history;
     this.limits = limits;
     this.memory = new DeliveryMemory(limits, waitingBytes);
     this.index = new WatcherIndex(random);
-    this.catchUp = new CatchUp(this, history, limits, startScan);
+    this.loader = loader;
+    this.recent = new RecentChanges(limits.maxRecentBytes());
+    this.catchUp = new CatchUp(this, history, recent, limits, startScan);
     this.progressNotifier = new ProgressNotifier(this);
   }
 
@@ -95,6 +105,7 @@ final class HubState {
   /** There are watchers again: skips what was applied while there were none. */
   void resume() {
     processed = Math.max(processed, history.revision());
+    recent.skipTo(processed);
   }
 
   /** Sets the time of this turn; it stands still within a turn. */
@@ -200,6 +211,7 @@ final class HubState {
     stream.watchers.clear();
     stream.blocked.clear();
     memory.remove(stream);
+    delayed.remove(stream);
     awaitedProgress.removeIf(awaited -> awaited.stream() == stream);
     progressNotifier.remove(stream);
   }
@@ -267,25 +279,29 @@ final class HubState {
 
   /** Sends the changes of whole revisions to live watchers, in order (W11 to W13). */
   void apply(List<AppliedChange> changes) {
-    try (var lazy = new LazyHistory(history)) {
-      var previous = new PreviousWithinBounds(lazy, limits);
-      int revisions = 0;
-      for (int from = 0; from < changes.size(); ) {
-        long main = changes.get(from).change().revision().main();
-        int to = from + 1;
-        while (to < changes.size() && changes.get(to).change().revision().main() == main) {
-          to++;
-        }
-        if (main > processed) {
-          skipTo(main - 1);
-          deliver(changes.subList(from, to), main, previous);
-          processed = main;
-          if (++revisions % REVISIONS_PER_FLUSH == 0) {
-            flush();
-          }
-        }
-        from = to;
+
+    int revisions = 0;
+    for (int from = 0; from < changes.size(); ) {
+      long main = changes.get(from).change().revision().main();
+      int to = from + 1;
+      while (to < changes.size() && changes.get(to).change().revision().main() == main) {
+        to++;
       }
+      if (main > processed) {
+        skipTo(main - 1);
+        var revision = changes.subList(from, to);
+        deliver(revision, main);
+        if (watchersBehind > 0) {
+          recent.add(main, revision);
+        } else {
+          recent.skipTo(main);
+        }
+        processed = main;
+        if (++revisions % REVISIONS_PER_FLUSH == 0) {
+          flush();
+        }
+      }
+      from = to;
     }
     answerAwaitedProgress();
   }
@@ -309,6 +325,7 @@ final class HubState {
       readFromHistory(watcher, Math.max(watcher.next, processed + 1));
     }
     processed = revision;
+    recent.skipTo(revision);
     answerAwaitedProgress();
   }
 
@@ -323,14 +340,14 @@ final class HubState {
   /**
    * Sends the events of one revision. Watchers whose streams are full read them from history later.
    */
-  private void deliver(List<AppliedChange> changes, long main, PreviousWithinBounds previous) {
+  private void deliver(List<AppliedChange> changes, long main) {
     for (var change : changes) {
-      gather(change, main, previous);
+      gather(change, main);
     }
     for (var watcher : matching) {
       var events = Delivery.Events.of(watcher, main, watcher.gathered);
       watcher.gathered = List.of();
-      if (watcher.options.previous() && previous.isIncomplete(main)) {
+      if (!loader.accepts(events)) {
         readFromHistory(watcher, main);
       } else if (!offer(watcher, events, events.events().size())) {
         index.remove(watcher);
@@ -343,8 +360,8 @@ final class HubState {
   }
 
   /** Adds a change to the events of all watchers that match it. */
-  private void gather(AppliedChange change, long main, WatchEvent.PreviousValues previous) {
-    var event = new WatchEvent(change, previous);
+  private void gather(AppliedChange change, long main) {
+    var event = new WatchEvent(change);
     index.forEach(
         change.change().key(),
         watcher -> {
@@ -371,7 +388,13 @@ final class HubState {
     watcher.answered = true;
     eventsSent += count;
     send(watcher.stream, events);
+    loader.load(events, watcher.stream);
     return true;
+  }
+
+  /** Whether a watcher that is behind can continue without a scan of the store. */
+  boolean isInMemory(Watcher watcher) {
+    return recent.covers(watcher.position()) && !(watcher.options.previous() && loader.isFull());
   }
 
   /** The size that the next batch from history should not exceed. */
@@ -383,6 +406,7 @@ final class HubState {
   void block(Watcher watcher, long bytes) {
     watcher.state = State.LAGGING;
     memory.block(watcher, bytes);
+    recent.keep();
   }
 
   private void fallBehind(Watcher watcher) {
@@ -459,37 +483,19 @@ final class HubState {
       }
     }
     revoked.clear();
+    if (watchersBehind == 0) {
+      recent.skipTo(processed);
+    }
     for (var stream : touched) {
-      var deliveries = stream.turn;
-      int handled = stream.handled;
-      stream.turn = new ArrayList<>();
-      stream.handled = 0;
-      stream.touched = false;
-      stream.outlet.deliver(deliveries, handled);
+      if (!stream.endTurn()) {
+        delayed.add(stream);
+      }
     }
     touched.clear();
   }
 
-  /** Reads previous values from one view, which is opened at the first read. */
-  private static final class LazyHistory implements WatchEvent.PreviousValues, AutoCloseable {
-    private final WatchHistory history;
-    private Optional<WatchHistory.View> view = Optional.empty();
-
-    LazyHistory(WatchHistory history) {
-      this.history = history;
-    }
-
-    @Override
-    public Optional<dev.keelson.storage.mvcc.KeyValue> before(Change change) {
-      if (view.isEmpty()) {
-        view = Optional.of(history.open());
-      }
-      return view.get().before(change);
-    }
-
-    @Override
-    public void close() {
-      view.ifPresent(WatchHistory.View::close);
-    }
+  /** Passes on the deliveries whose previous values have been read. */
+  void flushLoaded() {
+    delayed.removeIf(WatchStream::deliverReady);
   }
 }

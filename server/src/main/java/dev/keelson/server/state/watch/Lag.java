@@ -125,7 +125,7 @@ final class Lag {
       overflow(event.change().revision());
       return 0;
     }
-    int size = event.wire(watcher.options.previous()).size();
+    int size = event.size(watcher.options.previous());
     bytes += size;
     revisionBytes += EVENT_OVERHEAD_BYTES + size;
     events.add(event);
@@ -152,23 +152,9 @@ final class Lag {
     drop(at.main());
   }
 
-  /** The scan stops within this revision: forgets its events, which the next scan reads again. */
-  void abandon(long revision) {
-    if (large != null && large.first.main() == revision) {
-      large = null;
-      reached = revision;
-      full = false;
-    }
-    if (lastRevision == revision && reached <= revision) { // else an earlier scan has completed it
-      drop(revision);
-      lastRevision = 0;
-      revisions--;
-    }
-  }
-
   private void drop(long revision) {
     while (!events.isEmpty() && events.getLast().revision() == revision) {
-      bytes -= events.removeLast().wire(watcher.options.previous()).size();
+      bytes -= events.removeLast().size(watcher.options.previous());
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.keelson.server.state.watch;
 
 import com.google.protobuf.ByteString;
-import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.Revision;
@@ -110,8 +109,8 @@ public final class RevisionEvents {
     }
 
     private Optional<WatchEvent> matching(Change change, WatchHistory.View view) {
-      var unread = new AppliedChange(change, new AppliedChange.Previous.Unread());
-      return Optional.of(new WatchEvent(unread, view))
+
+      return Optional.of(new WatchEvent(change, view))
           .filter(event -> range.contains(change.key()) && event.isWantedBy(options));
     }
   }

@@ -5,7 +5,6 @@ import dev.keelson.api.console.WatchersResponse;
 import dev.keelson.machine.time.Clock;
 import dev.keelson.server.state.apply.ChangeListener;
 import dev.keelson.storage.mvcc.AppliedChange;
-import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
 import java.util.List;
 import java.util.Queue;
@@ -14,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -41,9 +41,6 @@ public final class WatchHub implements ChangeListener {
    */
   private static final double PROGRESS_JITTER = 0.1;
 
-  /** Approximate memory of a waiting change beside its key and value. */
-  private static final int CHANGE_OVERHEAD_BYTES = 128;
-
   private final Queue<Consumer<HubState>> tasks = new ConcurrentLinkedQueue<>();
   private final Queue<List<AppliedChange>> batches = new ConcurrentLinkedQueue<>();
   private final Queue<WatcherListing> listings = new ConcurrentLinkedQueue<>();
@@ -51,6 +48,7 @@ public final class WatchHub implements ChangeListener {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final AtomicLong streamsOpened = new AtomicLong();
   private final AtomicLong streamsClosed = new AtomicLong();
+  private final AtomicBoolean hasLoaded = new AtomicBoolean();
   private final Runnable wakeUp;
   private final WatchLimits limits;
   private final Clock clock;
@@ -73,6 +71,7 @@ public final class WatchHub implements ChangeListener {
    * Creates a hub without a thread: its owner calls {@link #turn}.
    *
    * @param scans runs reads of history, one at a time
+   * @param reads runs reads of previous values, perhaps several at a time
    * @param wakeUp wakes the owner when there is something to do
    * @param seed of all random numbers
    * @param progressPeriodNanos between progress notifications to idle watchers (W27)
@@ -81,6 +80,7 @@ public final class WatchHub implements ChangeListener {
       WatchHistory history,
       WatchLimits limits,
       Executor scans,
+      Executor reads,
       Runnable wakeUp,
       Clock clock,
       long seed,
@@ -97,7 +97,18 @@ public final class WatchHub implements ChangeListener {
             limits,
             waitingBytes,
             random.split(),
-            new Scans(history, limits, scans, random.split(), random.split()));
+            new Scans(history, limits, scans, random.split(), random.split()),
+            new PreviousLoader(history, limits, reads, this::loaded));
+  }
+
+  private void loaded() {
+    if (!hasLoaded.getAndSet(true)) {
+      post(
+          hub -> {
+            hasLoaded.set(false);
+            hub.flushLoaded();
+          });
+    }
   }
 
   /** Opens a stream without watchers. */
@@ -159,7 +170,7 @@ public final class WatchHub implements ChangeListener {
     if (!active || changes.isEmpty()) {
       return;
     }
-    long bytes = bytes(changes);
+    long bytes = RecentChanges.bytes(changes);
     if (batchBytes.get() + bytes <= limits.maxBatchBytes()) {
       batchBytes.addAndGet(bytes);
       batches.add(changes);
@@ -177,19 +188,6 @@ public final class WatchHub implements ChangeListener {
   @Override
   public boolean hasWatchers() {
     return active;
-  }
-
-  private static long bytes(List<AppliedChange> changes) {
-    long bytes = 0;
-    for (var applied : changes) {
-      bytes +=
-          CHANGE_OVERHEAD_BYTES
-              + switch (applied.change()) {
-                case Change.Put(var unused, var kv) -> kv.key().length() + kv.value().length();
-                case Change.Delete(var unused, var key) -> key.length();
-              };
-    }
-    return bytes;
   }
 
   /** Runs the action on the owner's thread, after all requests and closes that are queued now. */
@@ -283,7 +281,7 @@ public final class WatchHub implements ChangeListener {
     int done = 0;
     for (var batch = batches.poll(); batch != null; batch = batches.poll()) {
       state.apply(batch);
-      batchBytes.addAndGet(-bytes(batch));
+      batchBytes.addAndGet(-RecentChanges.bytes(batch));
       state.flush();
       if (++done == BATCHES_PER_TURN) {
         break;
@@ -335,14 +333,14 @@ public final class WatchHub implements ChangeListener {
     public void scan(List<Lag> lags) {
       executor.execute(
           () -> {
-            HistoryScan.run(history, lags, Long.MAX_VALUE, Long.MAX_VALUE, limits, random);
+            HistoryScan.ofStore(history, lags, limits, random);
             post(hub -> hub.catchUp().finished(lags));
           });
     }
 
     @Override
-    public void scanNow(List<Lag> lags, long to) {
-      HistoryScan.run(history, lags, to, limits.maxScanChanges(), limits, ownerRandom);
+    public void scanNow(List<Lag> lags, RecentChanges recent) {
+      HistoryScan.ofMemory(recent, history.compactRevision(), lags, limits, ownerRandom);
     }
   }
 

@@ -14,8 +14,7 @@ package dev.keelson.server.state.watch;
  *     memory, not messages: a client that needs small ones asks for fragments (W15)
  * @param maxScanBytes in the answers of one scan
  * @param maxScanChanges read by one scan
- * @param closingRevisions that the hub reads itself to bring watchers level that are nearly up to
- *     date
+ * @param maxRecentBytes of the changes that stay in memory for watchers that are behind
  * @param maxRevisionBytes of heap for one watcher's events of one revision, or for the previous
  *     values that the hub reads for a revision. Above it, the events are sent as a {@link
  *     Delivery.LargeRevision}
@@ -31,10 +30,10 @@ public record WatchLimits(
     long maxAnswerBytes,
     long maxScanBytes,
     int maxScanChanges,
-    int closingRevisions,
+    long maxRecentBytes,
     long maxRevisionBytes) {
 
-  /** The limits for a heap of this size: streams and hub together stay below half of it. */
+  /** The limits for a heap of this size: streams and hub together stay within half of it. */
   public static WatchLimits of(long heapBytes) {
     return new WatchLimits(
         1_000_000,
@@ -47,7 +46,7 @@ public record WatchLimits(
         16L << 20,
         32L << 20,
         20_000,
-        64,
+        Math.clamp(heapBytes / 16, 4L << 20, 256L << 20),
         4L << 20);
   }
 }

@@ -1,9 +1,11 @@
 package dev.keelson.server.state.watch;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -38,6 +40,21 @@ public final class WatchStream {
 
   /** Deliveries of the hub's present turn, and the number of requests handled in it. */
   List<Delivery> turn = new ArrayList<>();
+
+  /** The events of the present turn whose previous values are being read. */
+  private List<WatchEvent> loading = List.of();
+
+  /** Earlier turns, of which the first waits for such values. */
+  private final Queue<Turn> delayed = new ArrayDeque<>(0);
+
+  private record Turn(List<Delivery> deliveries, int handled, List<WatchEvent> loading) {
+    boolean isReady() {
+      while (!loading.isEmpty() && loading.getLast().isLoaded()) {
+        loading.removeLast();
+      }
+      return loading.isEmpty();
+    }
+  }
 
   int handled;
   boolean touched;
@@ -135,6 +152,40 @@ public final class WatchStream {
     turn.add(delivery);
   }
 
+  void awaitLoad(WatchEvent event) {
+    if (loading.isEmpty()) {
+      loading = new ArrayList<>();
+    }
+    loading.add(event);
+  }
+
+  /** Ends the present turn; see {@link #deliverReady}. */
+  boolean endTurn() {
+    var ended = new Turn(turn, handled, loading);
+    turn = new ArrayList<>();
+    handled = 0;
+    touched = false;
+    loading = List.of();
+    if (delayed.isEmpty() && ended.isReady()) {
+      outlet.deliver(ended.deliveries, ended.handled);
+      return true;
+    }
+    delayed.add(ended);
+    return deliverReady();
+  }
+
+  /** Passes turns to the outlet, in order. False if one still waits for the disk. */
+  boolean deliverReady() {
+    if (closed) {
+      delayed.clear();
+    }
+    while (!delayed.isEmpty() && delayed.element().isReady()) {
+      var next = delayed.remove();
+      outlet.deliver(next.deliveries, next.handled);
+    }
+    return delayed.isEmpty();
+  }
+
   /**
    * Subtracts all waiting bytes, as the client is gone. Deliveries that are being sent right now
    * are subtracted once.
@@ -156,7 +207,7 @@ public final class WatchStream {
 
   /** Returns how many checks in a row have found deliveries waiting and no progress. */
   int countCheckWithoutProgress() {
-    if (progressed || waitingBytes() == 0) {
+    if (progressed || waitingBytes() == 0 || !delayed.isEmpty()) {
       progressed = false;
       checksWithoutProgress = 0;
     } else if (checksWithoutProgress < Integer.MAX_VALUE) {

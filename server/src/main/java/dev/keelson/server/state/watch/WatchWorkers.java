@@ -4,16 +4,18 @@ import dev.keelson.machine.time.Clock;
 import dev.keelson.machine.work.Round;
 import dev.keelson.machine.work.Worker;
 import dev.keelson.machine.work.Workers;
+import dev.keelson.server.support.ReadWorkers;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiConsumer;
 
 /**
- * The hub with its two workers: "keelson-watch" owns it, "keelson-watch-history" scans history for
- * lagging watchers.
+ * The hub with its workers: "keelson-watch" owns it, "keelson-watch-history" scans history for
+ * lagging watchers, and "keelson-previous-N" read previous values.
  */
 public final class WatchWorkers implements AutoCloseable {
   private static final String OWNER = "keelson-watch";
   private static final String READER = "keelson-watch-history";
+  private static final String PREVIOUS = "keelson-previous-";
 
   /** Holds one scan at most. */
   private final ConcurrentLinkedQueue<Runnable> scans = new ConcurrentLinkedQueue<>();
@@ -22,9 +24,10 @@ public final class WatchWorkers implements AutoCloseable {
   private final WatchHub hub;
   private final Worker owner;
   private final Worker reader;
+  private final ReadWorkers reads;
 
   /**
-   * Starts both workers.
+   * Starts the workers.
    *
    * @param seed of all random numbers
    * @param progressMillis between progress notifications to idle watchers (W27)
@@ -41,9 +44,17 @@ public final class WatchWorkers implements AutoCloseable {
     this.failed = failed;
     this.owner = workers.worker(OWNER);
     this.reader = workers.worker(READER);
+    this.reads = new ReadWorkers(workers, PREVIOUS, cause -> failed.accept(READER, cause));
     this.hub =
         new WatchHub(
-            history, limits, this::scan, owner::wake, clock, seed, progressMillis * 1_000_000);
+            history,
+            limits,
+            this::scan,
+            reads,
+            owner::wake,
+            clock,
+            seed,
+            progressMillis * 1_000_000);
     owner.start(new Turns());
     reader.start(new Scans());
   }
@@ -94,10 +105,11 @@ public final class WatchWorkers implements AutoCloseable {
     }
   }
 
-  /** Ends both workers; waiting changes are not delivered. */
+  /** Ends the workers; waiting changes are not delivered. */
   @Override
   public void close() {
     owner.close();
     reader.close();
+    reads.close();
   }
 }

@@ -278,7 +278,14 @@ public final class TestPort implements AutoCloseable {
         };
     var limits = WatchLimits.of(64 << 20);
     return new WatchHub(
-        history, limits, Runnable::run, () -> {}, new SystemClock(), 1, 1_000_000_000);
+        history,
+        limits,
+        Runnable::run,
+        Runnable::run,
+        () -> {},
+        new SystemClock(),
+        1,
+        1_000_000_000);
   }
 
   /** Another port for the same member, with an election timeout that no test reaches. */

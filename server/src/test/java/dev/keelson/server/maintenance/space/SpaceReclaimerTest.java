@@ -95,6 +95,24 @@ class SpaceReclaimerTest {
   }
 
   @Test
+  void automaticRewriteSkipsALargeJournal() {
+    store.putNote("journal", Bytes.wrap(random(24 << 20, new Random(0))));
+    commit();
+    assertThat(store.rewriteFiles(Long.MAX_VALUE)).isTrue();
+    commit();
+    assertThat(store.rewriteFiles(Long.MAX_VALUE)).isTrue();
+    var journal = store.files().stream().filter(file -> file.bytes() > 20 * MIB).toList();
+    fillAndDelete();
+    compact();
+    remove();
+
+    worker.run();
+
+    awaitFilesBelow(25 * MIB);
+    assertThat(journal).hasSize(1).isSubsetOf(store.files());
+  }
+
+  @Test
   void defragmentationWaitsForTheCompactionBeforeIt() {
     fillAndDelete();
     compact();
@@ -194,7 +212,7 @@ class SpaceReclaimerTest {
     remove();
     store.cancelRewrites();
 
-    assertThat(store.rewriteFiles()).isFalse();
+    assertThat(store.rewriteFiles(Long.MAX_VALUE)).isFalse();
 
     store.requireSound();
     put(1, 10, new Random(0));

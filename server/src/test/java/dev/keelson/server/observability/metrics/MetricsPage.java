@@ -47,7 +47,7 @@ public final class MetricsPage {
           new Group("Clients", "grpc_|_client_"),
           new Group("Peers", "_network_|_peer_"),
           new Group("Write path", "_proposals_|_apply_|_batch_|_queue_"),
-          new Group("Storage", "_mvcc_|_disk_|_store_|_rocksdb_|_scrub_|_quota_|_usage_"),
+          new Group("Storage", "_mvcc_|_disk_|_store_|_rocksdb_|_cache_|_scrub_|_quota_|_usage_"),
           new Group("Process and JVM", "^(process|os|jvm)_|_memory_|_processor_|_clock_"),
           new Group("Member and cluster", ""));
 

@@ -6,6 +6,8 @@ import dev.keelson.raft.Bytes;
 import dev.keelson.storage.mvcc.AppliedChange;
 import dev.keelson.storage.mvcc.Change;
 import dev.keelson.storage.mvcc.KeyRange;
+import dev.keelson.storage.mvcc.RangeOutcome;
+import dev.keelson.storage.mvcc.RangeQuery;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -137,8 +139,11 @@ final class CheckedClient {
   }
 
   private boolean existedBefore(Change change) {
-    try (var view = world.open()) {
-      return view.before(change).isPresent();
+    var query =
+        RangeQuery.all(new KeyRange.Single(change.key()))
+            .withRevision(change.revision().main() - 1);
+    try (var view = world.store.openView()) {
+      return view.range(query) instanceof RangeOutcome.Found found && found.count() > 0;
     }
   }
 

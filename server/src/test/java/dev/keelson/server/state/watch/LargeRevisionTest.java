@@ -23,7 +23,8 @@ class LargeRevisionTest {
   private final WatchWorld world =
       new WatchWorld(
           new WatchLimits(
-              100, 1 << 20, 100, 1 << 20, 1 << 20, 1 << 20, 100, 1 << 20, 1 << 20, 50, 8, 10_000),
+              100, 1 << 20, 100, 1 << 20, 1 << 20, 1 << 20, 100, 1 << 20, 1 << 20, 50, 1 << 20,
+              10_000),
           1);
 
   @BeforeEach

@@ -10,7 +10,6 @@ import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import java.util.stream.LongStream;
@@ -32,9 +31,7 @@ final class OutgoingDeliveriesTest {
   private static Delivery.Events told(long watchId, long header, long revision, int valueBytes) {
     var kv = new KeyValue(KEY, revision, revision, 1, Bytes.wrap(new byte[valueBytes]), 0);
     var put = new Change.Put(new Revision(revision, 0), kv);
-    var event =
-        new WatchEvent(
-            new AppliedChange(put, new AppliedChange.Previous.Absent()), _ -> Optional.empty());
+    var event = new WatchEvent(new AppliedChange(put, new AppliedChange.Previous.Absent()));
     return new Delivery.Events(
         watchId, header, List.of(event), WatchSpec.Options.PLAIN, event.wire(false).size());
   }

@@ -21,7 +21,7 @@ class StalledStreamsTest {
   private static final int MEMORY = 160_000;
   private static final WatchLimits LIMITS =
       new WatchLimits(
-          1_000, 1 << 20, 4_096, 40_000, MEMORY, 1 << 20, 1_000, MEMORY, 1 << 20, 20_000, 64,
+          1_000, 1 << 20, 4_096, 40_000, MEMORY, 1 << 20, 1_000, MEMORY, 1 << 20, 20_000, 1 << 16,
           4L << 20);
 
   private final WatchWorld world = new WatchWorld(LIMITS, 1);
@@ -152,6 +152,7 @@ class StalledStreamsTest {
         new WatchHub(
             world,
             LIMITS,
+            Runnable::run,
             Runnable::run,
             () -> {},
             () -> {

@@ -59,7 +59,7 @@ class WatchHubModelTest {
               300L << roomy,
               600L << roomy,
               1 + random.nextInt(40),
-              random.nextInt(6),
+              2_000L * random.nextInt(6),
               1L << (8 + 2 * (seed % 5)));
       world = new WatchWorld(limits, seed);
     }
@@ -69,7 +69,8 @@ class WatchHubModelTest {
         switch (random.nextInt(20)) {
           case 0, 1, 2, 3, 4, 5 -> write();
           case 6 -> world.announce();
-          case 7, 8, 9, 10 -> world.hub.turn();
+          case 7 -> finishRead();
+          case 8, 9, 10 -> world.hub.turn();
           case 11 -> world.scan();
           case 12 -> connect();
           case 13 -> client(this::create);
@@ -113,7 +114,14 @@ class WatchHubModelTest {
       clients.removeIf(client -> client.outlet.evicted);
     }
 
+    private void finishRead() {
+      if (!world.reads.isEmpty()) {
+        world.reads.remove(random.nextInt(world.reads.size())).run();
+      }
+    }
+
     private void write() {
+      world.store.reportPrevious(random.nextInt(4) > 0);
       world.commit(
           txn -> {
             for (int i = random.nextInt(10) == 0 ? random.nextInt(12) : 0; i >= 0; i--) {

@@ -301,7 +301,7 @@ class WatchHubTest {
   void theLastOfThePastNamesNoRevisionThatIsStillToCome() {
     var limits =
         new WatchLimits(
-            10, 1 << 20, 4_096, 4 << 20, 64 << 20, 1 << 20, 1, 2 << 20, 32 << 20, 100, 64,
+            10, 1 << 20, 4_096, 4 << 20, 64 << 20, 1 << 20, 1, 2 << 20, 32 << 20, 100, 1 << 16,
             4L << 20);
     var small = new WatchWorld(limits, 1);
     small.openStream().create(key("a"), 0);
@@ -420,7 +420,7 @@ class WatchHubTest {
   void changesThatTheHubCannotHoldAreReadFromHistory() {
     var limits =
         new WatchLimits(
-            10, 1 << 20, 4_096, 4 << 20, 64 << 20, 1_000, 1_000, 2 << 20, 32 << 20, 100, 64,
+            10, 1 << 20, 4_096, 4 << 20, 64 << 20, 1_000, 1_000, 2 << 20, 32 << 20, 100, 1 << 16,
             4L << 20);
     var small = new WatchWorld(limits, 1);
     var watcher = small.openStream().create(key("a"), 0);
@@ -453,7 +453,8 @@ class WatchHubTest {
   @Tag("MEM-bound")
   void watchersPastTheBoundAreRefused() {
     var limits =
-        new WatchLimits(2, 1 << 20, 8, 1_000, 2_000, 1_000, 10, 1_000, 2_000, 100, 64, 4L << 20);
+        new WatchLimits(
+            2, 1 << 20, 8, 1_000, 2_000, 1_000, 10, 1_000, 2_000, 100, 1 << 16, 4L << 20);
     var small = new WatchWorld(limits, 1);
     var watcher = small.openStream().create(key("a"), 0).create(key("a"), 0).create(key("a"), 0);
     small.settle();
@@ -608,7 +609,8 @@ class WatchHubTest {
   @Tag("MEM-bound")
   void theMembersOwnWatchesAreRefusedLikeOthersAndHarmNobody() {
     var limits =
-        new WatchLimits(1, 1 << 20, 8, 1_000, 2_000, 1_000, 10, 1_000, 2_000, 100, 64, 4L << 20);
+        new WatchLimits(
+            1, 1 << 20, 8, 1_000, 2_000, 1_000, 10, 1_000, 2_000, 100, 1 << 16, 4L << 20);
     var small = new WatchWorld(limits, 1);
     var other = small.openStream().create(key("a"), 0);
     small.settle();

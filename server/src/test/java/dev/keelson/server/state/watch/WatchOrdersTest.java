@@ -25,7 +25,7 @@ class WatchOrdersTest {
   /** A scan reads one revision, so that the hub runs between two of them. */
   private static final WatchLimits SHORT_SCANS =
       new WatchLimits(
-          50, 1 << 20, 1_000, 1 << 20, 1 << 20, 1 << 20, 1, 1 << 20, 1 << 20, 2, 2, 4L << 20);
+          50, 1 << 20, 1_000, 1 << 20, 1 << 20, 1 << 20, 1, 1 << 20, 1 << 20, 2, 1_000, 4L << 20);
 
   private enum Operation {
     PUT_TWO,

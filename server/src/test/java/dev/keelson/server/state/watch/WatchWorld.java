@@ -11,8 +11,6 @@ import dev.keelson.storage.mvcc.KeyRange;
 import dev.keelson.storage.mvcc.KeyValue;
 import dev.keelson.storage.mvcc.MvccConfig;
 import dev.keelson.storage.mvcc.MvccStore;
-import dev.keelson.storage.mvcc.RangeOutcome;
-import dev.keelson.storage.mvcc.RangeQuery;
 import dev.keelson.storage.mvcc.Revision;
 import dev.keelson.storage.mvcc.WriteTxn;
 import dev.keelson.storage.mvcc.engine.MemoryEngine;
@@ -43,8 +41,14 @@ final class WatchWorld implements WatchHistory {
   private final List<List<AppliedChange>> unannounced = new ArrayList<>();
   private long index;
 
+  /** Reads of previous values, which may finish in any order. */
+  final List<Runnable> reads = new ArrayList<>();
+
+  /** The number of scans of the store so far. */
+  int storeScans;
+
   WatchWorld(WatchLimits limits, long seed) {
-    hub = new WatchHub(this, limits, scans::add, () -> {}, clock, seed, PROGRESS_NANOS);
+    hub = new WatchHub(this, limits, scans::add, reads::add, () -> {}, clock, seed, PROGRESS_NANOS);
   }
 
   static WatchLimits roomy() {
@@ -110,6 +114,9 @@ final class WatchWorld implements WatchHistory {
       }
       worked = hub.turn();
       worked |= scan();
+      for (; !reads.isEmpty(); worked = true) {
+        reads.removeLast().run();
+      }
     }
   }
 
@@ -162,17 +169,13 @@ final class WatchWorld implements WatchHistory {
 
       @Override
       public ChangeLog changes(Revision from, long to) {
+        storeScans++;
         return view.changes(from, to);
       }
 
       @Override
       public Optional<KeyValue> before(Change change) {
-        var query =
-            RangeQuery.all(new KeyRange.Single(change.key()))
-                .withRevision(change.revision().main() - 1);
-        return view.range(query) instanceof RangeOutcome.Found found
-            ? found.kvs().stream().findFirst()
-            : Optional.empty();
+        return view.before(change);
       }
 
       @Override

@@ -6,6 +6,11 @@ import java.util.Optional;
 public interface EngineReader {
   Optional<byte[]> get(Family family, byte[] key);
 
+  /** False if the engine knows without reading the disk that there is no such key. */
+  default boolean mayExist(Family family, byte[] key) {
+    return get(family, key).isPresent();
+  }
+
   /**
    * Copies up to {@code length} bytes of a value into an array, for a read of many values.
    *

@@ -43,9 +43,10 @@ public interface KvEngine extends EngineReader, AutoCloseable {
    * Rewrites the files without deleted records, which frees their disk space. Takes as long as it
    * takes to copy all data. Reads and writes continue.
    *
+   * @param maxOtherBytes the families without versions of keys are skipped if they exceed this
    * @return false if {@link #cancelRewrites} stopped it
    */
-  default boolean rewriteFiles() {
+  default boolean rewriteFiles(long maxOtherBytes) {
     return true;
   }
 
@@ -68,7 +69,10 @@ public interface KvEngine extends EngineReader, AutoCloseable {
     return () -> false;
   }
 
-  /** The size that the files would have without compression. May read a block of each file. */
+  /**
+   * The size that the files with versions of keys would have without compression. May read a block
+   * of each file.
+   */
   default long uncompressedBytes() {
     return stats().bytesOnDisk();
   }

@@ -1,33 +1,66 @@
 package dev.keelson.storage.mvcc.engine;
 
 import java.nio.ByteBuffer;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 
 /**
- * Direct buffers for one thread that are freed on {@link #close}, without a garbage collection.
+ * Direct buffers that are freed on {@link #close}, without a garbage collection.
  *
  * <p>{@code java.lang.foreign} is a preview API in Java 21. The methods used here are the same in
  * all later versions, and calling them by reflection does not need {@code --enable-preview}.
  */
-final class NativeMemory implements AutoCloseable {
+public final class NativeMemory implements AutoCloseable {
   private static final String ARENA = "java.lang.foreign.Arena";
   private static final String SEGMENT = "java.lang.foreign.MemorySegment";
 
-  private final Object arena =
-      reflect(() -> Class.forName(ARENA).getMethod("ofConfined").invoke(null));
+  /** Closing a shared arena waits for all threads of the JVM, and a cache has thousands of them. */
+  private static final Executor CLOSER =
+      new ThreadPoolExecutor(
+          0,
+          1,
+          1,
+          TimeUnit.MILLISECONDS,
+          new LinkedBlockingQueue<>(),
+          Thread.ofPlatform().daemon().name("keelson-free").factory());
 
-  /** Consumes the remaining bytes, and returns a copy that is valid until {@link #close}. */
-  ByteBuffer copy(ByteBuffer bytes) {
-    long size = bytes.remaining();
+  private final boolean shared;
+  private final Object arena;
+
+  /**
+   * Creates an owner without buffers.
+   *
+   * @param shared whether other threads may use them, which makes {@link #close} asynchronous
+   */
+  public NativeMemory(boolean shared) {
+    this.shared = shared;
+    arena =
+        reflect(
+            () -> Class.forName(ARENA).getMethod(shared ? "ofShared" : "ofConfined").invoke(null));
+  }
+
+  /** A buffer of zeros that is valid until {@link #close}. */
+  public ByteBuffer allocate(int bytes) {
     Object segment =
-        reflect(() -> Class.forName(ARENA).getMethod("allocate", long.class).invoke(arena, size));
-    var buffer =
-        (ByteBuffer)
-            reflect(() -> Class.forName(SEGMENT).getMethod("asByteBuffer").invoke(segment));
-    return buffer.put(bytes).flip();
+        reflect(
+            () ->
+                Class.forName(ARENA).getMethod("allocate", long.class).invoke(arena, (long) bytes));
+    return (ByteBuffer)
+        reflect(() -> Class.forName(SEGMENT).getMethod("asByteBuffer").invoke(segment));
   }
 
   @Override
   public void close() {
+    if (shared) {
+      CLOSER.execute(this::free);
+    } else {
+      free();
+    }
+  }
+
+  private void free() {
     reflect(() -> Class.forName(ARENA).getMethod("close").invoke(arena));
   }
 

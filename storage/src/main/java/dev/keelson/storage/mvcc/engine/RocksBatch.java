@@ -41,8 +41,11 @@ final class RocksBatch implements EngineBatch.Visitor {
   /** Copies through native memory, so that the heap holds the value only once. */
   @Override
   public void putLarge(Family family, byte[] key, ByteBuffer value) {
-    try (var memory = new NativeMemory()) {
-      target.put(engine.handle(family), memory.copy(ByteBuffer.wrap(key)), memory.copy(value));
+    try (var memory = new NativeMemory(false)) {
+      target.put(
+          engine.handle(family),
+          memory.allocate(key.length).put(key).flip(),
+          memory.allocate(value.remaining()).put(value).flip());
     } catch (RocksDBException e) {
       throw engine.failure("write", e);
     }

@@ -38,6 +38,7 @@ import org.rocksdb.WriteOptions;
  */
 public final class RocksEngine implements KvEngine {
   private static final String CREATING = ".creating";
+  private static final List<Family> WITHOUT_VERSIONS = List.of(Family.META, Family.LEASES);
 
   private final Path directory;
   private final PinnedDirectory pinned;
@@ -358,12 +359,15 @@ public final class RocksEngine implements KvEngine {
   }
 
   @Override
-  public boolean rewriteFiles() {
+  public boolean rewriteFiles(long maxOtherBytes) {
     return use(
         () -> {
           try {
-            for (var handle : handles) {
-              db.compactRange(handle, null, null, rewrite);
+            boolean all = otherBytes() <= maxOtherBytes;
+            for (var family : Family.byNumber()) {
+              if (all || !WITHOUT_VERSIONS.contains(family)) {
+                db.compactRange(handle(family), null, null, rewrite);
+              }
             }
           } catch (RocksDBException e) {
             if (!rewrite.canceled()) {
@@ -373,6 +377,14 @@ public final class RocksEngine implements KvEngine {
           PrivateFiles.restrictTree(pinned.path());
           return !rewrite.canceled();
         });
+  }
+
+  private long otherBytes() throws RocksDBException {
+    long bytes = 0;
+    for (var family : WITHOUT_VERSIONS) {
+      bytes += db.getLongProperty(handle(family), "rocksdb.total-sst-files-size");
+    }
+    return bytes;
   }
 
   @Override
@@ -447,7 +459,7 @@ public final class RocksEngine implements KvEngine {
             long saved =
                 Long.parseLong(sums.getOrDefault("raw_value_size", "0"))
                     - Long.parseLong(sums.getOrDefault("data_size", "0"));
-            return stats().bytesOnDisk() + Math.max(0, saved);
+            return stats().bytesOnDisk() - otherBytes() + Math.max(0, saved);
           } catch (RocksDBException e) {
             throw failure("reading table properties", e);
           }

@@ -44,6 +44,8 @@ final class RocksResources implements AutoCloseable {
   static final int LATEST_FILES_BEFORE_COMPACTION = 2;
   private static final long LATEST_FIRST_LEVEL_BYTES = 32L << 20;
   private static final long LATEST_FILE_BYTES = 16L << 20;
+  // Each new file spans the whole journal, and would otherwise be merged with all of it.
+  private static final long META_FIRST_LEVEL_BYTES = 4L << 20;
   // A merge needs free disk space for its output until it deletes its input.
   private static final long MAX_COMPACTION_BYTES = 512L << 20;
   // Flushes and compactions write to the disk in steps of this size. A sync of the WAL would
@@ -178,7 +180,8 @@ final class RocksResources implements AutoCloseable {
             .setMaxCompactionBytes(MAX_COMPACTION_BYTES)
             .setCompressionType(CompressionType.NO_COMPRESSION);
     switch (family) {
-      case META, HISTORY, LEASES -> {}
+      case HISTORY, LEASES -> {}
+      case META -> tuned.setMaxBytesForLevelBase(META_FIRST_LEVEL_BYTES);
       case LATEST -> {
         // Most puts and gets read one exact key, and many puts one that does not exist.
         table

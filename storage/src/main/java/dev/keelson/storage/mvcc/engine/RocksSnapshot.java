@@ -37,6 +37,11 @@ final class RocksSnapshot implements EngineSnapshot {
   }
 
   @Override
+  public boolean mayExist(Family family, byte[] key) {
+    return engine.db().keyMayExist(engine.handle(family), options, key, null);
+  }
+
+  @Override
   public int copy(Family family, byte[] key, byte[] target, int at, int length) {
     var read = length < MIN_UNCACHED_BYTES ? options : uncached();
     try {

@@ -27,7 +27,7 @@ record ResultsMarkdown(Figures figures, List<Loss> losses) {
               Step.PRODUCTION,
               "Large objects with mutual TLS",
               """
-              Three members store 45,000 objects of 10 KiB, more than Keelson's caches hold.
+              Three members store 45,000 objects of 10 KiB.
               The kernel can still cache the files. Every member has a watcher during updates,
               and a list reads all objects.
               """),
