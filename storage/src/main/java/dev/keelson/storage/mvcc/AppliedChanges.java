@@ -13,7 +13,7 @@ final class AppliedChanges {
 
   private final LatestCache cache;
   private List<AppliedChange> changes = new ArrayList<>();
-  private boolean withPrevious = true;
+  private boolean watched = true;
   private long previousBytes;
 
   /** A guarded update has just read its key for the comparison. */
@@ -23,8 +23,12 @@ final class AppliedChanges {
     this.cache = cache;
   }
 
-  void reportPrevious(boolean wanted) {
-    withPrevious = wanted;
+  void setWatched(boolean wanted) {
+    watched = wanted;
+  }
+
+  boolean isWatched() {
+    return watched;
   }
 
   void wasRead(LatestCache.Entry entry) {
@@ -56,7 +60,7 @@ final class AppliedChanges {
   }
 
   private Optional<KeyValue> inMemory(Bytes key, VersionHead head) {
-    if (!withPrevious || previousBytes + head.wireBytes() > MAX_PREVIOUS_BYTES) {
+    if (!watched || previousBytes + head.wireBytes() > MAX_PREVIOUS_BYTES) {
       return Optional.empty();
     }
     var entry =

@@ -484,9 +484,9 @@ public final class MvccStore implements AutoCloseable {
     cache.disable();
   }
 
-  /** Sets whether applied changes carry the cached values that they replace. Apply thread only. */
-  public void reportPrevious(boolean wanted) {
-    batch.reportPrevious(wanted);
+  /** Sets whether anyone needs the changes and their previous values. Apply thread only. */
+  public void setWatched(boolean wanted) {
+    batch.setWatched(wanted);
   }
 
   public OperationCounts operations() {

@@ -29,6 +29,8 @@ final class PendingBatch {
   /** The heap that a change takes in addition to its record. */
   private static final int CHANGE_BYTES = 384;
 
+  private static final int UNWATCHED_DELETE_BYTES = 512 << 10;
+
   private final long spillBytes;
   private final AtomicLong steps = new AtomicLong();
   private final EngineReader engine;
@@ -124,6 +126,14 @@ final class PendingBatch {
   /** Only the current command counts, so that a batch of small commands never spills. */
   boolean isSpillDue() {
     return heldChanges > 0 && heldBytes() - heldBeforeCommand > spillBytes;
+  }
+
+  /** A delete is faster after its first spill, whose cost is that watchers must read the store. */
+  boolean isDeleteSpillDue() {
+    return isSpillDue()
+        || (!changes.isWatched()
+            && spilledBytes == 0
+            && heldBytes() - heldBeforeCommand > UNWATCHED_DELETE_BYTES);
   }
 
   /** See {@link MvccStore#steps}. */
@@ -371,8 +381,8 @@ final class PendingBatch {
     }
   }
 
-  void reportPrevious(boolean wanted) {
-    changes.reportPrevious(wanted);
+  void setWatched(boolean wanted) {
+    changes.setWatched(wanted);
   }
 
   void delete(Bytes key, VersionHead previous, int sub) {

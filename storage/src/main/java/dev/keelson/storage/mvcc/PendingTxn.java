@@ -156,7 +156,7 @@ final class PendingTxn implements WriteTxn {
     try (var visibleKeys = visibleKeys(range, 0)) {
       while (visibleKeys.next()) {
         var key = visibleKeys.key();
-        if (batch.isSpillDue()) {
+        if (batch.isDeleteSpillDue()) {
           return Optional.of(
               range instanceof KeyRange.HalfOpen(var unused, var to)
                   ? new KeyRange.HalfOpen(key, to)

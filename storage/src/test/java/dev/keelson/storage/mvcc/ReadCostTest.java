@@ -119,6 +119,18 @@ class ReadCostTest {
   }
 
   @Test
+  void deleteSpillsEarlyOnlyWithoutWatchers() {
+    put(0, 3_000, 1);
+    assertThat(write(txn -> txn.deleteRange(ALL))).hasSize(3_000);
+    put(0, 3_000, 1);
+    store.setWatched(false);
+
+    assertThat(write(txn -> txn.deleteRange(ALL))).isEmpty();
+    assertThat(list(0)).isEmpty();
+    assertThat(list(store.revision() - 1)).hasSize(3_000);
+  }
+
+  @Test
   void viewStaysReadableAfterItsCacheIsFreed() {
     put(0, 10, 100);
     var expected = list(0);

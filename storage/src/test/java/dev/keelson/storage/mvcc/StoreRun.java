@@ -195,8 +195,9 @@ final class StoreRun {
         var query = RangeQuery.all(new KeyRange.Single(key));
         try {
           checkRange(query, view.range(query), model.revision);
-        } catch (CacheMissException e) {
-          continue;
+        } catch (CacheMissException _) {
+          // A miss is always allowed.
+
         }
       }
     }

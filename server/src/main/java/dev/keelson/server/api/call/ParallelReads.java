@@ -61,11 +61,14 @@ final class ParallelReads implements ReadScheduler {
     void finish() {
       work();
       reading.writeLock().lock();
-      reading.writeLock().unlock();
-      switch (failure) {
-        case RuntimeException e -> throw e;
-        case Error e -> throw e;
-        case null, default -> {}
+      try {
+        switch (failure) {
+          case RuntimeException e -> throw e;
+          case Error e -> throw e;
+          case null, default -> {}
+        }
+      } finally {
+        reading.writeLock().unlock();
       }
     }
 

@@ -5,8 +5,7 @@ import java.util.TreeSet;
 
 /** A set of keys that can be asked for its smallest key from some point on. */
 final class SortedKeys {
-  private final TreeSet<ByteString> keys =
-      new TreeSet<>(ByteString.unsignedLexicographicalComparator());
+  private final TreeSet<ByteString> keys = new TreeSet<>(SortedKeys::compare);
 
   /** False if it is there already. */
   boolean add(ByteString key) {
@@ -31,7 +30,7 @@ final class SortedKeys {
   /** Whether a key lies in {@code [from, to)}. */
   boolean hasKeyIn(ByteString from, ByteString to) {
     var first = keys.ceiling(from);
-    return first != null && ByteString.unsignedLexicographicalComparator().compare(first, to) < 0;
+    return first != null && compare(first, to) < 0;
   }
 
   /** Both sets as one; neither may be used any more. */
@@ -41,5 +40,13 @@ final class SortedKeys {
     }
     keys.addAll(other.keys);
     return this;
+  }
+
+  /** Protobuf's comparator makes several calls for each byte of a common prefix. */
+  private static int compare(ByteString first, ByteString second) {
+    int at = first.asReadOnlyByteBuffer().mismatch(second.asReadOnlyByteBuffer());
+    return at < 0 || at == Math.min(first.size(), second.size())
+        ? Integer.compare(first.size(), second.size())
+        : Byte.compareUnsigned(first.byteAt(at), second.byteAt(at));
   }
 }

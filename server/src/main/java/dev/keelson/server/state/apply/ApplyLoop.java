@@ -205,7 +205,7 @@ public final class ApplyLoop implements AutoCloseable {
   }
 
   private void process(List<Work> gathered) {
-    store.current().reportPrevious(store.isWatched());
+    store.current().setWatched(store.isWatched());
     var batch = new Batch();
     for (var work : gathered) {
       switch (work) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ParallelReadsTest {
   private final ManualClock clock = new ManualClock();
-  private final Runnable slow = () -> clock.advance(1_000_000);
+
   private final AtomicInteger done = new AtomicInteger();
   private final ReadWorkers workers = new ReadWorkers(new WorkerThreads(), "test-", _ -> {});
 
@@ -74,6 +74,7 @@ class ParallelReadsTest {
   }
 
   private List<Runnable> afterSlowOnes(int count, Runnable read) {
+    Runnable slow = () -> clock.advance(1_000_000);
     var reads = new ArrayList<>(List.of(slow, slow));
     reads.addAll(Collections.nCopies(count, read));
     return reads;

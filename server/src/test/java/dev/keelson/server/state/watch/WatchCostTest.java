@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.testing.Seeds;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What watchers read from the store, and who waits for it. */
+@Tag("safety")
 class WatchCostTest {
   private static final int SCAN_CHANGES = 200;
   private static final WatchSpec.Options PREVIOUS =

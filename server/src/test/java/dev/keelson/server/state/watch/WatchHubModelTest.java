@@ -121,7 +121,7 @@ class WatchHubModelTest {
     }
 
     private void write() {
-      world.store.reportPrevious(random.nextInt(4) > 0);
+      world.store.setWatched(random.nextInt(4) > 0);
       world.commit(
           txn -> {
             for (int i = random.nextInt(10) == 0 ? random.nextInt(12) : 0; i >= 0; i--) {

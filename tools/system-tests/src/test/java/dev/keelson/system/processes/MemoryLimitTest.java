@@ -89,7 +89,7 @@ class MemoryLimitTest {
   void largeStoreStaysWithinTheMemory(long limitMib, String flag, long residentMib)
       throws IOException {
     var value = ByteString.copyFrom(new byte[36 << 10]);
-    int batches = (int) ((limitMib << 20) * STORE_PERCENT / 100 / (BATCH_KEYS * value.size())) + 1;
+    int batches = (int) ((limitMib << 20) * STORE_PERCENT / 100 / BATCH_KEYS / value.size()) + 1;
     var flags = List.of(Clusters.PATIENT, "--memory-bytes=" + flag, "--quota-backend-bytes=-1");
     try (var cgroup = Cgroup.withLimit(limitMib << 20);
         var cluster =
