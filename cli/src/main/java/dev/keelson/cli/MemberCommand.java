@@ -124,7 +124,9 @@ final class MemberCommand {
     try {
       for (int start = 1; ; start++) {
         MemberStop how;
-        try (var server = KeelsonServer.start(run.config(), Machine.own(run.config()), true)) {
+        var machine = Machine.own(run.config());
+        log.info("value cache limit_mib={}", machine.tuning().store().cacheBytes() >> 20);
+        try (var server = KeelsonServer.start(run.config(), machine, true)) {
           member.set(() -> leave(server, log));
           manager.started(server);
           how = end(server, log);

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,6 +19,9 @@ import java.util.concurrent.TimeUnit;
 final class MemberProcess {
   private static final long LOG_BYTES_KEPT = 32L << 20;
   private static final int LAST_LINE_WINDOW_BYTES = 8 << 10;
+
+  private static final Set<String> INHERITED =
+      Set.of(MemberJvm.OPTIONS_VARIABLE, "KEELSON_MEMORY_BYTES");
 
   private final Process process;
   private final Path log;
@@ -43,7 +47,7 @@ final class MemberProcess {
     builder
         .environment()
         .keySet()
-        .removeIf(name -> name.startsWith("KEELSON_") && !name.equals(MemberJvm.OPTIONS_VARIABLE));
+        .removeIf(name -> name.startsWith("KEELSON_") && !INHERITED.contains(name));
     builder.environment().put(MemoryPlan.MEMBERS_VARIABLE, Integer.toString(members));
     builder.redirectErrorStream(true);
     builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

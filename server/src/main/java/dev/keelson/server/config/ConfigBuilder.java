@@ -308,7 +308,8 @@ final class ConfigBuilder {
           Flag.MEMORY_BYTES,
           "must be 0, or at least %dMiB with a heap of %d MiB. "
                   .formatted(Math.ceilDiv(needed, MEBIBYTE), heap >> 20)
-              + "For less, also reduce the heap with KEELSON_JAVA_OPTS=-XmxSIZE");
+              + "For less, reduce --block-cache-bytes, or the heap with"
+              + " KEELSON_JAVA_OPTS=-XmxSIZE");
     }
     return resources;
   }

@@ -38,7 +38,7 @@ public record MemoryPlan(OptionalLong availableBytes, long heapBytes, int member
     if (total <= SMALL_MEMBER_BYTES) {
       return 0;
     }
-    long bytes = total - resources.memoryBytes(heapBytes) - headroom(config);
+    long bytes = total - reservedBytes(config);
     if (!isExplicit) {
       bytes =
           Math.min(
@@ -48,10 +48,17 @@ public record MemoryPlan(OptionalLong availableBytes, long heapBytes, int member
     return Runtime.version().feature() > 21 ? Math.max(bytes, 0) : 0;
   }
 
-  /** See docs/operate/sizing.md. */
-  private long headroom(ServerConfig config) {
+  /** A value of {@code --memory-bytes} that leaves at least this much for the value cache. */
+  public long totalBytesFor(long cacheBytes, ServerConfig config) {
+    return Math.max(SMALL_MEMBER_BYTES, reservedBytes(config)) + cacheBytes;
+  }
+
+  /** Everything but the value cache. See docs/operate/sizing.md. */
+  private long reservedBytes(ServerConfig config) {
     long request = config.limits().maxRequestBytes();
     long copies = request > LargeValueTurn.VERY_LARGE_BYTES ? heapBytes / 2 + 10 * request : 0;
-    return Math.max(MIN_HEADROOM_BYTES, heapBytes / 8) + copies;
+    return config.resources().memoryBytes(heapBytes)
+        + Math.max(MIN_HEADROOM_BYTES, heapBytes / 8)
+        + copies;
   }
 }

@@ -24,6 +24,16 @@ class MemoryPlanTest {
     assertThat(plan.cacheBytes(ServerConfig.of(flag))).isEqualTo(cache << 20);
   }
 
+  @ParameterizedTest
+  @CsvSource({"256, --name=m", "4096, --name=m", "512, --block-cache-bytes=256MiB"})
+  void recommendedSizeGivesTheCacheWhatItNeeds(long heap, String flag) throws ConfigException {
+    var plan = new MemoryPlan(OptionalLong.empty(), heap << 20, 1);
+    long total = plan.totalBytesFor(1L << 30, ServerConfig.of(flag));
+
+    assertThat(plan.cacheBytes(ServerConfig.of(flag, "--memory-bytes=" + total)))
+        .isBetween(1L << 30, 3L << 29);
+  }
+
   @Test
   void unknownMemoryIsUsedOnlyWithTheFlag() throws ConfigException {
     var plan = new MemoryPlan(OptionalLong.empty(), 512 << 20, 1);

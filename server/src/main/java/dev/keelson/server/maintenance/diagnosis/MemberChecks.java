@@ -221,14 +221,18 @@ final class MemberChecks {
     double misses = metrics.values("keelson_value_cache_misses_total").sum();
     double missRate = misses / (misses + metrics.values("keelson_value_cache_hits_total").sum());
     boolean isFull = metrics.values("keelson_value_cache_bytes").sum() > limit * NEARLY_FULL;
-    if (isFull && needed > limit && misses >= MANY_MISSES && missRate > HIGH_MISS_RATE) {
+    if (isFull
+        && needed * NEARLY_FULL > limit
+        && misses >= MANY_MISSES
+        && missRate > HIGH_MISS_RATE) {
       find(
           Level.NOTE,
           "would read faster with more memory: %.0f%% of its reads miss its %.0f MiB value cache"
               .formatted(missRate * 100, limit / MIB),
-          "All values need about %.0f MiB. ".formatted(needed / MIB)
-              + "Set --memory-bytes to that plus the heap plus 512 MiB, and give its machine or"
-              + " container at least as much.");
+          "To cache all values, set --memory-bytes=%.0fMiB, "
+                  .formatted(
+                      Math.ceil(metrics.values("keelson_memory_recommended_bytes").sum() / MIB))
+              + "and give its machine or container at least as much.");
     }
   }
 }

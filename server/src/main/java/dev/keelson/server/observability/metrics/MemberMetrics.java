@@ -99,7 +99,7 @@ public final class MemberMetrics implements HttpEndpoint, AutoCloseable {
     new UsageMeters(
             Optional.of(sources.usage()).filter(unused -> sources.config().metrics().prefixes()))
         .register(families);
-    new CacheMeters(sources.store()).register(families);
+    new CacheMeters(sources.store(), sources.config()).register(families);
     new EngineMeters(sources.store()).register(registry);
     new ProcessMeters(sources.memoryBytes()).register(families, registry);
     families.gauge(

@@ -12,7 +12,7 @@ class CacheAdviceTest {
   @CsvSource({
     "too small, 62, 500, 50000, 1",
     "restarted, 20, 500, 50000, 0",
-    "all keys fit, 62, 60, 50000, 0",
+    "all keys fit, 62, 70, 50000, 0",
     "keys in use fit, 62, 500, 10000, 0"
   })
   void advisesMoreMemoryOnlyIfItWouldHelp(
@@ -25,6 +25,7 @@ class CacheAdviceTest {
             keelson_value_cache_needed_bytes %d
             keelson_value_cache_misses_total %d
             keelson_value_cache_hits_total 50000
+            keelson_memory_recommended_bytes 1598029000
             """
                 .formatted(used << 20, needed << 20, misses));
     var pages = new Probe.Pages(Probe.Pages.NONE.health(), metrics, "", false, 0);
@@ -41,7 +42,6 @@ class CacheAdviceTest {
     assertThat(MemberChecks.of(name, probe, Optional.empty()))
         .hasSize(notes)
         .allSatisfy(
-            note ->
-                assertThat(note.toString()).contains("NOTE", "50%", "500 MiB", "--memory-bytes"));
+            note -> assertThat(note.toString()).contains("NOTE", "50%", "--memory-bytes=1524MiB"));
   }
 }
