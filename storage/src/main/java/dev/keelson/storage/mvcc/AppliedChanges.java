@@ -4,6 +4,7 @@ import dev.keelson.raft.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the changes of a batch for watchers, with the previous values that are in memory. */
@@ -12,6 +13,7 @@ final class AppliedChanges {
   private static final long MAX_PREVIOUS_BYTES = 8 << 20;
 
   private final LatestCache cache;
+  private final Function<Bytes, Optional<VersionHead>> committedHead;
   private List<AppliedChange> changes = new ArrayList<>();
   private boolean watched = true;
   private long previousBytes;
@@ -19,7 +21,8 @@ final class AppliedChanges {
   /** A guarded update has just read its key for the comparison. */
   private LatestCache.@Nullable Entry lastRead;
 
-  AppliedChanges(LatestCache cache) {
+  AppliedChanges(LatestCache cache, Function<Bytes, Optional<VersionHead>> committedHead) {
+    this.committedHead = committedHead;
     this.cache = cache;
   }
 
@@ -54,9 +57,24 @@ final class AppliedChanges {
     if (known.isPresent()) {
       previous = new AppliedChange.Previous.Known(known.get());
     } else if (pending != null || replaced.isPresent()) {
-      previous = new AppliedChange.Previous.Unread(replaced.orElse(VersionHead.NONE).wireBytes());
+      var before = pending == null ? replaced : beforeRevision(change, pending);
+      previous = new AppliedChange.Previous.Unread(before.orElse(VersionHead.NONE).wireBytes());
     }
     changes.add(new AppliedChange(change, previous));
+  }
+
+  /** A transaction can change a key twice, and both events have the value from before it. */
+  private Optional<VersionHead> beforeRevision(Change change, List<PendingBatch.Version> pending) {
+    long main = change.revision().main();
+    for (var version : pending.reversed()) {
+      if (version instanceof PendingBatch.Version.Put put && put.head().main() < main) {
+        return Optional.of(put.head());
+      }
+      if (version instanceof PendingBatch.Version.Delete delete && delete.main() < main) {
+        return Optional.empty();
+      }
+    }
+    return committedHead.apply(change.key());
   }
 
   private Optional<KeyValue> inMemory(Bytes key, VersionHead head) {

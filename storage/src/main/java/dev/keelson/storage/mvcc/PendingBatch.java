@@ -88,7 +88,7 @@ final class PendingBatch {
     this.engine = engine;
     this.journal = new StateJournal(committed.revision());
     this.cache = cache;
-    this.changes = new AppliedChanges(cache);
+    this.changes = new AppliedChanges(cache, this::committedHead);
     this.creations = creations;
     this.leases = new PendingLeases(engine);
     this.committed = committed;

@@ -142,6 +142,21 @@ class ReadCostTest {
     }
   }
 
+  @Test
+  void keyThatChangesTwiceInARevisionHasThePreviousSizeFromBeforeIt() {
+    put(0, 1, 200_000);
+
+    var changes =
+        write(
+            txn -> {
+              txn.put(key(0), Bytes.EMPTY, 0);
+              txn.deleteRange(ALL);
+            });
+
+    assertThat(((AppliedChange.Previous.Unread) changes.getLast().previous()).bytes())
+        .isGreaterThan(200_000);
+  }
+
   private List<KeyValue> list(long revision) {
     try (var view = store.openView()) {
       var limits = new RangeScan.Limits(1 << 30, 1 << 30, 1 << 16, 0, ReadMemory.UNBOUNDED);

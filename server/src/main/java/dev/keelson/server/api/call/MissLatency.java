@@ -17,12 +17,20 @@ final class MissLatency {
   /** Older measurements say nothing about the disk. */
   private static final long VALID_NANOS = 50_000_000;
 
+  /** Longer than a wait for a CPU. Fast reads after such a stall do not show that it is over. */
+  private static final long STALL_NANOS = 20_000_000;
+
+  private static final int BAN_PER_STALL = 100;
+  private static final long MAX_BAN_NANOS = 60_000_000_000L;
+
   private final Clock clock;
+  private volatile long bannedUntilNanos;
   private volatile long creditNanos = -MAX_DEBT_NANOS;
   private volatile long measuredNanos;
 
   MissLatency(Clock clock) {
     this.clock = clock;
+    this.bannedUntilNanos = clock.nanoTime();
   }
 
   long now() {
@@ -30,7 +38,7 @@ final class MissLatency {
   }
 
   boolean isLow(long now) {
-    return creditNanos > 0 && now - measuredNanos < VALID_NANOS;
+    return creditNanos > 0 && now - bannedUntilNanos >= 0 && now - measuredNanos < VALID_NANOS;
   }
 
   /** Records a read that began at this time, and has just ended. */
@@ -40,5 +48,11 @@ final class MissLatency {
     creditNanos =
         Math.clamp(credit + ALLOWANCE_NANOS - (now - began), -MAX_DEBT_NANOS, MAX_CREDIT_NANOS);
     measuredNanos = now;
+    if (now - began > STALL_NANOS) {
+      bannedUntilNanos =
+          now
+              + Math.max(
+                  bannedUntilNanos - now, Math.min(BAN_PER_STALL * (now - began), MAX_BAN_NANOS));
+    }
   }
 }

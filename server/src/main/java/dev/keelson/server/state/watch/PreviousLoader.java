@@ -6,7 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads on other threads the previous values that were not cached. Their events count as delivered,
- * so the watchers stay up to date, and only their own streams wait for the disk.
+ * so the watchers stay up to date, and only streams with such events wait. All streams share the
+ * threads, in the order of their events.
  */
 final class PreviousLoader {
   private final WatchHistory history;

@@ -26,6 +26,16 @@ class MissLatencyTest {
     assertThat(isLowAfter(1, 20_000)).isFalse();
   }
 
+  @Test
+  void fastReadsDoNotHideAStall() {
+    assertThat(isLowAfter(1, 200_000_000)).isFalse();
+    assertThat(isLowAfter(10_000, 20_000)).isFalse();
+
+    clock.advance(20_000_000_000L);
+
+    assertThat(isLowAfter(1_000, 20_000)).isTrue();
+  }
+
   private boolean isLowAfter(int reads, long nanos) {
     for (int i = 0; i < reads; i++) {
       long began = latency.now();
