@@ -24,11 +24,14 @@ public final class Attempt {
 
   private final Set<Claim> claims = new HashSet<>();
 
+  private Deadline nextRun;
+
   private record Interest(KeyRange range, boolean onlyDeletes) {}
 
   Attempt(Coordination coordination, Deadline deadline) {
     this.coordination = coordination;
     this.deadline = deadline;
+    this.nextRun = deadline;
   }
 
   /** Returns a view whose call timeout is the remaining time, but between 3 and 15 seconds. */
@@ -60,7 +63,15 @@ public final class Attempt {
     wakeUps.release();
   }
 
+  /** Runs the step again after this delay at the latest, for a change that no key shows. */
+  public void retryAfter(Duration delay) {
+    if (delay.compareTo(nextRun.left()) < 0) {
+      nextRun = Deadline.in(delay);
+    }
+  }
+
   void begin() {
+    nextRun = deadline;
     wakeUps.drainPermits();
     wanted.clear();
   }
@@ -80,7 +91,7 @@ public final class Attempt {
                   changes.onlyDeletes ? spec.withoutPuts() : spec, this::retryNow));
     }
     closeUnwanted();
-    return wakeUps.tryAcquire(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+    return wakeUps.tryAcquire(nextRun.left().toNanos(), TimeUnit.NANOSECONDS) || !deadline.isOver();
   }
 
   void end() {

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +41,14 @@ final class BackgroundWork implements Executor {
     return threads;
   }
 
-  /** Runs the action in the background, again after each failure that a retry may overcome. */
-  CompletableFuture<Void> retry(Supplier<String> what, Runnable action) {
-    return CompletableFuture.runAsync(() -> repeat(what, action, Failures::isTemporary), this)
+  /**
+   * Runs the action in the background until it succeeds. A refusal is retried only while the action
+   * is needed, because it lasts until an operator acts.
+   */
+  CompletableFuture<Void> retry(Supplier<String> what, Runnable action, BooleanSupplier isNeeded) {
+    Predicate<Throwable> isRetried =
+        failure -> Failures.isTemporary(failure) || isNeeded.getAsBoolean();
+    return CompletableFuture.runAsync(() -> repeat(what, action, isRetried), this)
         .whenComplete(
             (result, bug) -> {
               if (bug != null) {

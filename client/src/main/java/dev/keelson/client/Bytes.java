@@ -39,6 +39,7 @@ public final class Bytes implements Comparable<Bytes> {
     return content.toString(StandardCharsets.UTF_8);
   }
 
+  /** Returns a copy of these bytes in a new array. */
   public byte[] toByteArray() {
     return content.toByteArray();
   }
@@ -48,22 +49,27 @@ public final class Bytes implements Comparable<Bytes> {
     return content;
   }
 
+  /** Returns the number of bytes. */
   public int size() {
     return content.size();
   }
 
+  /** Returns whether the size is zero. */
   public boolean isEmpty() {
     return content.isEmpty();
   }
 
+  /** Returns whether these bytes begin with the prefix. */
   public boolean startsWith(Bytes prefix) {
     return content.startsWith(prefix.content);
   }
 
+  /** Returns these bytes followed by the given bytes. */
   public Bytes plus(Bytes more) {
     return new Bytes(content.concat(more.content));
   }
 
+  /** Returns these bytes followed by the UTF-8 encoding of the string. */
   public Bytes plus(String more) {
     return plus(of(more));
   }

@@ -41,13 +41,14 @@ final class Calls implements AutoCloseable {
 
   private final AtomicInteger lateWatches = new AtomicInteger();
   private final BackgroundWork background = new BackgroundWork();
-  private final KeyQueues updates = new KeyQueues();
+  private final KeyQueues updates;
   private final Connection connection = new Connection(this);
 
   private volatile boolean closed;
 
   Calls(ClientConfig config) {
     this.config = config;
+    this.updates = new KeyQueues(config.timing().readAttempt().dividedBy(5), background);
     Transport transport = config.transport().get();
     this.loop = new IoLoop(transport);
     this.readsOnLoop = transport instanceof NettyTransport;

@@ -30,14 +30,17 @@ public final class Change {
         event.hasPrevKv() ? namespace.inward(event.getPrevKv()) : null);
   }
 
+  /** Returns whether this change is a put or a deletion. */
   public Type type() {
     return type;
   }
 
+  /** Returns {@code true} for a put, and {@code false} for a deletion. */
   public boolean isPut() {
     return type == Type.PUT;
   }
 
+  /** Returns the key that was written or deleted. */
   public Bytes key() {
     return current.key();
   }

@@ -9,6 +9,7 @@ import java.util.List;
  * @param changes the changes in the order in which they were applied; never empty
  */
 public record Changes(long revision, List<Change> changes) {
+  /** Creates an instance with an immutable copy of the changes. */
   public Changes {
     changes = List.copyOf(changes);
   }

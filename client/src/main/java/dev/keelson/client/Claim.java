@@ -19,6 +19,10 @@ public final class Claim implements AutoCloseable {
   private final KeptLease lease;
   private final Bytes key;
   private final long token;
+
+  /** The lease of the key, which is 0 if the key outlives the claim. */
+  private final long keyLease;
+
   private final KeyMonitor monitor;
 
   /** Completes with whether the claim was lost. */
@@ -28,20 +32,23 @@ public final class Claim implements AutoCloseable {
   private final AtomicBoolean releasing = new AtomicBoolean();
   private volatile CompletionStage<?> work = CompletableFuture.completedFuture(null);
   private volatile boolean ownsLease;
+  private volatile boolean handedOver;
 
   /** Keeps the monitor from reporting the deletion by {@link #releaseWith} as a loss. */
   private final ReentrantLock deleting = new ReentrantLock();
 
-  private Claim(Coordination coordination, KeptLease lease, Bytes key, long token) {
+  private Claim(Coordination coordination, KeptLease lease, Bytes key, long token, long keyLease) {
     this.coordination = coordination;
     this.lease = lease;
     this.key = key;
     this.token = token;
+    this.keyLease = keyLease;
     this.monitor = new KeyMonitor(coordination, key, this::check);
   }
 
-  static Claim start(Coordination coordination, KeptLease lease, Bytes key, long token) {
-    var claim = new Claim(coordination, lease, key, token);
+  static Claim start(
+      Coordination coordination, KeptLease lease, Bytes key, long token, long keyLease) {
+    var claim = new Claim(coordination, lease, key, token, keyLease);
     claim.monitor.start();
     var unused = lease.lostOr(claim.ended).thenRun(claim::lose);
     var unusedToo =
@@ -49,6 +56,7 @@ public final class Claim implements AutoCloseable {
     return claim;
   }
 
+  /** Returns the claimed key, without the client's namespace. */
   public Bytes key() {
     return key;
   }
@@ -58,41 +66,67 @@ public final class Claim implements AutoCloseable {
     return token;
   }
 
+  /** Returns the lease that this claim depends on. */
   public KeptLease lease() {
     return lease;
   }
 
   /** Returns whether the claim is neither released nor known to be lost. Does not block. */
   public boolean isHeld() {
-    return !ended.isDone() && lease.isAlive();
+    if (!lease.isAlive()) {
+      lose(); // a late renewal must not revive a claim that was reported as lost
+    }
+    return !ended.isDone();
   }
 
   /**
    * Executes a transaction if the key is still this claim's. The check is part of the transaction.
    *
    * @throws OwnershipLostException if it is not, in which case nothing was executed
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public TxnResult run(Txn transaction) {
-    Txn guard = Txn.when(key).createRevisionIs(token).and(key).leaseIs(lease.id());
-    TxnResult outer = coordination.client().kv().run(guard.then(transaction));
-    if (!outer.succeeded()) {
+    // A restore can bring back the key of a claim that has ended.
+    if (isHeld()) {
+      Txn guard = Txn.when(key).createRevisionIs(token).and(key).leaseIs(keyLease);
+      TxnResult outer = coordination.client().kv().run(guard.then(transaction));
+      if (outer.succeeded()) {
+        return outer.of(transaction);
+      }
       lose();
-      throw new OwnershipLostException(key + " with token " + token + " is no longer held");
     }
-    return outer.of(transaction);
+    coordination.checkOpen();
+    throw new OwnershipLostException(key + " with token " + token + " is no longer held");
   }
 
   /**
    * As {@link #run}, and releases the claim atomically if the transaction's conditions hold.
    * Otherwise the claim is still held. An interrupt does not cancel the call.
+   *
+   * @throws KeelsonException on a timeout; see {@link Kv} for the outcome
    */
   public TxnResult releaseWith(Txn transaction) {
-    Txn withRelease = transaction.then(Delete.key(key));
+    return endWith(transaction.then(Delete.key(key)), false);
+  }
+
+  /**
+   * As {@link #releaseWith}, for an {@linkplain Coordination#adopt adopted} claim. The transaction
+   * itself must delete the key or give it another lease. If it succeeds, the lease stays open. An
+   * interrupt does not cancel the call.
+   *
+   * @throws KeelsonException on a timeout; see {@link Kv} for the outcome
+   */
+  public TxnResult handOver(Txn transaction) {
+    return endWith(transaction, true);
+  }
+
+  private TxnResult endWith(Txn withRelease, boolean keepLease) {
     deleting.lock();
     try {
       TxnResult result = coordination.uninterruptibly(() -> run(withRelease));
-      if (result.succeeded()) {
-        ended.complete(false);
+      if (result.succeeded() && ended.complete(false) && keepLease) {
+        handedOver = true;
+        release();
       }
       return result;
     } finally {
@@ -127,7 +161,7 @@ public final class Claim implements AutoCloseable {
 
   /**
    * Deletes the key. Waits up to three seconds for the confirmation, even if the thread is
-   * interrupted. During an outage, the release continues in the background.
+   * interrupted. After that timeout, the release continues in the background.
    */
   @Override
   public void close() {
@@ -143,7 +177,7 @@ public final class Claim implements AutoCloseable {
 
   private void check() {
     var found = coordination.client().kv().run(Get.key(key)).first();
-    if (found.filter(kv -> kv.createRevision() == token && kv.lease() == lease.id()).isEmpty()) {
+    if (found.filter(kv -> kv.createRevision() == token && kv.lease() == keyLease).isEmpty()) {
       deleting.lock();
       try {
         lose();
@@ -170,6 +204,10 @@ public final class Claim implements AutoCloseable {
       return;
     }
     monitor.close();
+    if (handedOver) {
+      released.complete(null);
+      return;
+    }
     Bytes fullKey = coordination.namespace().outward(key);
     var removal =
         ownsLease || lease.isRevoked()

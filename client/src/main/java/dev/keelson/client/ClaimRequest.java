@@ -14,6 +14,9 @@ final class ClaimRequest {
   private final Get existing;
   private final Txn create;
 
+  /** A lease that ends with the claim also removes the key of a duplicate that arrives late. */
+  private final boolean ownsLease;
+
   /** Whether a request with an unknown outcome may have created the key. */
   private boolean mayExist;
 
@@ -22,7 +25,9 @@ final class ClaimRequest {
       KeptLease lease,
       Bytes key,
       Bytes value,
-      List<Condition> required) {
+      List<Condition> required,
+      boolean ownsLease) {
+    this.ownsLease = ownsLease;
     this.coordination = coordination;
     this.lease = lease;
     this.key = key;
@@ -74,7 +79,7 @@ final class ClaimRequest {
     }
     return token == 0
         ? Optional.empty()
-        : Optional.of(Claim.start(coordination, lease, key, token));
+        : Optional.of(Claim.start(coordination, lease, key, token, lease.id()));
   }
 
   /** Returns the create revision of the key, or 0 if it cannot be claimed. */
@@ -91,7 +96,7 @@ final class ClaimRequest {
         boolean unused = kv.deleteIfUnchanged(found); // a restore has brought it back
         continue;
       }
-      if (found != null && isOnLease && mayExist && found.value().equals(value)) {
+      if (found != null && isOnLease && (mayExist || ownsLease) && found.value().equals(value)) {
         return Optional.of(found.createRevision());
       }
       mayExist = false;
@@ -104,7 +109,7 @@ final class ClaimRequest {
 
   private TxnResult create(Kv kv) {
     try {
-      return kv.run(create);
+      return ownsLease ? kv.runRepeatable(create) : kv.run(create);
     } catch (KeelsonException e) {
       mayExist |= e instanceof IndefiniteException;
       if (Failures.isTemporary(e) && !lease.isAlive()) {

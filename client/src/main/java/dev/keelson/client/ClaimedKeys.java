@@ -97,7 +97,9 @@ final class ClaimedKeys {
     Txn own = Txn.when(key).leaseIs(lease.id()).and(key).createRevisionIsLess(token + 1);
     Txn deletion = (value == null ? own : own.and(key).valueIs(value)).then(Delete.key(key));
     var kv = new Kv(owner, new Requests(Namespace.NONE, owner.config().timing().call()));
-    var removal = owner.background().retry(() -> "delete " + key, () -> kv.run(deletion));
+    // Without a token, a late duplicate could delete the key of the next claim.
+    Runnable delete = value == null ? () -> kv.runRepeatable(deletion) : () -> kv.run(deletion);
+    var removal = owner.background().retry(() -> "delete " + key, delete, () -> !lease.hasEnded());
     removals.put(key, removal);
     return removal;
   }
@@ -110,7 +112,8 @@ final class ClaimedKeys {
               .background()
               .retry(
                   () -> "list the keys of lease " + Long.toHexString(lease.id()),
-                  () -> lease.storedKeys().forEach(this::removeIfReleased));
+                  () -> lease.storedKeys().forEach(this::removeIfReleased),
+                  () -> !lease.hasEnded());
     }
   }
 

@@ -33,10 +33,12 @@ public final class ClientBuilder {
     return endpoints(EndpointSource.of(List.of(fixed)));
   }
 
+  /** As {@link #endpoints(String...)}, with a list. */
   public ClientBuilder endpoints(List<String> fixed) {
     return endpoints(EndpointSource.of(fixed));
   }
 
+  /** Sets a source of endpoints, which the client queries when it is built and periodically. */
   public ClientBuilder endpoints(EndpointSource source) {
     this.endpoints = source;
     return this;
@@ -60,6 +62,7 @@ public final class ClientBuilder {
     return this;
   }
 
+  /** Sets the user name and password with which the client logs in. */
   public ClientBuilder credentials(String user, String password) {
     var fixed = new Credentials(requireNonNull(user, "user"), requireNonNull(password, "password"));
     this.credentials = () -> CompletableFuture.completedFuture(fixed);
@@ -194,6 +197,8 @@ public final class ClientBuilder {
 
   /**
    * Builds the client. This method queries the endpoint source but does not wait for a connection.
+   * The query runs on the calling thread, and only the source can apply a timeout or react to an
+   * interrupt.
    *
    * @throws IllegalArgumentException if there is no endpoint, an endpoint is malformed, or the TLS
    *     configuration is missing, invalid or combined with a custom transport

@@ -16,7 +16,11 @@ public final class Cluster {
     this.calls = calls;
   }
 
-  /** Returns the current members, using a linearizable read. */
+  /**
+   * Returns the current members, using a linearizable read.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public List<ClusterMember> members() {
     return calls.await(
         new Call<>(
@@ -34,6 +38,7 @@ public final class Cluster {
    * @param peerUrls the peer URLs of the new member
    * @param learner whether to add the member as a non-voting learner
    * @return the new member, with its assigned ID
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public ClusterMember add(List<String> peerUrls, boolean learner) {
     return calls.await(
@@ -50,6 +55,7 @@ public final class Cluster {
    * Promotes a learner to a voting member and returns the resulting member list.
    *
    * @throws InvalidRequestException if the learner has not caught up with the leader
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public List<ClusterMember> promote(long member) {
     return calls.await(
@@ -62,7 +68,11 @@ public final class Cluster {
             response -> members(response.getMembersList())));
   }
 
-  /** Permanently removes a member and returns the remaining members. */
+  /**
+   * Permanently removes a member and returns the remaining members.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public List<ClusterMember> remove(long member) {
     return calls.await(
         new Call<>(

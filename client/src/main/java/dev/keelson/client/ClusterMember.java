@@ -13,6 +13,7 @@ import java.util.List;
  */
 public record ClusterMember(
     long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {
+  /** Creates an instance with immutable copies of the URL lists. */
   public ClusterMember {
     peerUrls = List.copyOf(peerUrls);
     clientUrls = List.copyOf(clientUrls);

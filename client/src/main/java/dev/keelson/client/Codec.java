@@ -15,6 +15,7 @@ public interface Codec<T> {
   /** Encodes numbers as decimal text, which other tools can read. */
   Codec<Long> LONG = of(n -> Bytes.of(Long.toString(n)), bytes -> Long.valueOf(bytes.utf8()));
 
+  /** Encodes a value for storage. */
   Bytes encode(T value);
 
   /**
@@ -23,6 +24,7 @@ public interface Codec<T> {
    */
   T decode(Bytes bytes);
 
+  /** Returns a codec that uses the two functions. */
   static <T> Codec<T> of(Function<T, Bytes> encode, Function<Bytes, T> decode) {
     return new Codec<>() {
       @Override

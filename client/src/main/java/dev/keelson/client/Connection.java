@@ -79,7 +79,8 @@ public final class Connection {
   /**
    * Waits for a request that releases a lock or a lease, but not so long that an outage delays a
    * shutdown: three seconds, or 100 ms if the client is disconnected. The request continues
-   * afterwards. An interrupt does not end the wait, and the interrupt status remains set.
+   * afterwards. An interrupt does not end the wait, and the interrupt status remains set. A timeout
+   * changes the state to {@link State#DISCONNECTED}.
    *
    * @return whether the request has finished, successfully or not
    */

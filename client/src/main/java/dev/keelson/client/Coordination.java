@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -42,17 +43,27 @@ public final class Coordination {
    */
   @FunctionalInterface
   public interface Step<T> {
-    /** Returns the result, or an empty optional to wait for what it has told the attempt. */
+    /**
+     * Returns the result, or an empty optional to wait for what it has told the attempt. The
+     * timeout of the wait does not stop a running step, so make calls through {@link
+     * Attempt#client}.
+     *
+     * @throws InterruptedException if the thread is interrupted, which ends the wait. The step must
+     *     release anything that it has acquired
+     */
     Optional<T> run(Attempt attempt) throws InterruptedException;
   }
 
   /**
    * Runs a step at least once, and until it has a result. The step runs again after each change
-   * that it waits for, and after each failure that an outage or overload has caused.
+   * that it waits for, and after each failure that an outage or overload has caused. The timeout is
+   * checked only between steps, so a running step can exceed the deadline.
    *
    * @param what describes the wait in messages
    * @return an empty optional if the deadline passes first
    * @throws KeelsonException if the step fails for another reason
+   * @throws InterruptedException if the thread is interrupted. The watches of the wait are closed,
+   *     but the writes of the step are not undone
    */
   public <T> Optional<T> await(String what, Deadline deadline, Step<T> step)
       throws InterruptedException {
@@ -103,32 +114,74 @@ public final class Coordination {
 
   /**
    * Creates a key on a lease, unless it exists. Waits through an outage while the lease is alive.
-   * Unless this method returns a claim, it leaves no key behind.
+   * Unless this method returns a claim, it leaves no key behind. After a timeout or an interrupt,
+   * waits up to three seconds for the deletion of a key that may exist, and then continues the
+   * deletion in the background.
    *
    * @param required further conditions for creating the key
    * @return an empty optional if the key is taken, a condition is false or the deadline passes
    * @throws IllegalStateException if the key already exists on this lease
    * @throws OwnershipLostException if the lease is lost
+   * @throws InterruptedException if the thread is interrupted. The key is deleted, and the lease
+   *     stays open
    */
   public Optional<Claim> claim(
       KeptLease lease, Bytes key, Bytes value, Deadline deadline, Condition... required)
       throws InterruptedException {
 
-    return new ClaimRequest(this, lease, key, value, List.of(required)).send(deadline);
+    return new ClaimRequest(this, lease, key, value, List.of(required), false).send(deadline);
+  }
+
+  /**
+   * As {@link #claim}, on a lease that serves only this claim. The release closes the lease. If no
+   * claim is returned, you must close it. The request does not wait for a stalled member. Returns
+   * an empty optional on a timeout.
+   *
+   * @throws InterruptedException if the thread is interrupted. The key is deleted, and you must
+   *     close the lease
+   */
+  public Optional<Claim> claimWithLease(KeptLease lease, Bytes key, Bytes value, Deadline deadline)
+      throws InterruptedException {
+    var claim = new ClaimRequest(this, lease, key, value, List.of(), true).send(deadline);
+    claim.ifPresent(Claim::closeLeaseOnRelease);
+    return claim;
+  }
+
+  /**
+   * Returns the claim of a key that the caller has just created. The claim lasts only while the
+   * lease does. Its release closes the lease, except after {@link Claim#handOver}. Does not block.
+   */
+  public Claim adopt(KeptLease lease, KeyValue created) {
+    var claim = Claim.start(this, lease, created.key(), created.createRevision(), created.lease());
+    claim.closeLeaseOnRelease();
+    return claim;
   }
 
   /**
    * Runs an action on a background thread, which interrupts of the caller do not reach. The action
    * runs again after each failure that an outage or overload has caused, until the client is
-   * closed. Another {@link KeelsonException} is logged.
+   * closed. Another {@link KeelsonException} is logged. The retries have no timeout.
    *
    * @param what completes "failed to" in a message
    */
   public CompletableFuture<Void> retryInBackground(String what, Runnable action) {
-    return calls.background().retry(() -> what, action);
+    return retryInBackground(what, action, () -> false);
   }
 
-  /** Runs calls that an interrupt must not cancel. The thread's interrupt status remains set. */
+  /**
+   * As {@link #retryInBackground(String, Runnable)}, and also retries a refusal, such as that of a
+   * quota or a missing permission, while {@code isNeeded} is true. The retries have no timeout, and
+   * interrupts of the caller do not reach them.
+   */
+  public CompletableFuture<Void> retryInBackground(
+      String what, Runnable action, BooleanSupplier isNeeded) {
+    return calls.background().retry(() -> what, action, isNeeded);
+  }
+
+  /**
+   * Runs calls that an interrupt must not cancel. The thread's interrupt status remains set. This
+   * method adds no timeout to the timeouts of the calls.
+   */
   public <T> T uninterruptibly(Supplier<T> action) {
     try {
       return CompletableFuture.supplyAsync(action, calls.background()).join();

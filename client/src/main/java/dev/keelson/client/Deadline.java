@@ -15,12 +15,14 @@ public final class Deadline {
     this.nanos = nanos;
   }
 
+  /** Returns the deadline that is the given time from now. A negative time counts as zero. */
   public static Deadline in(Duration limit) {
     Duration bounded =
         requireNonNull(limit, "the timeout is null").compareTo(LONGEST) > 0 ? LONGEST : limit;
     return new Deadline(System.nanoTime() + (bounded.isNegative() ? 0 : bounded.toNanos()));
   }
 
+  /** Returns a deadline for a wait without a timeout. */
   public static Deadline never() {
     return in(LONGEST);
   }
@@ -30,6 +32,7 @@ public final class Deadline {
     return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
   }
 
+  /** Returns whether the deadline has passed. */
   public boolean isOver() {
     return left().isZero();
   }

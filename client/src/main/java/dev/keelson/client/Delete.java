@@ -16,6 +16,7 @@ public final class Delete extends Op<DeleteResult> {
     this.request = request;
   }
 
+  /** Returns an operation that deletes all keys in the range. */
   public static Delete range(KeyRange range) {
     return new Delete(
         DeleteRangeRequest.newBuilder()
@@ -24,14 +25,19 @@ public final class Delete extends Op<DeleteResult> {
             .build());
   }
 
+  /** Returns an operation that deletes one key. */
   public static Delete key(Bytes key) {
     return range(KeyRange.single(key));
   }
 
+  /** As {@link #key(Bytes)}, with a UTF-8 key. */
   public static Delete key(String key) {
     return range(KeyRange.single(key));
   }
 
+  /**
+   * Returns an operation that deletes all keys with the prefix. An empty prefix matches all keys.
+   */
   public static Delete prefix(String prefix) {
     return range(KeyRange.prefix(prefix));
   }

@@ -11,6 +11,7 @@ import java.util.List;
  *     an empty list
  */
 public record DeleteResult(long revision, long deleted, List<KeyValue> previous) {
+  /** Creates an instance with an immutable copy of the deleted key-value pairs. */
   public DeleteResult {
     previous = List.copyOf(previous);
   }

@@ -35,6 +35,7 @@ public final class Get extends Op<GetResult> {
     this.request = request;
   }
 
+  /** Returns an operation that reads all keys in the range. */
   public static Get range(KeyRange range) {
     return new Get(
         RangeRequest.newBuilder()
@@ -43,14 +44,17 @@ public final class Get extends Op<GetResult> {
             .build());
   }
 
+  /** Returns an operation that reads one key. */
   public static Get key(Bytes key) {
     return range(KeyRange.single(key));
   }
 
+  /** As {@link #key(Bytes)}, with a UTF-8 key. */
   public static Get key(String key) {
     return range(KeyRange.single(key));
   }
 
+  /** Returns an operation that reads all keys with the prefix. */
   public static Get prefix(String prefix) {
     return range(KeyRange.prefix(prefix));
   }
@@ -81,11 +85,13 @@ public final class Get extends Op<GetResult> {
     return new Get(request.toBuilder().setRevision(revision).build());
   }
 
+  /** Returns a copy that sorts the result by the given field, in ascending order. */
   public Get ascendingBy(Order order) {
     return new Get(
         request.toBuilder().setSortOrder(SortOrder.ASCEND).setSortTarget(order.target).build());
   }
 
+  /** Returns a copy that sorts the result by the given field, in descending order. */
   public Get descendingBy(Order order) {
     return new Get(
         request.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(order.target).build());

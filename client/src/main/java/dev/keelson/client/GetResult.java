@@ -12,10 +12,12 @@ import java.util.Optional;
  * @param count the number of keys in the range, regardless of the limit
  */
 public record GetResult(long revision, List<KeyValue> keyValues, boolean more, long count) {
+  /** Creates an instance with an immutable copy of the key-value pairs. */
   public GetResult {
     keyValues = List.copyOf(keyValues);
   }
 
+  /** Returns the first key-value pair, or an empty optional if none was read. */
   public Optional<KeyValue> first() {
     return keyValues.isEmpty() ? Optional.empty() : Optional.of(keyValues.get(0));
   }

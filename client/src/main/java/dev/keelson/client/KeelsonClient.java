@@ -49,23 +49,30 @@ public final class KeelsonClient implements AutoCloseable {
     this.kv = new Kv(calls, new Requests(namespace, timeout));
   }
 
+  /** Returns a builder with default settings and no endpoints. */
   public static ClientBuilder builder() {
     return new ClientBuilder();
   }
 
-  /** Returns a new client for the given endpoints, with default settings. */
+  /**
+   * Returns a new client for the given endpoints, with default settings. Does not wait for a
+   * connection.
+   */
   public static KeelsonClient connect(String... endpoints) {
     return builder().endpoints(endpoints).build();
   }
 
+  /** Returns the API for reading and writing keys. */
   public Kv kv() {
     return kv;
   }
 
+  /** Returns the API for watching keys. */
   public Watches watches() {
     return new Watches(streams, namespace, timeout);
   }
 
+  /** Returns the API for granting, renewing and revoking leases. */
   public Leases leases() {
     return new Leases(calls, keepAlives, coordination(), namespace, timeout);
   }
@@ -75,14 +82,17 @@ public final class KeelsonClient implements AutoCloseable {
     return new Coordination(this, calls, streams, namespace);
   }
 
+  /** Returns the API for listing and changing members. */
   public Cluster cluster() {
     return new Cluster(calls);
   }
 
+  /** Returns the API for prefix quotas, a Keelson extension. */
   public Quotas quotas() {
     return new Quotas(calls);
   }
 
+  /** Returns the API for maintenance of individual members. */
   public Maintenance maintenance() {
     return new Maintenance(calls);
   }
@@ -118,6 +128,9 @@ public final class KeelsonClient implements AutoCloseable {
    * that. Then cancels all calls and watches, closes the connections and stops the I/O thread.
    * Other leases that the client was keeping alive expire after their TTL, unless you close them
    * first.
+   *
+   * <p>An interrupt does not end the wait for the releases, and the interrupt status remains set.
+   * After a timeout, the client still closes, and unreleased keys expire with their leases.
    */
   @Override
   public void close() {

@@ -59,6 +59,7 @@ public final class KeptLease implements AutoCloseable {
     this.due = askedAt + interval();
   }
 
+  /** Returns the lease ID, for use with {@link Put#withLease}. */
   public long id() {
     return id;
   }
@@ -107,7 +108,7 @@ public final class KeptLease implements AutoCloseable {
    * Revokes the lease, which deletes its keys, and waits up to three seconds for the response.
    * During an outage, the revocation continues in the background until the client is closed. A
    * lease that was not renewed in time is also revoked, because a restarted cluster extends all
-   * leases.
+   * leases. A timeout throws no exception, and an interrupt does not end the wait.
    */
   @Override
   public void close() {
@@ -122,7 +123,10 @@ public final class KeptLease implements AutoCloseable {
       if (how == End.GONE || how == End.CLIENT_CLOSED) {
         revoked.complete(null);
       } else {
-        var unused = leases.release(id).whenComplete((result, failure) -> revoked.complete(null));
+        var unused =
+            leases
+                .release(id, Deadline.in(ttl()))
+                .whenComplete((result, failure) -> revoked.complete(null));
       }
     }
     return revoked;

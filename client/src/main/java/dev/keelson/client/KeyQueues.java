@@ -1,23 +1,51 @@
 package dev.keelson.client;
 
 import dev.keelson.api.status.StatusCode;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Lets the threads of one client update a key in turn, so that they do not conflict. Thread-safe.
  */
 final class KeyQueues {
-  private final Map<Bytes, Turns> queues = new ConcurrentHashMap<>();
+  /** The end of the last turn that was requested for each key. */
+  private final Map<Bytes, CompletableFuture<Boolean>> lastTurns = new ConcurrentHashMap<>();
 
-  private static final class Turns {
-    final ReentrantLock lock = new ReentrantLock(true);
+  private final Duration longestCall;
+  private final Executor background;
 
-    /** Guarded by the map. */
-    int users;
+  /** Ends early if a call takes long, because a write to a stalled member waits for its timeout. */
+  record Turn(CompletableFuture<Boolean> end, Duration longestCall) {
+    <R> R run(Kv kv, Op<R> operation) {
+      var stalled = new CompletableFuture<Boolean>();
+      var unused =
+          stalled
+              .completeOnTimeout(
+                  true, TimeUnit.NANOSECONDS.convert(longestCall), TimeUnit.NANOSECONDS)
+              .thenAccept(
+                  isStalled -> {
+                    if (isStalled) {
+                      end.complete(true);
+                    }
+                  });
+      try {
+        return kv.run(operation);
+      } finally {
+        stalled.complete(false);
+      }
+    }
+  }
+
+  KeyQueues(Duration longestCall, Executor background) {
+    this.longestCall = longestCall;
+    this.background = background;
   }
 
   /**
@@ -25,29 +53,26 @@ final class KeyQueues {
    *
    * @throws UnavailableException if the deadline passes or the thread is interrupted before that
    */
-  <T> T inTurn(Bytes key, Deadline deadline, Supplier<T> action) {
-    Turns turns =
-        queues.compute(
-            key,
-            (unused, known) -> {
-              Turns joined = known == null ? new Turns() : known;
-              joined.users++;
-              return joined;
-            });
+  <T> T inTurn(Bytes key, Deadline deadline, Function<Turn, T> action) {
+    var end = new CompletableFuture<Boolean>();
+    var unused = end.thenRun(() -> lastTurns.remove(key, end));
+    var previous = lastTurns.put(key, end);
     try {
-      if (!turns.lock.tryLock(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
-        throw timedOut(key);
+      if (previous != null) {
+        previous.get(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
       }
-      try {
-        return action.get();
-      } finally {
-        turns.lock.unlock();
-      }
+      return action.apply(new Turn(end, longestCall));
+    } catch (TimeoutException | ExecutionException e) {
+      throw timedOut(key);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new UnavailableException(StatusCode.CANCELLED, "request cancelled before it was sent");
     } finally {
-      queues.compute(key, (unused, known) -> --turns.users == 0 ? null : turns);
+      if (previous == null || previous.isDone()) {
+        end.complete(true);
+      } else {
+        var unusedToo = previous.thenRunAsync(() -> end.complete(true), background);
+      }
     }
   }
 

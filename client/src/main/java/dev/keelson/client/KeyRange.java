@@ -13,10 +13,12 @@ import com.google.protobuf.ByteString;
 public record KeyRange(Bytes key, Bytes end) {
   private static final Bytes ZERO = Bytes.of(ByteString.copyFrom(new byte[1]));
 
+  /** Returns the range that contains only the given key. */
   public static KeyRange single(Bytes key) {
     return new KeyRange(key, Bytes.EMPTY);
   }
 
+  /** As {@link #single(Bytes)}, with a UTF-8 key. */
   public static KeyRange single(String key) {
     return single(Bytes.of(key));
   }
@@ -26,6 +28,7 @@ public record KeyRange(Bytes key, Bytes end) {
     return prefix.isEmpty() ? all() : new KeyRange(prefix, prefixEnd(prefix));
   }
 
+  /** As {@link #prefix(Bytes)}, with a UTF-8 prefix. */
   public static KeyRange prefix(String prefix) {
     return prefix(Bytes.of(prefix));
   }
@@ -47,14 +50,17 @@ public record KeyRange(Bytes key, Bytes end) {
     return new KeyRange(key, ZERO);
   }
 
+  /** Returns the range of all keys. */
   public static KeyRange all() {
     return new KeyRange(ZERO, ZERO);
   }
 
+  /** Returns whether this range names a single key, which means that its end is empty. */
   public boolean isSingle() {
     return end.isEmpty();
   }
 
+  /** Returns whether the key is in this range. */
   public boolean contains(Bytes candidate) {
     if (isSingle()) {
       return candidate.equals(key);

@@ -29,6 +29,10 @@ import java.util.stream.StreamSupport;
  *
  * <p>Calls ignore the deadline and the cancellation of the caller's {@code io.grpc.Context}. Use
  * {@link #within} to limit a call.
+ *
+ * <p>On a timeout or an interrupt, a read or an unsent write throws {@link UnavailableException},
+ * and a write that may have been applied throws {@link IndefiniteException}. A call that the
+ * cluster rejects for overload until the timeout can throw {@link OverloadedException} instead.
  */
 public final class Kv {
   private static final long FIRST_BACKOFF_NANOS = 1_000_000;
@@ -59,33 +63,70 @@ public final class Kv {
     return new TypedKv<>(this, keys, values);
   }
 
-  /** Executes an operation and returns its result. */
+  /**
+   * Executes an operation and returns its result.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public <R> R run(Op<R> operation) {
     return calls.await(requests.of(operation));
   }
 
+  /** For a transaction that may be applied twice, and so can leave a stalled member. */
+  TxnResult runRepeatable(Txn transaction) {
+    return calls.await(requests.txn(transaction, CallKind.REPEATABLE_WRITE));
+  }
+
+  /**
+   * As {@link #get(Bytes)}, with a UTF-8 key.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public Optional<KeyValue> get(String key) {
     return get(Bytes.of(key));
   }
 
+  /**
+   * Returns the key-value pair, or an empty optional if the key does not exist.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public Optional<KeyValue> get(Bytes key) {
     return run(Get.key(key)).first();
   }
 
-  /** Sets the value of a key and returns the revision of the write. */
+  /**
+   * Sets the value of a key and returns the revision of the write.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public long put(String key, String value) {
     return put(Bytes.of(key), Bytes.of(value));
   }
 
+  /**
+   * As {@link #put(String, String)}, with a binary key and value.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public long put(Bytes key, Bytes value) {
     return run(Put.of(key, value)).revision();
   }
 
-  /** Deletes a key and returns {@code true} if the key existed. */
+  /**
+   * Deletes a key and returns {@code true} if the key existed.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean delete(String key) {
     return delete(Bytes.of(key));
   }
 
+  /**
+   * As {@link #delete(String)}, with a binary key.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean delete(Bytes key) {
     return run(Delete.key(key)).deleted() > 0;
   }
@@ -95,11 +136,17 @@ public final class Kv {
    *
    * @return {@code true} if the key was created, or {@code false} if it already existed and was
    *     left unchanged
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public boolean putIfAbsent(String key, String value) {
     return putIfAbsent(Bytes.of(key), Bytes.of(value));
   }
 
+  /**
+   * As {@link #putIfAbsent(String, String)}, with a binary key and value.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean putIfAbsent(Bytes key, Bytes value) {
     return run(Requests.putIfAbsent(key, value)).succeeded();
   }
@@ -108,6 +155,7 @@ public final class Kv {
    * Sets the value of a key if the key has not been modified since {@code seen} was read.
    *
    * @return {@code true} if the value was set
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public boolean replace(KeyValue seen, Bytes value) {
     return run(Requests.replace(seen, value)).succeeded();
@@ -118,11 +166,17 @@ public final class Kv {
    * detect that the key had other values in the meantime. Use {@link #replace} for that.
    *
    * @return {@code true} if the value was set
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public boolean compareAndSet(Bytes key, Bytes expected, Bytes value) {
     return run(Requests.compareAndSet(key, expected, value)).succeeded();
   }
 
+  /**
+   * As {@link #compareAndSet(Bytes, Bytes, Bytes)}, with UTF-8 strings.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean compareAndSet(String key, String expected, String value) {
     return compareAndSet(Bytes.of(key), Bytes.of(expected), Bytes.of(value));
   }
@@ -131,6 +185,7 @@ public final class Kv {
    * Deletes a key if it has not been modified since {@code seen} was read.
    *
    * @return {@code true} if the key was deleted
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public boolean deleteIfUnchanged(KeyValue seen) {
     return run(Requests.deleteIfUnchanged(seen)).succeeded();
@@ -139,20 +194,22 @@ public final class Kv {
   /**
    * Atomically replaces the value of a key with the result of a function. If another write modifies
    * the key concurrently, the update is retried, so the function may be called several times. The
-   * threads of one client update a key in turn.
+   * threads of one client update a key in turn. Each read and write has its own call timeout.
    *
    * @return the value that was written
    * @throws IndefiniteException if the outcome of an attempt is unknown; no further attempt is made
    * @throws UnavailableException if conflicts continue until the call timeout
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> change) {
     requireNonNull(change, "change");
     var deadline = Deadline.in(requests.timeout());
     Bytes fullKey = requests.namespace().outward(key);
-    return calls.updates().inTurn(fullKey, deadline, () -> update(key, change, deadline));
+    return calls.updates().inTurn(fullKey, deadline, turn -> update(key, change, deadline, turn));
   }
 
-  private Bytes update(Bytes key, Function<Optional<Bytes>, Bytes> change, Deadline deadline) {
+  private Bytes update(
+      Bytes key, Function<Optional<Bytes>, Bytes> change, Deadline deadline, KeyQueues.Turn turn) {
     Optional<KeyValue> seen = get(key);
     for (int conflicts = 0; ; conflicts++) {
       Bytes next = change.apply(seen.map(KeyValue::value));
@@ -162,7 +219,7 @@ public final class Kv {
               .modRevisionIs(seen.map(KeyValue::modRevision).orElse(0L))
               .then(seen.isPresent() ? Put.of(key, next).keepingLease() : Put.of(key, next))
               .orElse(now);
-      TxnResult result = run(txn);
+      TxnResult result = turn.run(this, txn);
       if (result.succeeded()) {
         return next;
       }
@@ -184,7 +241,8 @@ public final class Kv {
    * stream if you do not consume it completely.
    *
    * <p>The stream throws {@link CompactedException} if its revision is compacted before the last
-   * batch is read.
+   * batch is read. Consuming the stream throws {@link UnavailableException} on a timeout or an
+   * interrupt. The timeout applies to each batch.
    *
    * @throws IllegalArgumentException if {@code get} is not in ascending key order, has a revision
    *     filter, or reads only the count
@@ -200,7 +258,11 @@ public final class Kv {
     return StreamSupport.stream(pieces, false).onClose(scan::close);
   }
 
-  /** Compacts the store, which discards the history before the given revision. */
+  /**
+   * Compacts the store, which discards the history before the given revision.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public void compact(long revision) {
     long unused = calls.await(requests.compact(revision));
   }

@@ -12,6 +12,7 @@ import java.util.List;
  * @param keys the attached keys that are in the client's namespace
  */
 public record LeaseState(long id, Duration ttl, Duration remaining, List<Bytes> keys) {
+  /** Creates an instance with an immutable copy of the keys. */
   public LeaseState {
     keys = List.copyOf(keys);
   }

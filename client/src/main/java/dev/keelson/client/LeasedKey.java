@@ -64,6 +64,7 @@ public final class LeasedKey implements AutoCloseable {
     return leased;
   }
 
+  /** Returns the key, without the client's namespace. */
   public Bytes key() {
     return key;
   }
@@ -76,6 +77,11 @@ public final class LeasedKey implements AutoCloseable {
   /**
    * Sets the value of the key, which registers it again if another client has deleted or replaced
    * it. If the lease is lost, the value is used for the next registration.
+   *
+   * <p>Waits for a concurrent update or registration first, even if the thread is interrupted.
+   *
+   * @throws KeelsonException on a timeout or an interrupt. The value may have been written, and is
+   *     used for the next registration in either case
    */
   public void update(Bytes next) {
     requireNonNull(next, "value");
@@ -138,7 +144,10 @@ public final class LeasedKey implements AutoCloseable {
     }
   }
 
-  /** Deletes the key by revoking its lease. */
+  /**
+   * Deletes the key by revoking its lease. Waits up to three seconds for the confirmation, even if
+   * the thread is interrupted. After that timeout, the release continues in the background.
+   */
   @Override
   public void close() {
     boolean unused = coordination.calls().connection().awaitRelease(release());

@@ -46,6 +46,8 @@ public final class Leases {
    *
    * @param ttl the time to live, which is rounded up to whole seconds
    * @throws IllegalArgumentException if {@code ttl} is not positive
+   * @throws KeelsonException on a timeout or an interrupt. If a lease was granted, it expires after
+   *     its TTL
    */
   public LeaseGrant grant(Duration ttl) {
     long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
@@ -68,7 +70,12 @@ public final class Leases {
     }
   }
 
-  /** Grants a lease and keeps it alive until it is closed or lost. */
+  /**
+   * Grants a lease and keeps it alive until it is closed or lost.
+   *
+   * @throws KeelsonException on a timeout or an interrupt. If a lease was granted, it expires after
+   *     its TTL
+   */
   public KeptLease keep(Duration ttl) {
     long asked = keepAlives.now();
     LeaseGrant granted = grant(ttl);
@@ -85,6 +92,7 @@ public final class Leases {
    * Keeps an existing lease alive until it is closed or lost.
    *
    * @throws NotFoundException if the lease does not exist
+   * @throws UnavailableException on a timeout or an interrupt
    */
   public KeptLease keepExisting(long id) {
     long asked = keepAlives.now();
@@ -103,6 +111,9 @@ public final class Leases {
   /**
    * Creates a key that exists until the result is closed or this process exits. The client keeps
    * the key's lease alive, and replaces the lease if it is lost.
+   *
+   * @throws KeelsonException on a timeout or an interrupt. If the key was written, it is deleted by
+   *     revoking its lease
    */
   public LeasedKey keepKey(Bytes key, Bytes value, Duration ttl) {
     return LeasedKey.register(coordination, key, value, ttl);
@@ -112,6 +123,7 @@ public final class Leases {
    * Revokes a lease and deletes its keys atomically, at one revision.
    *
    * @return {@code false} if the lease does not exist
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public boolean revoke(long id) {
     try {
@@ -124,10 +136,13 @@ public final class Leases {
   /**
    * Revokes a lease that is being closed. During an outage, the call continues in the background.
    */
-  CompletableFuture<Void> release(long id) {
+  CompletableFuture<Void> release(long id, Deadline expiry) {
     return calls
         .background()
-        .retry(() -> "revoke lease " + Long.toHexString(id), () -> withoutNamespace().revoke(id));
+        .retry(
+            () -> "revoke lease " + Long.toHexString(id),
+            () -> withoutNamespace().revoke(id),
+            () -> !expiry.isOver());
   }
 
   /** A view for background work, with the client's own timeout. */
@@ -150,7 +165,11 @@ public final class Leases {
         response -> true);
   }
 
-  /** Returns the state and keys of a lease, or an empty optional if the lease does not exist. */
+  /**
+   * Returns the state and keys of a lease, or an empty optional if the lease does not exist.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public Optional<LeaseState> find(long id) {
     return calls.await(
         new Call<>(
@@ -162,7 +181,11 @@ public final class Leases {
             this::state));
   }
 
-  /** Returns the IDs of all leases known to the member that handles the request. */
+  /**
+   * Returns the IDs of all leases known to the member that handles the request.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public List<Long> list() {
     return calls.await(
         new Call<>(

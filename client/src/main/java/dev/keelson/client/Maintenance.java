@@ -24,7 +24,11 @@ public final class Maintenance {
     return calls.pool().all().stream().map(Endpoint::name).toList();
   }
 
-  /** Returns the status of a member. This call works without a leader. */
+  /**
+   * Returns the status of a member. This call works without a leader.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public MemberStatus status(String endpoint) {
     return calls.await(
         new Call<>(
@@ -40,6 +44,8 @@ public final class Maintenance {
   /**
    * Returns a hash of a member's keys and their history at the given revision. Members with
    * consistent data return the same hash.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
    */
   public long hash(String endpoint, long revision) {
     return calls.await(
@@ -56,6 +62,8 @@ public final class Maintenance {
   /**
    * Asks a member to defragment its database. On etcd, this returns the space freed by compaction
    * to the file system. Keelson reclaims that space automatically and needs no defragmentation.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public void defragment(String endpoint) {
     boolean unused =
@@ -75,6 +83,7 @@ public final class Maintenance {
    *
    * @param endpoint the endpoint of the current leader
    * @param toMember the ID of the new leader
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public void moveLeader(String endpoint, long toMember) {
     boolean unused =

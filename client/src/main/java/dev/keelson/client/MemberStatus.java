@@ -37,11 +37,13 @@ public record MemberStatus(
       long databaseBytesInUse,
       boolean learner,
       List<String> errors) {
+    /** Creates an instance with an immutable copy of the errors. */
     public Details {
       errors = List.copyOf(errors);
     }
   }
 
+  /** Returns whether the member reports itself as the leader. */
   public boolean isLeader() {
     return leader != 0 && leader == memberId;
   }

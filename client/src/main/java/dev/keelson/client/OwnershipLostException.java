@@ -9,6 +9,7 @@ import dev.keelson.api.status.StatusCode;
 public final class OwnershipLostException extends DefiniteException {
   private static final long serialVersionUID = 1L;
 
+  /** Creates an exception with the status code {@code FAILED_PRECONDITION}. */
   public OwnershipLostException(String message) {
     super(StatusCode.FAILED_PRECONDITION, message);
   }

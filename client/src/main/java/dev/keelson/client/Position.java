@@ -32,6 +32,7 @@ public final class Position {
     this(CurrentTimelineResponse.newBuilder().setHeader(header).build());
   }
 
+  /** Returns the revision of the store at this position. */
   public long revision() {
     return revision;
   }

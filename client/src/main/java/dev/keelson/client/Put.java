@@ -16,11 +16,13 @@ public final class Put extends Op<PutResult> {
     this.request = request;
   }
 
+  /** Returns an operation that sets the value of a key, and creates the key if necessary. */
   public static Put of(Bytes key, Bytes value) {
     return new Put(
         PutRequest.newBuilder().setKey(key.toByteString()).setValue(value.toByteString()).build());
   }
 
+  /** As {@link #of(Bytes, Bytes)}, with UTF-8 strings. */
   public static Put of(String key, String value) {
     return of(Bytes.of(key), Bytes.of(value));
   }

@@ -40,22 +40,27 @@ public record Quota(
     return new Quota(pattern, 0, 0, 0, 0, false);
   }
 
+  /** Returns a copy that limits the total size of the live keys and their values. */
   public Quota withMaxBytes(long bytes) {
     return new Quota(pattern, bytes, maxKeys, writesPerSecond, readBytesPerSecond, warnOnly);
   }
 
+  /** Returns a copy that limits the number of live keys. */
   public Quota withMaxKeys(long keys) {
     return new Quota(pattern, maxBytes, keys, writesPerSecond, readBytesPerSecond, warnOnly);
   }
 
+  /** Returns a copy that limits the write rate on each member. */
   public Quota withWritesPerSecond(long writes) {
     return new Quota(pattern, maxBytes, maxKeys, writes, readBytesPerSecond, warnOnly);
   }
 
+  /** Returns a copy that limits the read rate on each member. */
   public Quota withReadBytesPerSecond(long bytes) {
     return new Quota(pattern, maxBytes, maxKeys, writesPerSecond, bytes, warnOnly);
   }
 
+  /** Returns a copy that, if enabled, reports violations without rejecting requests. */
   public Quota withWarnOnly(boolean enabled) {
     return new Quota(pattern, maxBytes, maxKeys, writesPerSecond, readBytesPerSecond, enabled);
   }

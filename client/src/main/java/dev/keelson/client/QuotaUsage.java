@@ -18,6 +18,7 @@ public record QuotaUsage(Quota quota, boolean counting, List<Prefix> prefixes) {
    */
   public record Prefix(Bytes prefix, long keys, long bytes) {}
 
+  /** Creates an instance with an immutable copy of the prefixes. */
   public QuotaUsage {
     prefixes = List.copyOf(prefixes);
   }

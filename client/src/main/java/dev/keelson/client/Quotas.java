@@ -29,6 +29,7 @@ public final class Quotas {
    * QuotaUsage#counting}.
    *
    * @throws InvalidRequestException if the quota has no limit, or a member runs an older release
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public void set(Quota quota) {
     var rule =
@@ -43,7 +44,11 @@ public final class Quotas {
     QuotaSetResponse unused = call(QuotaGrpc.getSetMethod(), request, CallKind.WRITE);
   }
 
-  /** Returns all quotas with their current usage, ordered by pattern. */
+  /**
+   * Returns all quotas with their current usage, ordered by pattern.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public List<QuotaUsage> list() {
     var request = QuotaListRequest.getDefaultInstance();
     return call(QuotaGrpc.getListMethod(), request, CallKind.LINEARIZABLE_READ)
@@ -57,6 +62,7 @@ public final class Quotas {
    * Deletes a quota. No key is deleted.
    *
    * @throws NotFoundException if no quota has exactly this pattern
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
    */
   public void delete(String pattern) {
     var request = QuotaDeleteRequest.newBuilder().setPattern(pattern).build();

@@ -23,17 +23,26 @@ public final class RawCalls {
     this.calls = calls;
   }
 
-  /** Sends a request that reads the latest state of the cluster to a member that has a leader. */
+  /**
+   * Sends a request that reads the latest state of the cluster to a member that has a leader. A
+   * timeout fails the future with {@link UnavailableException}. An interrupt has no effect.
+   */
   public <Q, R> CompletableFuture<R> read(MethodDescriptor<Q, R> method, Q request) {
     return start(method, request, CallKind.LINEARIZABLE_READ);
   }
 
-  /** Sends a request that reads the local state of any member. */
+  /**
+   * Sends a request that reads the local state of any member. A timeout fails the future with
+   * {@link UnavailableException}. An interrupt has no effect.
+   */
   public <Q, R> CompletableFuture<R> readLocally(MethodDescriptor<Q, R> method, Q request) {
     return start(method, request, CallKind.LOCAL_READ);
   }
 
-  /** Sends a write request, which is applied at most once. */
+  /**
+   * Sends a write request, which is applied at most once. A timeout fails the future; see {@link
+   * Kv} for the outcome. An interrupt has no effect.
+   */
   public <Q, R> CompletableFuture<R> change(MethodDescriptor<Q, R> method, Q request) {
     return start(method, request, CallKind.WRITE);
   }
@@ -49,6 +58,10 @@ public final class RawCalls {
    * for up to a second if no member is known to be healthy. If the member fails, the stream is
    * closed, and the next stream is opened to another member. The listener runs on the client's I/O
    * thread and must not block.
+   *
+   * <p>The stream has no timeout. An interrupt does not end the wait for a healthy member.
+   *
+   * @throws UnavailableException on a timeout or an interrupt while waiting for a token
    */
   public <Q, R> ClientCall<Q, R> open(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
@@ -57,7 +70,9 @@ public final class RawCalls {
 
   /**
    * Opens a stream like {@link #open(MethodDescriptor, ClientCall.Listener)}, but does not require
-   * the member to have a leader.
+   * the member to have a leader. The stream has no timeout.
+   *
+   * @throws UnavailableException on a timeout or an interrupt while waiting for a token
    */
   public <Q, R> ClientCall<Q, R> openLocally(
       MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
@@ -66,14 +81,21 @@ public final class RawCalls {
 
   /**
    * Opens a stream to the given member. You can also use this method for a unary call, which is
-   * then not retried.
+   * then not retried. The stream has no timeout.
+   *
+   * @throws UnavailableException on a timeout or an interrupt while waiting for a token
    */
   public <Q, R> ClientCall<Q, R> openAt(
       String endpoint, MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
     return open(calls.pool().named(endpoint), method, listener, true);
   }
 
-  /** Opens a stream like {@link #openAt}, but does not require the member to have a leader. */
+  /**
+   * Opens a stream like {@link #openAt}, but does not require the member to have a leader. The
+   * stream has no timeout.
+   *
+   * @throws UnavailableException on a timeout or an interrupt while waiting for a token
+   */
   public <Q, R> ClientCall<Q, R> openLocallyAt(
       String endpoint, MethodDescriptor<Q, R> method, ClientCall.Listener<R> listener) {
     return open(calls.pool().named(endpoint), method, listener, false);
@@ -82,6 +104,8 @@ public final class RawCalls {
   /**
    * Makes the next call log in again, if the client has a password. Call this when a stream reports
    * an invalid token in a response instead of a status, as a watch does.
+   *
+   * @throws UnavailableException on a timeout or an interrupt while waiting for a token
    */
   public void discardToken() {
     calls.tokens().refused(calls.awaitToken());

@@ -20,7 +20,7 @@ record Requests(Namespace namespace, Duration timeout) {
     } else if (operation instanceof Delete delete) {
       call = delete(delete);
     } else {
-      call = txn((Txn) operation);
+      call = txn((Txn) operation, CallKind.WRITE);
     }
     @SuppressWarnings("unchecked") // an operation's call returns the operation's result type
     var typed = (Call<?, ?, R>) call;
@@ -57,11 +57,11 @@ record Requests(Namespace namespace, Duration timeout) {
         response -> Delete.result(response, namespace));
   }
 
-  private Call<?, ?, TxnResult> txn(Txn txn) {
+  Call<?, ?, TxnResult> txn(Txn txn, CallKind ofWrite) {
     return new Call<>(
         KVGrpc.getTxnMethod(),
         txn.message(namespace),
-        txn.isRead() ? CallKind.LINEARIZABLE_READ : CallKind.WRITE,
+        txn.isRead() ? CallKind.LINEARIZABLE_READ : ofWrite,
         timeout,
         null,
         response -> txn.result(response, namespace));

@@ -41,7 +41,8 @@ public interface Transport extends AutoCloseable {
 
   /**
    * Stops the event loop after its pending tasks have run. Waits for the loop to stop, unless it is
-   * called on the loop.
+   * called on the loop. The built-in transports return normally after a timeout. An interrupt ends
+   * the wait of {@code SocketTransport}, but not that of the default transport.
    */
   @Override
   void close();

@@ -36,6 +36,7 @@ public final class Txn extends Op<TxnResult> {
     return when(Bytes.of(key));
   }
 
+  /** As {@link #when(String)}, with a binary key. */
   public static ConditionStep when(Bytes key) {
     return when(KeyRange.single(key));
   }
@@ -48,6 +49,7 @@ public final class Txn extends Op<TxnResult> {
     return new ConditionStep(of(), range);
   }
 
+  /** Starts a transaction that requires all given conditions. */
   public static Txn when(Condition... conditions) {
     return new Txn(List.of(conditions), List.of(), List.of());
   }
@@ -62,14 +64,17 @@ public final class Txn extends Op<TxnResult> {
     return and(Bytes.of(key));
   }
 
+  /** As {@link #and(String)}, with a binary key. */
   public ConditionStep and(Bytes key) {
     return and(KeyRange.single(key));
   }
 
+  /** Starts an additional condition that must hold for every key in the range. */
   public ConditionStep and(KeyRange range) {
     return new ConditionStep(this, range);
   }
 
+  /** Returns a copy that also requires the given condition. */
   public Txn and(Condition condition) {
     return new Txn(join(conditions, Stream.of(condition)), success, failure);
   }

@@ -25,43 +25,83 @@ public final class TypedKv<K, V> {
     this.values = values;
   }
 
+  /**
+   * Returns the decoded value, or an empty optional if the key does not exist.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public Optional<V> get(K key) {
     return kv.get(keys.encode(key)).map(this::valueOf);
   }
 
-  /** Sets the value of a key and returns the revision of the write. */
+  /**
+   * Sets the value of a key and returns the revision of the write.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public long put(K key, V value) {
     return kv.put(keys.encode(key), values.encode(value));
   }
 
+  /**
+   * Deletes a key and returns {@code true} if the key existed.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean delete(K key) {
     return kv.delete(keys.encode(key));
   }
 
+  /**
+   * Creates a key if it does not exist, and returns whether the key was created.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean putIfAbsent(K key, V value) {
     return kv.putIfAbsent(keys.encode(key), values.encode(value));
   }
 
+  /**
+   * Sets the value if the current value equals {@code expected}, and returns whether it was set.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean compareAndSet(K key, V expected, V value) {
     return kv.compareAndSet(keys.encode(key), values.encode(expected), values.encode(value));
   }
 
-  /** Returns the value with its revision, for {@link #replace} and for transactions. */
+  /**
+   * Returns the value with its revision, for {@link #replace} and for transactions.
+   *
+   * @throws UnavailableException on a timeout or an interrupt
+   */
   public Optional<Versioned<V>> getVersioned(K key) {
     return kv.get(keys.encode(key)).map(this::decode);
   }
 
-  /** Sets the value if the key has not been modified since {@code seen} was read. */
+  /**
+   * Sets the value if the key has not been modified since {@code seen} was read.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean replace(Versioned<V> seen, V value) {
     return kv.replace(seen.stored(), values.encode(value));
   }
 
-  /** Deletes the key if it has not been modified since {@code seen} was read. */
+  /**
+   * Deletes the key if it has not been modified since {@code seen} was read.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public boolean deleteIfUnchanged(Versioned<V> seen) {
     return kv.deleteIfUnchanged(seen.stored());
   }
 
-  /** Atomically applies a function, like {@link Kv#update}, and returns the new value. */
+  /**
+   * Atomically applies a function, like {@link Kv#update}, and returns the new value.
+   *
+   * @throws KeelsonException on a timeout or an interrupt; see {@link Kv} for the outcome
+   */
   public V update(K key, Function<Optional<V>, V> change) {
     Bytes encoded = keys.encode(key);
     Function<Bytes, V> decode = value -> decode(values, encoded, value);
@@ -92,7 +132,11 @@ public final class TypedKv<K, V> {
                 change -> consumer.accept(keyOf(change.key()), change.current().map(this::decode)));
   }
 
-  /** Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}. */
+  /**
+   * Returns a stream that reads a range in batches at one revision, like {@link Kv#stream}.
+   * Consuming the stream throws {@link UnavailableException} on a timeout or an interrupt. The
+   * timeout applies to each batch.
+   */
   public Stream<Map.Entry<K, V>> stream(KeyRange range) {
     return kv.stream(Get.range(range)).map(found -> Map.entry(keyOf(found.key()), valueOf(found)));
   }

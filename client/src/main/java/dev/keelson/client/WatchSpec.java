@@ -34,10 +34,12 @@ public final class WatchSpec {
     return new WatchSpec(range, request, BUFFER_BYTES, null);
   }
 
+  /** As {@link #of}, for one key. */
   public static WatchSpec key(String key) {
     return of(KeyRange.single(key));
   }
 
+  /** As {@link #of}, for all keys with the prefix. */
   public static WatchSpec prefix(String prefix) {
     return of(KeyRange.prefix(prefix));
   }
@@ -72,10 +74,12 @@ public final class WatchSpec {
     return with(request.toBuilder().setPrevKv(true));
   }
 
+  /** Returns a copy that does not deliver puts. */
   public WatchSpec withoutPuts() {
     return with(request.toBuilder().addFilters(FilterType.NOPUT));
   }
 
+  /** Returns a copy that does not deliver deletions. */
   public WatchSpec withoutDeletes() {
     return with(request.toBuilder().addFilters(FilterType.NODELETE));
   }

@@ -7,7 +7,10 @@ public interface Watcher extends AutoCloseable {
     return false;
   }
 
-  /** Cancels the watch. No listener call starts after this method returns. */
+  /**
+   * Cancels the watch. No listener call starts after this method returns. Does not wait for the
+   * cluster.
+   */
   @Override
   void close();
 }

@@ -39,6 +39,7 @@ public final class Watches {
    * {@link WatchSpec#after}.
    *
    * @param range a range that the user may read
+   * @throws UnavailableException on a timeout or an interrupt
    */
   public Position position(KeyRange range) {
     var unused = namespace.outward(range);
@@ -51,6 +52,8 @@ public final class Watches {
    * how many are buffered. The publisher signals the errors listed at {@link WatchListener#failed},
    * except that it completes normally when the client is closed.
    *
+   * <p>Subscribing handles a timeout and an interrupt as {@link #listen} does.
+   *
    * @throws IllegalArgumentException if the key is empty
    */
   public Flow.Publisher<Changes> publisher(WatchSpec spec) {
@@ -62,7 +65,13 @@ public final class Watches {
     };
   }
 
-  /** Starts a watch that calls the listener until the returned watcher is closed. */
+  /**
+   * Starts a watch that calls the listener until the returned watcher is closed.
+   *
+   * <p>If the watch has no start revision, waits up to {@link ClientBuilder#readAttemptTimeout} for
+   * the current revision, even if the thread is interrupted. After that timeout, this method
+   * returns normally and the watch starts in the background.
+   */
   public Watcher listen(WatchSpec spec, WatchListener listener) {
     var subscriber = new Listening(requireNonNull(listener, "listener"));
     publisher(spec).subscribe(subscriber);

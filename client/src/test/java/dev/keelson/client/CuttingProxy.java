@@ -25,6 +25,7 @@ public final class CuttingProxy implements AutoCloseable {
   private final AtomicInteger connections = new AtomicInteger();
   private final ServerSocket listener;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> abandoned = ConcurrentHashMap.newKeySet();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition opened = lock.newCondition();
   private final AtomicLong answered = new AtomicLong();
@@ -55,6 +56,11 @@ public final class CuttingProxy implements AutoCloseable {
   /** Breaks all present connections; accepts new ones. */
   public void cut() {
     sockets.forEach(CuttingProxy::closeQuietly);
+  }
+
+  /** Drops all data of the present connections, as if their member were paused. */
+  public void abandonConnections() {
+    abandoned.addAll(sockets);
   }
 
   /** Whether new connections are broken at once. */
@@ -147,7 +153,7 @@ public final class CuttingProxy implements AutoCloseable {
           return;
         }
         awaitOpen(answers);
-        to.getOutputStream().write(buffer, 0, read);
+        to.getOutputStream().write(buffer, 0, abandoned.contains(from) ? 0 : read);
         read = from.getInputStream().read(buffer);
       }
     } catch (IOException | InterruptedException e) {

@@ -99,6 +99,7 @@ public final class Cache<V> implements AutoCloseable {
     return read(() -> Optional.ofNullable(entries.get(key)).map(Entry::value));
   }
 
+  /** As {@link #get(Bytes)}, with a UTF-8 key. */
   public Optional<V> get(String key) {
     return get(Bytes.of(key));
   }
@@ -111,6 +112,7 @@ public final class Cache<V> implements AutoCloseable {
                 .map(entry -> new Versioned<>(entry.key(), entry.value())));
   }
 
+  /** As {@link #getVersioned(Bytes)}, with a UTF-8 key. */
   public Optional<Versioned<V>> getVersioned(String key) {
     return getVersioned(Bytes.of(key));
   }
@@ -139,6 +141,7 @@ public final class Cache<V> implements AutoCloseable {
     return read(() -> known.lookup(term).stream().map(key -> valueOf(key)).toList());
   }
 
+  /** Returns the number of cached keys. */
   public int size() {
     return read(entries::size);
   }
@@ -165,6 +168,8 @@ public final class Cache<V> implements AutoCloseable {
    * has just made to the range. The cache may never reach a revision that did not modify the range.
    *
    * @return {@code false} if the timeout expires or the cache is closed first
+   * @throws InterruptedException if the thread is interrupted while it waits, which does not affect
+   *     the cache
    */
   public boolean awaitRevision(long wanted, Duration limit) throws InterruptedException {
     long left = limit.toNanos();
@@ -383,7 +388,9 @@ public final class Cache<V> implements AutoCloseable {
     }
   }
 
-  /** Stops updating the cache. Its current contents remain readable. */
+  /**
+   * Stops updating the cache. Its current contents remain readable. Does not wait for the cluster.
+   */
   @Override
   public void close() {
     Watcher open;

@@ -39,6 +39,7 @@ public final class CacheBuilder<V> {
     return this;
   }
 
+  /** Adds a listener, which receives the initial keys and all later changes. */
   public CacheBuilder<V> listener(CacheListener<V> listener) {
     listeners.add(listener);
     return this;
@@ -46,7 +47,10 @@ public final class CacheBuilder<V> {
 
   /**
    * Loads the range, calls the listeners for the existing keys, and returns a cache that watches
-   * for changes.
+   * for changes. The call timeout applies to each request.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt, in which case no
+   *     cache is started
    */
   public Cache<V> start() {
     var cache = new Cache<V>(this);

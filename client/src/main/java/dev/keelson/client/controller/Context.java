@@ -31,6 +31,8 @@ public final class Context {
    * @return the result of your transaction, whose own conditions may have failed
    * @throws ConflictException if the reconciled key has changed
    * @throws dev.keelson.client.OwnershipLostException if the leadership has been lost
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public TxnResult run(Txn transaction) {
     Get after = Get.key(key).keysOnly();
@@ -44,7 +46,12 @@ public final class Context {
     return result.of(transaction);
   }
 
-  /** Executes the operations in one transaction, as {@link #run(Txn)} does. */
+  /**
+   * Executes the operations in one transaction, as {@link #run(Txn)} does.
+   *
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
+   */
   public TxnResult run(Op<?>... operations) {
     return run(Txn.of(operations));
   }

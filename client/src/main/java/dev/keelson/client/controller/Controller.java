@@ -64,7 +64,8 @@ public final class Controller implements AutoCloseable {
 
   /**
    * Interrupts the reconcilers and resigns. Waits up to two seconds, also during an outage. A
-   * reconciler that takes longer keeps the leadership until it returns.
+   * reconciler that takes longer keeps the leadership until it returns. A timeout throws no
+   * exception, and an interrupt of the caller does not end the wait.
    */
   @Override
   public void close() {

@@ -12,7 +12,8 @@ public interface Reconciler<V> {
   /**
    * Reconciles one key. The method must be idempotent: it is called again without a change, and
    * several changes may result in one call. If it throws, it is called again after a back-off. Its
-   * thread is interrupted when the controller is closed or loses the leadership.
+   * thread is interrupted when the controller is closed or loses the leadership. The thread is also
+   * interrupted after the {@linkplain Controller.Builder#timeout timeout}, if one is set.
    *
    * @param key the key without the controller's prefix
    * @param value the latest known value, or an empty optional if the key does not exist

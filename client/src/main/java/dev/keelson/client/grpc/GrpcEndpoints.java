@@ -32,7 +32,8 @@ public final class GrpcEndpoints {
    * @param address the {@code host:port} at which other processes reach the server
    * @param ttl how long a crashed server remains registered
    * @throws IllegalArgumentException if the service is empty or the address is invalid
-   * @throws dev.keelson.client.KeelsonException if the first registration fails
+   * @throws dev.keelson.client.KeelsonException if the first registration fails, including on a
+   *     timeout or an interrupt. If the key was written, it is deleted by revoking its lease
    */
   public static LeasedKey register(
       KeelsonClient client, String service, String address, Duration ttl) {

@@ -37,6 +37,7 @@ public final class MicrometerObserver implements ClientObserver {
   private final Counter lost;
   private final Map<String, AtomicInteger> depths = new ConcurrentHashMap<>();
 
+  /** Creates an observer that registers its meters in the given registry. */
   public MicrometerObserver(MeterRegistry registry) {
     this.registry = registry;
     this.resumed =

@@ -19,6 +19,7 @@ import io.opentelemetry.api.trace.Tracer;
 public final class TracingObserver implements ClientObserver {
   private final Tracer tracer;
 
+  /** Creates an observer that uses the tracer {@code dev.keelson.client}. */
   public TracingObserver(OpenTelemetry telemetry) {
     this.tracer = telemetry.getTracer("dev.keelson.client");
   }

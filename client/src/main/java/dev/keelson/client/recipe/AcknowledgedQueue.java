@@ -2,40 +2,30 @@ package dev.keelson.client.recipe;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.keelson.api.keys.EscapingLogger;
-import dev.keelson.client.Attempt;
 import dev.keelson.client.Bytes;
-import dev.keelson.client.Claim;
 import dev.keelson.client.Codec;
-import dev.keelson.client.Condition;
 import dev.keelson.client.Deadline;
-import dev.keelson.client.Delete;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.Kv;
-import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
-import java.lang.System.Logger.Level;
+import dev.keelson.client.TxnResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 
 /**
  * A distributed FIFO queue that keeps each element until a consumer acknowledges it. This class is
- * thread-safe. Share one instance between the consumers of a process, so that they do not compete.
+ * thread-safe. Create it once and share it between the consumers of a process, because it reuses
+ * leases.
  *
  * <p>A consumer claims an element under a lease. If it closes the {@link Delivery} without an
  * acknowledgement, crashes or loses the lease, the element is delivered again. Processing must
  * therefore be idempotent, or write through {@link Delivery#acknowledge(Txn)}. An element that the
- * codec rejects moves to {@link #undecodable}. Every claim scans the keys of the queue, so the
- * queue suits thousands of elements, not millions.
+ * codec rejects moves to {@link #undecodable}. Later elements overtake one that waits for its
+ * {@linkplain #withRetryDelay retry}.
  *
  * <pre>{@code
  * try (var delivery = queue.take()) {
@@ -47,18 +37,13 @@ import java.util.stream.Collectors;
  * @param <T> the type of the elements
  */
 public final class AcknowledgedQueue<T> {
-  private static final long MIN_TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int MAX_DELIVERY_LIMIT = 1_000;
 
-  private final KeelsonClient client;
-  private final Bytes prefix;
-  private final Bytes elements;
-  private final Bytes claims;
-  private final Bytes undecodable;
+  private final QueueClaims claims;
+  private final QueueKeys keys;
+  private final Kv kv;
   private final Codec<T> codec;
-  private final Duration ttl;
-
-  /** Threads claim in turn, because all of them would compete for the first element. */
-  private final ReentrantLock turn = new ReentrantLock(true);
+  private final RetryPolicy policy;
 
   /** Creates a queue that delivers an element again 15 seconds after its consumer has crashed. */
   public AcknowledgedQueue(KeelsonClient client, String name, Codec<T> codec) {
@@ -67,123 +52,173 @@ public final class AcknowledgedQueue<T> {
 
   /** Creates a queue that delivers an element again {@code ttl} after its consumer has crashed. */
   public AcknowledgedQueue(KeelsonClient client, String name, Codec<T> codec, Duration ttl) {
-    this.client = requireNonNull(client, "client");
-    this.prefix = Bytes.of(name).plus("/");
-    this.elements = prefix.plus("elements/");
-    this.claims = prefix.plus("claims/");
-    this.undecodable = prefix.plus("undecodable/");
-    this.codec = requireNonNull(codec, "codec");
-    this.ttl = Contender.checkTtl(ttl);
+    this(
+        new QueueClaims(
+            requireNonNull(client, "client"), QueueKeys.of(name), Contender.checkTtl(ttl)),
+        requireNonNull(codec, "codec"),
+        RetryPolicy.DEFAULT);
+  }
+
+  private AcknowledgedQueue(QueueClaims claims, Codec<T> codec, RetryPolicy policy) {
+    this.claims = claims;
+    this.keys = claims.keys;
+    this.kv = claims.client.kv();
+    this.codec = codec;
+    this.policy = policy;
+  }
+
+  /**
+   * Returns a copy that delays an element whose delivery was closed without an acknowledgement. The
+   * delay starts at {@code first}, and doubles with each delivery up to {@code max}. Zero is
+   * followed by two seconds. The defaults are zero and one minute. A delay is rounded up like the
+   * TTL of a lease.
+   *
+   * @throws IllegalArgumentException if a delay is negative or above 365 days, or {@code first}
+   *     exceeds {@code max}
+   */
+  public AcknowledgedQueue<T> withRetryDelay(Duration first, Duration max) {
+    if (RetryPolicy.checkDelay(first).compareTo(RetryPolicy.checkDelay(max)) > 0) {
+      throw new IllegalArgumentException(
+          "the first retry delay " + first + " exceeds the maximum " + max);
+    }
+    return new AcknowledgedQueue<>(
+        claims, codec, new RetryPolicy(first, max, policy.maxDeliveries()));
+  }
+
+  /**
+   * Returns a copy that moves an element to {@link #failed} after this many deliveries without an
+   * acknowledgement, including those that ended in a crash. By default, there is no limit.
+   *
+   * @throws IllegalArgumentException if the count is not between 1 and 1,000
+   */
+  public AcknowledgedQueue<T> withMaxDeliveries(int count) {
+    if (count < 1 || count > MAX_DELIVERY_LIMIT) {
+      throw new IllegalArgumentException(
+          "maximum deliveries must be between 1 and " + MAX_DELIVERY_LIMIT + ": " + count);
+    }
+    return new AcknowledgedQueue<>(
+        claims, codec, new RetryPolicy(policy.firstDelay(), policy.maxDelay(), count));
   }
 
   /**
    * Adds an element.
    *
    * @throws dev.keelson.client.IndefiniteException if the element may have been added
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link Kv} for
+   *     the outcome
    */
   public void add(T element) {
-    long unused =
-        client.kv().put(elements.plus(UUID.randomUUID().toString()), codec.encode(element));
+    Bytes value = codec.encode(element);
+    long unused = kv.put(ElementId.nextKey(kv, keys.elements()), value);
   }
 
-  /** Claims the first unclaimed element, waiting as long as necessary, also through an outage. */
+  /**
+   * Claims the first unclaimed element, waiting as long as necessary, also through an outage. There
+   * is no timeout.
+   *
+   * @throws InterruptedException if the thread is interrupted. An element that was being claimed
+   *     returns to the queue, and the claim may count as a delivery
+   */
   public Delivery<T> take() throws InterruptedException {
     return take(Deadline.never()).orElseThrow();
   }
 
-  /** As {@link #take()}, but returns an empty optional if the timeout expires first. */
+  /**
+   * As {@link #take()}, but returns an empty optional if the timeout expires first.
+   *
+   * @throws InterruptedException if the thread is interrupted. An element that was being claimed
+   *     returns to the queue, and the claim may count as a delivery
+   */
   public Optional<Delivery<T>> take(Duration limit) throws InterruptedException {
     return take(Deadline.in(limit));
   }
 
   private Optional<Delivery<T>> take(Deadline deadline) throws InterruptedException {
-    return client.coordination().await("queue " + prefix, deadline, step -> next(step, deadline));
-  }
-
-  /** Returns the number of unacknowledged elements, including claimed ones. */
-  public long size() {
-    return client.kv().run(Get.range(KeyRange.prefix(elements)).countOnly()).count();
-  }
-
-  /**
-   * Returns the elements that the codec has rejected, oldest first. They remain in the store until
-   * you delete their keys.
-   */
-  public List<KeyValue> undecodable() {
-    Get all = Get.range(KeyRange.prefix(undecodable)).ascendingBy(Get.Order.CREATE_REVISION);
-    return client.kv().run(all).keyValues();
-  }
-
-  private Optional<Delivery<T>> next(Attempt attempt, Deadline deadline)
-      throws InterruptedException {
-    attempt.retryOnChange(KeyRange.prefix(elements));
-    attempt.retryOnDelete(KeyRange.prefix(claims));
-    if (!turn.tryLock(Math.max(deadline.left().toNanos(), MIN_TURN_NANOS), TimeUnit.NANOSECONDS)) {
-      return Optional.empty();
-    }
-    try {
-      return claimFirst(attempt, deadline);
-    } finally {
-      turn.unlock();
-    }
-  }
-
-  private Optional<Delivery<T>> claimFirst(Attempt attempt, Deadline deadline)
-      throws InterruptedException {
-    for (var free = firstFree(attempt); free.isPresent(); free = firstFree(attempt)) {
-      KeyValue stored = free.get();
-      Bytes claimKey = claims.plus(idOf(stored));
-      Condition unchanged = Condition.on(stored.key()).isStill(stored);
-      T element;
-      try {
-        element = codec.decode(stored.value());
-      } catch (RuntimeException e) {
-        setAside(attempt, stored, Txn.when(unchanged).and(claimKey).isAbsent(), e);
-        continue;
-      }
-      Optional<Claim> claim =
-          Contender.withNewLease(
-              attempt,
-              ttl,
-              lease ->
-                  client.coordination().claim(lease, claimKey, Bytes.EMPTY, deadline, unchanged));
-      if (claim.isPresent()) {
-        return Optional.of(new Delivery<>(claim.get(), stored.key(), element));
-      }
-      if (deadline.isOver()) {
-        break;
+    for (var held = claims.take(deadline); held.isPresent(); held = claims.take(deadline)) {
+      var delivery = deliver(new Settlement(claims, held.get()));
+      if (delivery.isPresent()) {
+        return delivery;
       }
     }
     return Optional.empty();
   }
 
-  private Optional<KeyValue> firstFree(Attempt attempt) {
-    Kv kv = attempt.client().kv();
-    Set<Bytes> claimed =
-        kv.run(Get.range(KeyRange.prefix(claims)).keysOnly()).keyValues().stream()
-            .map(claim -> claim.key().from(claims.size()))
-            .collect(Collectors.toSet());
-    Get oldest = Get.range(KeyRange.prefix(elements)).ascendingBy(Get.Order.CREATE_REVISION);
-    return kv.run(oldest.limit(claimed.size() + 1L)).keyValues().stream()
-        .filter(element -> !claimed.contains(idOf(element)))
-        .findFirst();
-  }
-
-  private Bytes idOf(KeyValue element) {
-    return element.key().from(elements.size());
-  }
-
-  private void setAside(Attempt attempt, KeyValue stored, Txn unclaimed, RuntimeException failure) {
-    Bytes kept = undecodable.plus(idOf(stored));
-    Txn move = unclaimed.then(Delete.key(stored.key()), Put.of(kept, stored.value()));
-    if (attempt.client().kv().run(move).succeeded()) {
-      // Only the class is logged, because the message may quote the value.
-      EscapingLogger.of(AcknowledgedQueue.class)
-          .log(
-              Level.WARNING,
-              "failed to decode an element, and moved it to {0}: {1}",
-              kept,
-              failure.getClass().getName());
+  private Optional<Delivery<T>> deliver(Settlement settlement) {
+    if (settlement.deliveries() > policy.maxDeliveries()) {
+      settlement.close(settlement::fail);
+      return Optional.empty();
     }
+    try {
+      return Optional.of(
+          new Delivery<>(settlement, policy, codec.decode(settlement.held().element().value())));
+    } catch (RuntimeException e) {
+      // Only the class is logged, because the message may quote the value.
+      settlement.close(
+          () ->
+              settlement.setAside(keys.undecodable(), "the codec threw " + e.getClass().getName()));
+      return Optional.empty();
+    } catch (Error e) {
+      settlement.close(() -> settlement.retryAfter(policy.maxDelay()));
+      throw e;
+    }
+  }
+
+  /**
+   * Returns the number of unacknowledged elements, including claimed and delayed ones.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
+  public long size() {
+    Get waiting = QueueKeys.keysOf(keys.elements()).countOnly();
+    Get reserved = QueueKeys.keysOf(keys.reserved()).countOnly();
+    TxnResult found = kv.run(Txn.of(waiting, reserved));
+    return found.of(waiting).count() + found.of(reserved).count();
+  }
+
+  /**
+   * Returns the elements that the codec has rejected, oldest first. They remain in the store until
+   * you delete their keys.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
+  public List<KeyValue> undecodable() {
+    return list(keys.undecodable());
+  }
+
+  /**
+   * Returns the dead letters: the elements that were rejected or have reached the limit of
+   * deliveries, oldest first. They remain in the store until you {@link #requeue} or delete them.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
+  public List<KeyValue> failed() {
+    return list(keys.failed());
+  }
+
+  /**
+   * Moves an entry of {@link #failed} or {@link #undecodable} to the end of the queue, with a new
+   * delivery count.
+   *
+   * @return {@code false} if the entry has been changed or removed since it was listed
+   * @throws IllegalArgumentException if the entry is from neither list
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link Kv} for
+   *     the outcome
+   */
+  public boolean requeue(KeyValue entry) {
+    if (!entry.key().startsWith(keys.failed()) && !entry.key().startsWith(keys.undecodable())) {
+      throw new IllegalArgumentException(
+          entry.key() + " is not a failed or undecodable element of this queue");
+    }
+    return kv.run(
+            QueueKeys.move(
+                Txn.when(entry.key()).isStill(entry),
+                entry,
+                ElementId.nextKey(kv, keys.elements())))
+        .succeeded();
+  }
+
+  private List<KeyValue> list(Bytes prefix) {
+    return kv.run(Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION))
+        .keyValues();
   }
 }

@@ -17,11 +17,17 @@ public final class AtomicCounter {
   private final TypedKv<Bytes, Long> numbers;
   private final Bytes key;
 
+  /** Creates a counter that uses the key {@code name}, without contacting the cluster. */
   public AtomicCounter(KeelsonClient client, String name) {
     this.numbers = client.kv().typed(Codec.BYTES, Codec.LONG);
     this.key = Bytes.of(name);
   }
 
+  /**
+   * Returns the current value, or 0 if the counter's key does not exist.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
   public long get() {
     return numbers.get(key).orElse(0L);
   }
@@ -30,6 +36,8 @@ public final class AtomicCounter {
    * Atomically adds to the counter and returns the new value.
    *
    * @throws ArithmeticException if the result overflows, in which case the counter is unchanged
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public long add(long delta) {
     return numbers.update(key, before -> Math.addExact(before.orElse(0L), delta));

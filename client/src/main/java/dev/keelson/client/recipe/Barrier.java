@@ -25,6 +25,7 @@ public final class Barrier {
   private final KeelsonClient client;
   private final Bytes key;
 
+  /** Creates a barrier that uses the key {@code name}, without contacting the cluster. */
   public Barrier(KeelsonClient client, String name) {
     this.client = client;
     this.key = Bytes.of(name);
@@ -34,6 +35,8 @@ public final class Barrier {
    * Sets the barrier.
    *
    * @return {@code false} if the barrier was already set
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public boolean set() {
     return client.kv().putIfAbsent(key, Bytes.EMPTY);
@@ -43,6 +46,8 @@ public final class Barrier {
    * Sets the barrier until it is released or the session's lease expires or is revoked.
    *
    * @return {@code false} if the barrier was already set
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public boolean set(KeptLease session) {
     Put put = Put.of(key, Bytes.EMPTY).withLease(session.id());
@@ -53,6 +58,8 @@ public final class Barrier {
    * Releases the barrier, which unblocks all waiting processes.
    *
    * @return {@code false} if the barrier was not set
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public boolean release() {
     return client.kv().delete(key);
@@ -63,6 +70,7 @@ public final class Barrier {
    * passes at a release even if the barrier is set again immediately.
    *
    * @return {@code false} if the timeout expires first
+   * @throws InterruptedException if the thread is interrupted, which leaves the barrier unchanged
    */
   public boolean await(Duration limit) throws InterruptedException {
     var first = new AtomicLong(Long.MAX_VALUE);

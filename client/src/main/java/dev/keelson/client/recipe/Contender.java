@@ -43,30 +43,17 @@ final class Contender {
     return client
         .coordination()
         .await(
-            kind.prefix().toString(),
-            deadline,
-            attempt ->
-                withNewLease(
-                    attempt,
-                    ttl,
-                    lease -> new QueuedSession(client, lease, kind).enter(value, deadline)));
-  }
-
-  /** Claims a key on the given lease. */
-  @FunctionalInterface
-  interface Claimer {
-    Optional<Claim> claim(KeptLease lease) throws InterruptedException;
+            kind.prefix().toString(), deadline, attempt -> withNewLease(attempt, value, deadline));
   }
 
   /** Returns a claim that owns its lease, or empty if there is no claim or the lease was lost. */
-  static Optional<Claim> withNewLease(Attempt attempt, Duration ttl, Claimer claimer)
+  private Optional<Claim> withNewLease(Attempt attempt, Bytes value, Deadline deadline)
       throws InterruptedException {
     KeptLease lease = null;
     Optional<Claim> claim = Optional.empty();
     try {
       lease = attempt.client().leases().keep(ttl);
-      claim = claimer.claim(lease);
-      claim.ifPresent(Claim::closeLeaseOnRelease);
+      claim = new QueuedSession(client, lease, kind).enter(value, deadline, true);
       return claim;
     } catch (OwnershipLostException | NotFoundException e) {
       attempt.retryNow();

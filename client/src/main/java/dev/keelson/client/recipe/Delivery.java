@@ -2,12 +2,12 @@ package dev.keelson.client.recipe;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.keelson.client.Bytes;
 import dev.keelson.client.Claim;
-import dev.keelson.client.Delete;
-import dev.keelson.client.IndefiniteException;
+import dev.keelson.client.OwnershipLostException;
 import dev.keelson.client.Txn;
 import dev.keelson.client.TxnResult;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An element of an {@link AcknowledgedQueue} that this process has claimed. This class is
@@ -16,23 +16,35 @@ import dev.keelson.client.TxnResult;
  * @param <T> the type of the element
  */
 public final class Delivery<T> implements AutoCloseable {
+  private final Settlement settlement;
   private final Claim claim;
-  private final Bytes key;
+  private final RetryPolicy policy;
   private final T element;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
-  Delivery(Claim claim, Bytes key, T element) {
-    this.claim = claim;
-    this.key = key;
+  Delivery(Settlement settlement, RetryPolicy policy, T element) {
+    this.settlement = settlement;
+    this.claim = settlement.held().claim();
+    this.policy = policy;
     this.element = element;
   }
 
+  /**
+   * Returns 1 for the first delivery of the element, and 1 more for each earlier one. A claim whose
+   * response was lost also counts. An undo or an import can reset the count.
+   */
+  public int deliveryCount() {
+    return settlement.deliveries();
+  }
+
+  /** Returns the decoded element. */
   public T element() {
     return element;
   }
 
   /** Returns whether the claim is neither closed nor known to be lost. */
   public boolean isHeld() {
-    return claim.isHeld();
+    return !closed.get() && claim.isHeld();
   }
 
   /**
@@ -43,7 +55,11 @@ public final class Delivery<T> implements AutoCloseable {
   }
 
   /**
-   * Removes the element from the queue, and closes this delivery. See {@link #acknowledge(Txn)}.
+   * Removes the element from the queue, and closes this delivery. See {@link #acknowledge(Txn)}. An
+   * interrupt does not cancel the call.
+   *
+   * @throws dev.keelson.client.KeelsonException on a timeout; see {@link dev.keelson.client.Kv} for
+   *     the outcome
    */
   public void acknowledge() {
     TxnResult unused = acknowledge(Txn.of());
@@ -58,24 +74,57 @@ public final class Delivery<T> implements AutoCloseable {
    *     which case nothing was executed
    * @throws dev.keelson.client.IndefiniteException if the outcome is unknown; the element is then
    *     delivered again unless the transaction was executed
+   * @throws dev.keelson.client.KeelsonException on a timeout; see {@link dev.keelson.client.Kv} for
+   *     the outcome
    */
   public TxnResult acknowledge(Txn transaction) {
-    Txn withRemoval = requireNonNull(transaction, "transaction").then(Delete.key(key));
-    try {
-      TxnResult result = claim.releaseWith(withRemoval);
-      if (result.succeeded()) {
-        claim.close();
-      }
-      return result;
-    } catch (IndefiniteException e) {
-      claim.close();
-      throw e;
+    requireNonNull(transaction, "transaction");
+    if (closed.get()) {
+      throw new OwnershipLostException(
+          "the delivery of " + settlement.held().element().key() + " is closed");
     }
+    TxnResult result = settlement.remove(transaction);
+    if (result.succeeded()) {
+      closed.set(true);
+    }
+    return result;
   }
 
-  /** Returns the element to the queue, unless it was acknowledged. */
+  /**
+   * As {@link #close}, with this delay instead of the queue's. An interrupt does not end the wait,
+   * and the operation continues in the background after a timeout.
+   */
+  public void retryAfter(Duration delay) {
+    RetryPolicy.checkDelay(delay);
+    finish(
+        deliveryCount() >= policy.maxDeliveries()
+            ? settlement::fail
+            : () -> settlement.retryAfter(delay));
+  }
+
+  /**
+   * As {@link #close}, but moves the element to {@link AcknowledgedQueue#failed} immediately. An
+   * interrupt does not end the wait, and the operation continues in the background after a timeout.
+   */
+  public void reject() {
+    finish(() -> settlement.setAside(settlement.queue().keys.failed(), "its consumer rejected it"));
+  }
+
+  /**
+   * Returns the element to the queue after the retry delay, unless it was acknowledged. After its
+   * last allowed delivery, the element moves to {@link AcknowledgedQueue#failed} instead.
+   *
+   * <p>Waits up to three seconds, even if the thread is interrupted, and continues in the
+   * background after that timeout. If the store fails, the element returns without a delay.
+   */
   @Override
   public void close() {
-    claim.close();
+    retryAfter(policy.delayAfter(deliveryCount()));
+  }
+
+  private void finish(Runnable action) {
+    if (!closed.getAndSet(true)) {
+      settlement.close(action);
+    }
   }
 }

@@ -37,7 +37,8 @@ public final class DistributedLock {
   }
 
   /**
-   * Acquires the lock, waiting as long as necessary, also while the cluster is unavailable.
+   * Acquires the lock, waiting as long as necessary, also while the cluster is unavailable. There
+   * is no timeout.
    *
    * @throws InterruptedException if the thread is interrupted, which withdraws the request
    */
@@ -49,6 +50,8 @@ public final class DistributedLock {
    * Acquires the lock, or returns an empty optional if it stays taken or the cluster stays
    * unavailable until the timeout. Even a timeout of zero allows one attempt, which can take a few
    * seconds during an outage.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
    */
   public Optional<Ownership> tryAcquire(Duration timeout) throws InterruptedException {
     return acquire(Deadline.in(timeout));

@@ -13,7 +13,6 @@ import dev.keelson.client.KeyRange;
 import dev.keelson.client.KeyValue;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
@@ -34,21 +33,35 @@ public final class DistributedQueue<T> {
   private final Bytes prefix;
   private final Codec<T> codec;
 
+  /** Creates a queue under the prefix {@code name/}, without contacting the cluster. */
   public DistributedQueue(KeelsonClient client, String name, Codec<T> codec) {
     this.client = client;
     this.prefix = Bytes.of(name + "/");
     this.codec = requireNonNull(codec, "codec");
   }
 
+  /**
+   * Adds an element to the end of the queue.
+   *
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
+   */
   public void add(T element) {
-    Bytes key = prefix.plus(UUID.randomUUID().toString());
+    Bytes key = ElementId.nextKey(client.kv(), prefix);
     if (!client.kv().putIfAbsent(key, codec.encode(element))) {
       throw new IllegalStateException(
           "failed to add the element: its random key already exists: " + key);
     }
   }
 
-  /** Removes and returns the first element, or returns an empty optional if the queue is empty. */
+  /**
+   * Removes and returns the first element, or returns an empty optional if the queue is empty. An
+   * interrupt does not cancel a removal in progress.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt before a removal
+   *     is sent
+   * @throws IndefiniteException if a removal times out, in which case the element may be lost
+   */
   public Optional<T> poll() {
     while (true) {
       Optional<KeyValue> first = first(client);
@@ -62,6 +75,11 @@ public final class DistributedQueue<T> {
    * Removes and returns the first element, waiting for one if necessary, also through an outage.
    * Returns an empty optional if the timeout expires first. If the thread is interrupted while an
    * element is being removed, returns that element and leaves the interrupt status set.
+   *
+   * @throws InterruptedException if the thread is interrupted before a removal, which leaves the
+   *     queue unchanged
+   * @throws IndefiniteException if a removal exceeds the client's call timeout, in which case the
+   *     element may be lost
    */
   public Optional<T> take(Duration limit) throws InterruptedException {
     Coordination.Step<Supplier<T>> take =
@@ -92,7 +110,11 @@ public final class DistributedQueue<T> {
     return client.coordination().uninterruptibly(() -> client.kv().deleteIfUnchanged(element));
   }
 
-  /** Returns the number of elements in the queue. */
+  /**
+   * Returns the number of elements in the queue.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
   public long size() {
     return client.kv().run(Get.range(KeyRange.prefix(prefix)).countOnly()).count();
   }

@@ -54,6 +54,7 @@ public final class DoubleBufferedConfiguration {
   private final Bytes draft;
   private final Bytes buffers;
 
+  /** Creates a configuration under the prefix {@code name/}, without contacting the cluster. */
   public DoubleBufferedConfiguration(KeelsonClient client, String name) {
     this.client = client;
     this.active = Bytes.of(name + "/active");
@@ -69,12 +70,18 @@ public final class DoubleBufferedConfiguration {
    * @param entries the settings, by name
    */
   public record Published(long revision, Map<String, Bytes> entries) {
+    /** Creates an instance with an immutable copy of the entries. */
     public Published {
       entries = Map.copyOf(entries);
     }
   }
 
-  /** Returns the most recently published configuration, or an empty optional if there is none. */
+  /**
+   * Returns the most recently published configuration, or an empty optional if there is none. The
+   * call timeout applies to each request.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
   public Optional<Published> current() {
     while (true) {
       GetResult pointer = client.kv().run(Get.key(active));
@@ -93,9 +100,12 @@ public final class DoubleBufferedConfiguration {
   }
 
   /**
-   * Atomically replaces the whole configuration with the given entries.
+   * Atomically replaces the whole configuration with the given entries. The call timeout applies to
+   * each request.
    *
    * @throws OwnershipLostException if a concurrent publisher overtakes this one
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt. The configuration is
+   *     published completely or not at all, and the inactive buffer may keep a partial copy
    */
   public void publish(Map<String, Bytes> entries) {
     Optional<KeyValue> before = client.kv().get(active);
@@ -130,6 +140,12 @@ public final class DoubleBufferedConfiguration {
    * Subscribes to the configuration. The consumer receives the current configuration, if any,
    * before this method returns. It then receives new configurations one at a time on the client's
    * executor. If configurations are published in quick succession, some may be skipped.
+   *
+   * <p>After the initial reads, this method reads the configuration once more, and waits through an
+   * outage without a timeout. An interrupt skips that read and leaves the interrupt status set.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt during the initial
+   *     reads, in which case there is no subscription
    */
   public Watcher follow(Consumer<Published> follower) {
     var following = new Following(follower);

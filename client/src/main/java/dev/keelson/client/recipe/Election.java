@@ -33,6 +33,7 @@ public final class Election {
   private final QueuedSession.Kind candidacy;
   private final Bytes prefix;
 
+  /** Creates an election under the prefix {@code name/}, without contacting the cluster. */
   public Election(KeelsonClient client, String name) {
     this(client, Bytes.of(name));
   }
@@ -58,7 +59,7 @@ public final class Election {
   }
 
   /**
-   * Waits until the session becomes the leader.
+   * Waits until the session becomes the leader. There is no timeout.
    *
    * @throws InterruptedException if the thread is interrupted, which withdraws the candidacy
    */
@@ -69,6 +70,8 @@ public final class Election {
   /**
    * Waits until the session becomes the leader. If the timeout expires first, withdraws the
    * candidacy and returns an empty optional.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the candidacy
    */
   public Optional<Leadership> tryCampaign(KeptLease session, Bytes value, Duration limit)
       throws InterruptedException {
@@ -78,11 +81,15 @@ public final class Election {
   private Optional<Leadership> campaign(KeptLease session, Bytes value, Deadline deadline)
       throws InterruptedException {
     return new QueuedSession(client, session, candidacy)
-        .enter(value, deadline)
+        .enter(value, deadline, false)
         .map(Leadership::new);
   }
 
-  /** Returns the current leader, or an empty optional if there is none. */
+  /**
+   * Returns the current leader, or an empty optional if there is none.
+   *
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt
+   */
   public Optional<Leader> leader() {
     Get all = Get.range(KeyRange.prefix(prefix)).ascendingBy(Get.Order.CREATE_REVISION);
     return first(prefix, client.kv().run(all).keyValues());
@@ -101,6 +108,8 @@ public final class Election {
    * and changes are delivered on the client's executor.
    *
    * @return a handle that stops the observation when it is closed
+   * @throws dev.keelson.client.UnavailableException on a timeout or an interrupt during the initial
+   *     read, in which case the observer is never called
    */
   public AutoCloseable observe(Consumer<Optional<Leader>> observer) {
     return Cache.of(client, KeyRange.prefix(prefix), Codec.BYTES)

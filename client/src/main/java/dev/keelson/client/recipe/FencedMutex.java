@@ -22,6 +22,9 @@ import java.util.Optional;
 public final class FencedMutex {
   private final Acquisition queued;
 
+  /**
+   * Creates a mutex on a session, under the prefix {@code name/}, without contacting the cluster.
+   */
   public FencedMutex(KeelsonClient client, KeptLease session, String name) {
     this(client, session, Bytes.of(name));
   }
@@ -33,7 +36,7 @@ public final class FencedMutex {
 
   /**
    * Acquires the lock, waiting as long as necessary, also through an outage that the session
-   * survives.
+   * survives. There is no timeout.
    *
    * @throws InterruptedException if the thread is interrupted, which withdraws the request
    */
@@ -44,6 +47,8 @@ public final class FencedMutex {
   /**
    * Acquires the lock. If the timeout expires first, withdraws the request and returns an empty
    * optional.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
    */
   public Optional<Ownership> tryLock(Duration limit) throws InterruptedException {
     return queued.enter(Deadline.in(limit));

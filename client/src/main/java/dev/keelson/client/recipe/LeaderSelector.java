@@ -106,6 +106,7 @@ public final class LeaderSelector implements AutoCloseable {
     return Optional.ofNullable(current).filter(Leadership::isLeading);
   }
 
+  /** Returns whether this process is the leader, as far as it knows. */
   public boolean isLeading() {
     return leadership().isPresent();
   }
@@ -183,7 +184,8 @@ public final class LeaderSelector implements AutoCloseable {
 
   /**
    * Interrupts the task and stops campaigning. Waits up to two seconds for the task to end and for
-   * the resignation. A task that takes longer keeps the leadership until it ends.
+   * the resignation. A task that takes longer keeps the leadership until it ends. A timeout throws
+   * no exception, and an interrupt of the caller does not end the wait.
    */
   @Override
   public void close() {

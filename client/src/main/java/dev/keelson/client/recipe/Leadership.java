@@ -28,13 +28,19 @@ public final class Leadership implements AutoCloseable {
    * Updates the value that observers see.
    *
    * @throws dev.keelson.client.OwnershipLostException if this process is no longer the leader
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public void proclaim(Bytes value) {
     TxnResult unused =
         ownership.run(Txn.of(Put.of(ownership.key(), value).withLease(ownership.session().id())));
   }
 
-  /** Resigns, so that the next candidate becomes the leader. */
+  /**
+   * Resigns, so that the next candidate becomes the leader. Waits up to three seconds for the
+   * confirmation, even if the thread is interrupted. After that timeout, the release continues in
+   * the background.
+   */
   @Override
   public void close() {
     ownership.close();

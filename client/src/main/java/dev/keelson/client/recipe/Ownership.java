@@ -69,7 +69,7 @@ public final class Ownership implements AutoCloseable {
 
   /** Returns a transaction condition that holds as long as this ownership is valid. */
   public Condition guard() {
-    return Condition.on(key()).createRevisionIs(token());
+    return Condition.on(key()).createRevisionIs(token()).onlyWhile(this::isHeld);
   }
 
   /**
@@ -78,6 +78,8 @@ public final class Ownership implements AutoCloseable {
    *
    * @throws OwnershipLostException if ownership has been lost, in which case the transaction was
    *     not executed
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt; see {@link
+   *     dev.keelson.client.Kv} for the outcome
    */
   public TxnResult run(Txn transaction) {
     return claim.run(transaction);
@@ -85,7 +87,7 @@ public final class Ownership implements AutoCloseable {
 
   /**
    * Releases this ownership. Waits up to three seconds for the confirmation, even if the thread is
-   * interrupted. During an outage, the release continues in the background.
+   * interrupted. After that timeout, the release continues in the background.
    */
   @Override
   public void close() {

@@ -59,19 +59,24 @@ final class QueuedSession {
     this.kind = kind;
   }
 
-  /** As {@link #enter(Bytes, Deadline)}, with a value that no other request has. */
+  /** As {@link #enter(Bytes, Deadline, boolean)}, with a value that no other request has. */
   Optional<Ownership> enter(Deadline deadline) throws InterruptedException {
-    return enter(Bytes.of(UUID.randomUUID().toString()), deadline).map(Ownership::new);
+    return enter(Bytes.of(UUID.randomUUID().toString()), deadline, false).map(Ownership::new);
   }
 
   /**
    * Joins the queue, waits for the turn, and leaves the queue if that fails.
    *
+   * @param ownsSession whether the session ends with this place
    * @return empty if the deadline passes first
    */
-  Optional<Claim> enter(Bytes value, Deadline deadline) throws InterruptedException {
+  Optional<Claim> enter(Bytes value, Deadline deadline, boolean ownsSession)
+      throws InterruptedException {
     Bytes key = kind.prefix.plus(Long.toHexString(session.id()) + kind.suffix);
-    Optional<Claim> place = client.coordination().claim(session, key, value, deadline);
+    Optional<Claim> place =
+        ownsSession
+            ? client.coordination().claimWithLease(session, key, value, deadline)
+            : client.coordination().claim(session, key, value, deadline);
     if (place.isEmpty()) {
       if (deadline.isOver()) {
         return place;

@@ -44,18 +44,40 @@ public final class ReadWriteLock {
     this.writer = new QueuedSession(client, session, writing(name))::enter;
   }
 
+  /**
+   * Acquires the shared read lock, waiting without a timeout.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Ownership lockForReading() throws InterruptedException {
     return reader.await();
   }
 
+  /**
+   * Acquires the shared read lock. If the timeout expires first, withdraws the request and returns
+   * an empty optional.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Optional<Ownership> tryLockForReading(Duration limit) throws InterruptedException {
     return reader.enter(Deadline.in(limit));
   }
 
+  /**
+   * Acquires the exclusive write lock, waiting without a timeout.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Ownership lockForWriting() throws InterruptedException {
     return writer.await();
   }
 
+  /**
+   * Acquires the exclusive write lock. If the timeout expires first, withdraws the request and
+   * returns an empty optional.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Optional<Ownership> tryLockForWriting(Duration limit) throws InterruptedException {
     return writer.enter(Deadline.in(limit));
   }

@@ -39,10 +39,21 @@ public final class Semaphore {
     this.queued = new QueuedSession(client, session, permit(name, permits))::enter;
   }
 
+  /**
+   * Acquires a permit, waiting without a timeout.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Ownership acquire() throws InterruptedException {
     return queued.await();
   }
 
+  /**
+   * Acquires a permit. If the timeout expires first, withdraws the request and returns an empty
+   * optional.
+   *
+   * @throws InterruptedException if the thread is interrupted, which withdraws the request
+   */
   public Optional<Ownership> tryAcquire(Duration limit) throws InterruptedException {
     return queued.enter(Deadline.in(limit));
   }

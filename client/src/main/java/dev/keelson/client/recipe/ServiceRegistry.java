@@ -24,6 +24,7 @@ public final class ServiceRegistry<T> {
   private final Bytes prefix;
   private final Codec<T> codec;
 
+  /** Creates a registry under the prefix {@code name/}, without contacting the cluster. */
   public ServiceRegistry(KeelsonClient client, String name, Codec<T> codec) {
     this.client = client;
     this.prefix = Bytes.of(name + "/");
@@ -36,6 +37,8 @@ public final class ServiceRegistry<T> {
    * @param instance the instance name, which must be unique within the service; the last
    *     registration wins
    * @param ttl how long a crashed instance remains registered
+   * @throws dev.keelson.client.KeelsonException on a timeout or an interrupt. If the key was
+   *     written, it is deleted by revoking its lease
    */
   public LeasedKey register(String service, String instance, T about, Duration ttl) {
     Bytes key = prefix.plus(service + "/" + instance);

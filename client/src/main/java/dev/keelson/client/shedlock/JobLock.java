@@ -42,6 +42,9 @@ public final class JobLock {
   private final Bytes holder;
   private final Deque<JobLock> openInThread = OPEN.get();
 
+  /** Whether the lock is known to have ended. A restore can bring its key back. */
+  private volatile boolean ended;
+
   /** Guards the fields below. */
   private final ReentrantLock lock = new ReentrantLock();
 
@@ -96,7 +99,7 @@ public final class JobLock {
 
   /** Returns a transaction condition that holds until the lock is released or expires. */
   public Condition guard() {
-    return Condition.on(key).createRevisionIs(token);
+    return Condition.on(key).createRevisionIs(token).onlyWhile(() -> !ended);
   }
 
   /**
@@ -104,10 +107,13 @@ public final class JobLock {
    *
    * @throws OwnershipLostException if the lock is no longer held, in which case the transaction was
    *     not executed
+   * @throws KeelsonException on a timeout or an interrupt; see {@link dev.keelson.client.Kv} for
+   *     the outcome
    */
   public TxnResult run(Txn transaction) {
     TxnResult outer = client.kv().run(ifHeld().then(transaction));
     if (!outer.succeeded()) {
+      ended = true;
       throw new OwnershipLostException(key + " with token " + token + " is no longer held");
     }
     return outer.of(transaction);
@@ -125,6 +131,7 @@ public final class JobLock {
         long next = grantUntil(client, end);
         Txn move = ifHeld().then(Put.keepingValue(key, next));
         if (!client.kv().run(move).succeeded()) {
+          ended = true;
           discard(client, next);
           return false;
         }
@@ -168,6 +175,7 @@ public final class JobLock {
   }
 
   private void releaseLater(Instant notBefore) {
+    ended = true;
     expiry.complete(false);
     runLater(client, deletion(), notBefore, until);
   }
@@ -182,7 +190,10 @@ public final class JobLock {
         };
     Runnable attempt =
         () -> {
-          var unused = client.coordination().retryInBackground("release a job lock", unlessExpired);
+          var unused =
+              client
+                  .coordination()
+                  .retryInBackground("release a job lock", unlessExpired, () -> true);
         };
     CompletableFuture.delayedExecutor(left(from).toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
         .execute(attempt);
@@ -190,12 +201,13 @@ public final class JobLock {
 
   /** Deletes the key first: after an extension with a lost response, its lease is unknown. */
   private void release() {
+    ended = true;
     TxnResult unused = client.kv().run(deletion());
     discard(client, lease);
   }
 
   private Txn deletion() {
-    return ifHeld().then(Delete.key(key));
+    return Txn.when(key).createRevisionIs(token).and(key).valueIs(holder).then(Delete.key(key));
   }
 
   /** After a restore, another holder can have the same token. */
@@ -211,6 +223,7 @@ public final class JobLock {
             .thenAccept(
                 expired -> {
                   if (expired) {
+                    ended = true;
                     var unusedToo = client.kv().async().run(deletion());
                   }
                 });

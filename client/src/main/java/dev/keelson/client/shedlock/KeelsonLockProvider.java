@@ -47,7 +47,8 @@ public final class KeelsonLockProvider implements ExtensibleLockProvider {
   /**
    * Acquires the lock if it is free. Does not wait for another holder.
    *
-   * @throws LockException if a call to the cluster fails or exceeds the client's call timeout
+   * @throws LockException if a call to the cluster fails, including on a timeout or an interrupt.
+   *     If the key was created, it is deleted in the background
    */
   @Override
   public Optional<SimpleLock> lock(LockConfiguration configuration) {
@@ -104,12 +105,22 @@ public final class KeelsonLockProvider implements ExtensibleLockProvider {
       this.configuration = configuration;
     }
 
+    /**
+     * Releases the lock, but not before {@code lockAtLeastFor} has passed. After a timeout or an
+     * interrupt, returns normally and continues the release in the background.
+     */
     @Override
     public void unlock() {
       checkUnused(used.getAndSet(true));
       lock.close(configuration.getLockAtLeastUntil());
     }
 
+    /**
+     * Extends the lock, or returns an empty optional if the lock has expired.
+     *
+     * @throws LockException on a timeout or an interrupt. The lock keeps its previous expiry, and
+     *     you can still unlock it
+     */
     @Override
     public Optional<SimpleLock> extend(Duration atMostFor, Duration atLeastFor) {
       checkUnused(used.get());

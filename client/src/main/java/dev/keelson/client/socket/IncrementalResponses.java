@@ -22,7 +22,8 @@ public final class IncrementalResponses implements MethodDescriptor.Marshaller<I
   }
 
   /**
-   * Returns the same method with responses that are read incrementally.
+   * Returns the same method with responses that are read incrementally. On a timeout or an
+   * interrupt, reading a response throws {@link io.grpc.StatusRuntimeException}.
    *
    * @param readTimeout the longest wait for the next bytes of a response that has begun
    */

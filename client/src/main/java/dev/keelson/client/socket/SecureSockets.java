@@ -10,7 +10,8 @@ public interface SecureSockets {
    * Performs the TLS handshake and returns a socket that wraps {@code connected}. Closing the
    * returned socket closes both. The timeout of {@code connected} applies to the handshake.
    *
-   * @throws IOException if the handshake fails
+   * @throws IOException if the handshake fails or times out. The effect of an interrupt depends on
+   *     the socket
    */
   Socket over(Socket connected, String host, int port) throws IOException;
 }

@@ -121,6 +121,10 @@ public final class SocketTransport implements Transport {
     return reach.connected ? Optional.empty() : Optional.ofNullable(reach.trouble);
   }
 
+  /**
+   * Stops the event loop and waits up to ten seconds for it, unless called on the loop. Returns
+   * normally on a timeout or an interrupt, and the interrupt status remains set.
+   */
   @Override
   public void close() {
     loop.tryExecute(loop::shutdownNow);

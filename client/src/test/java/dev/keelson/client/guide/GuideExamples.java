@@ -189,11 +189,16 @@ final class GuideExamples {
 
   void queue(KeelsonClient client) throws InterruptedException {
     // guide: queue
-    var queue = new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8);
+    var queue =
+        new AcknowledgedQueue<>(client, "queues/mail", Codec.UTF8)
+            .withRetryDelay(Duration.ofSeconds(5), Duration.ofMinutes(10))
+            .withMaxDeliveries(10);
     queue.add("welcome");
     try (var delivery = queue.take()) {
       out.accept("sending " + delivery.element());
       delivery.acknowledge();
+    } catch (RuntimeException e) {
+      out.accept("will be retried: " + e);
     }
     // end
   }

@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 @Tag("safety")
 public class EtcdMatrixTest extends FaultMatrix {
-  /** etcd 3.4 cannot bump a revision. */
+  /** etcd 3.4 cannot bump a revision, and has no such quotas. */
   @Override
   Set<Fault> unsupported() {
-    return Set.of(Fault.RESTORE_WITH_BUMP);
+    return Set.of(Fault.RESTORE_WITH_BUMP, Fault.FULL_QUOTA, Fault.CLIENT_BLOCK);
   }
 
   @Override

@@ -7,11 +7,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.keelson.api.etcdserverpb.MaintenanceGrpc;
 import dev.keelson.api.etcdserverpb.SnapshotRequest;
 import dev.keelson.client.Background;
+import dev.keelson.client.ClientBuilder;
 import dev.keelson.client.CuttingProxy;
 import dev.keelson.client.Delete;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeyRange;
+import dev.keelson.client.KeyValue;
+import dev.keelson.client.NotFoundException;
 import dev.keelson.client.Op;
+import dev.keelson.client.Put;
 import dev.keelson.client.Txn;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
@@ -58,7 +62,8 @@ public abstract class FaultMatrix {
     try (var store = open(fault, directory);
         var proxy = new CuttingProxy(store.endpoints().toArray(String[]::new));
         var service = service(fault, store, proxy);
-        var admin = KeelsonClient.connect(store.endpoints().get(fault.members() - 1))) {
+        var admin =
+            builder(fault, "root").endpoints(store.endpoints().get(fault.members() - 1)).build()) {
       var scene = new Scene(fault, service, admin, store.endpoints().get(fault.members() - 1));
       var subjects = new ArrayList<Subject>();
       for (var row : rows()) {
@@ -87,9 +92,14 @@ public abstract class FaultMatrix {
     }
   }
 
+  private static ClientBuilder builder(Fault fault, String user) {
+    var builder = KeelsonClient.builder();
+    return fault == Fault.LOST_PERMISSION ? builder.credentials(user, Refusals.PASSWORD) : builder;
+  }
+
   private KeelsonClient service(Fault fault, Store store, CuttingProxy proxy) {
     boolean listsMembers = fault.members() > 1 && fault != Fault.ONE_NAME;
-    return KeelsonClient.builder()
+    return builder(fault, "service")
         .endpoints(listsMembers ? store.endpoints() : List.of(proxy.endpoint()))
         .executor(
             task -> {
@@ -124,6 +134,27 @@ public abstract class FaultMatrix {
         admin.kv().run(Txn.of(leased.map(kv -> Delete.key(kv.key())).toArray(Op<?>[]::new)));
       }
       case EMPTIED_STORE -> admin.kv().run(Delete.range(KeyRange.prefix("")));
+      case UNDO -> {
+        var deleted = admin.kv().run(Delete.prefix("").withPrevious()).previous();
+        admin
+            .kv()
+            .run(
+                Txn.of(
+                    deleted.stream()
+                        .filter(kv -> kv.lease() == 0)
+                        .map(kv -> Put.of(kv.key(), kv.value()))
+                        .toArray(Put[]::new)));
+        for (KeyValue kv : deleted) {
+          if (kv.lease() != 0 && !kv.key().utf8().contains("/" + Long.toHexString(kv.lease()))) {
+            undelete(admin, kv);
+          }
+        }
+      }
+      case FULL_QUOTA, CLIENT_BLOCK, LOST_PERMISSION -> {
+        Runnable end = Refusals.begin(scene.fault, admin);
+        scene.runRefused();
+        end.run();
+      }
       case INTERRUPT -> scene.interruptWaiters();
       case BLOCKED_CALLBACKS -> {
         unblocked = new CompletableFuture<>();
@@ -143,6 +174,19 @@ public abstract class FaultMatrix {
     store.start();
     eventually(() -> assertThat(kv.put("other", "restored")).isGreaterThan(lost));
     proxy.refuse(false);
+  }
+
+  private static void undelete(KeelsonClient admin, KeyValue kv) {
+    try {
+      admin
+          .kv()
+          .run(
+              Txn.when(kv.key())
+                  .isAbsent()
+                  .then(Put.of(kv.key(), kv.value()).withLease(kv.lease())));
+    } catch (NotFoundException e) {
+      assertThat(admin.leases().find(kv.lease())).isEmpty();
+    }
   }
 
   private static void save(Store store, Path snapshot) throws IOException {

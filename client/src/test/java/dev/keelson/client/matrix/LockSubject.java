@@ -46,6 +46,9 @@ final class LockSubject implements Subject {
     if (earlier != null) {
       earlier.close();
     }
+    if (scene.fault.refusesCalls()) {
+      scene.whileRefused(kind.acquire(session, name + "/refused")::close);
+    }
     var first = kind.acquire(session, name + "/lock");
     first.onLoss(() -> lost.set(true));
     owner = first;
@@ -59,7 +62,7 @@ final class LockSubject implements Subject {
     var first = requireNonNull(owner);
     eventually(
         () -> {
-          boolean isStored = scene.admin.kv().run(Txn.when(first.guard())).succeeded();
+          boolean isStored = scene.isStored(first);
           assertThat(List.of(first.isHeld(), !lost.get(), isStored))
               .as("%s: held, not reported as lost, stored", name)
               .containsOnly(!scene.fault.endsOwnership());

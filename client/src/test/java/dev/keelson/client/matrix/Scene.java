@@ -5,13 +5,17 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.Background;
 import dev.keelson.client.Get;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyValue;
 import dev.keelson.client.OwnershipLostException;
+import dev.keelson.client.Txn;
+import dev.keelson.client.recipe.Ownership;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -36,6 +40,7 @@ public final class Scene {
   /** Only a lease that the fault is meant to end is short. */
   public final Duration ttl;
 
+  private final List<FutureTask<Boolean>> refused = new ArrayList<>();
   private final List<Thread> waiting = new CopyOnWriteArrayList<>();
 
   Scene(Fault fault, KeelsonClient service, KeelsonClient admin, String adminEndpoint) {
@@ -48,7 +53,7 @@ public final class Scene {
 
   /** Starts a call, and returns when it waits for a change in the store. */
   public <T> Waiter<T> waiter(Callable<T> call) {
-    var task = new FutureTask<>(call);
+    var task = new FutureTask<>(() -> callUntilAccepted(call));
     Thread thread = Background.start(task);
     waiting.add(thread);
     eventually(
@@ -56,6 +61,41 @@ public final class Scene {
             assertThat(thread.getStackTrace())
                 .anyMatch(frame -> frame.getMethodName().equals("awaitWakeUp")));
     return new Waiter<>(task);
+  }
+
+  /** A wait that is refused throws, and an application then starts it again. */
+  private <T> T callUntilAccepted(Callable<T> call) throws Exception {
+    while (true) {
+      try {
+        return call.call();
+      } catch (AccessDeniedException e) {
+        if (!fault.refusesCalls()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Runs the action while the store refuses calls, if the fault is of that kind. */
+  public void whileRefused(Subject.Action action) {
+    refused.add(
+        new FutureTask<>(
+            () -> {
+              action.run();
+              return true;
+            }));
+  }
+
+  void runRefused() throws Exception {
+    refused.forEach(Background::start);
+    for (var action : refused) {
+      action.get();
+    }
+  }
+
+  /** Asks only the store, unlike the guard of the ownership. */
+  public boolean isStored(Ownership owner) {
+    return admin.kv().run(Txn.when(owner.key()).createRevisionIs(owner.token())).succeeded();
   }
 
   void interruptWaiters() throws InterruptedException {

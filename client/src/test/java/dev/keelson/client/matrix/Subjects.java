@@ -93,6 +93,7 @@ final class Subjects {
               scene ->
                   (session, name) ->
                       new Election(scene.service, name).campaign(session, Bytes.EMPTY).ownership()),
+          Map.entry(DistributedLock.class, Subjects::formerOwners),
           Map.entry(LeaderSelector.class, Subjects::selector),
           Map.entry(Controller.class, Subjects::controller),
           Map.entry(Cache.class, Subjects::cache),
@@ -112,6 +113,31 @@ final class Subjects {
       Class<?> type, boolean onSession, Function<Scene, LockSubject.Kind> kind) {
     String name = type.getSimpleName() + (onSession ? "-on-session" : "");
     return Map.entry(type, scene -> new LockSubject(scene, name, onSession, kind.apply(scene)));
+  }
+
+  /** A restore brings back the keys of these locks. */
+  private static Subject formerOwners(Scene scene) throws InterruptedException {
+    var lost = new DistributedLock(scene.service, "former", scene.ttl).acquire();
+    var job = new KeelsonLockProvider(scene.service, "former").lock(job("job")).orElseThrow();
+    var fence = JobLock.current();
+    var guards = List.of(lost.guard(), fence.guard());
+    return subject(
+        () -> {
+          job.unlock();
+          scene.admin.kv().delete(lost.key());
+          eventually(() -> assertThat(lost.isHeld()).isFalse());
+          return () -> {
+            assertThatThrownBy(() -> lost.run(Txn.of())).isInstanceOf(OwnershipLostException.class);
+            assertThatThrownBy(() -> fence.run(Txn.of()))
+                .isInstanceOf(OwnershipLostException.class);
+            assertThat(guards)
+                .noneMatch(guard -> scene.admin.kv().run(Txn.when(guard)).succeeded());
+          };
+        });
+  }
+
+  private static LockConfiguration job(String name) {
+    return new LockConfiguration(Instant.now(), name, Duration.ofMinutes(10), Duration.ZERO);
   }
 
   private static Subject selector(Scene scene) {
@@ -223,7 +249,13 @@ final class Subjects {
     return subject(
         () -> {
           key.update(Bytes.of("new"));
-          return key::close;
+          if (scene.fault.refusesCalls()) {
+            scene.whileRefused(registry.register("refused", "1", "", scene.ttl)::close);
+          }
+          return () -> {
+            key.close();
+            eventually(() -> assertThat(scene.stored("services/")).isEmpty());
+          };
         },
         () -> checkRegistered(scene, key, Bytes.of("new")));
   }
@@ -315,7 +347,8 @@ final class Subjects {
                   () -> new Barrier(scene.service, "barrier").await(Duration.ofMinutes(10)));
           return () -> {
             if (!scene.fault.isRestore()
-                && scene.fault != Fault.EMPTIED_STORE) { // which release it
+                && scene.fault != Fault.EMPTIED_STORE
+                && scene.fault != Fault.UNDO) { // which release it
               assertThat(waiter.isDone()).isEqualTo(scene.fault == Fault.INTERRUPT);
               eventually(barrier::release);
             }
@@ -347,6 +380,11 @@ final class Subjects {
     return subject(
         () -> {
           var first = queue.take();
+          var other = new AcknowledgedQueue<>(scene.service, "refused", Codec.UTF8, scene.ttl);
+          if (scene.fault.refusesCalls()) {
+            other.add("returned");
+            scene.whileRefused(other.take()::close);
+          }
           var waiter = scene.waiter(queue::take);
           return () -> {
             eventually(() -> assertThat(first.isHeld()).isEqualTo(!scene.fault.endsOwnership()));
@@ -363,6 +401,7 @@ final class Subjects {
             assertThat(again.element()).isEqualTo("task");
             again.acknowledge();
             assertThat(scene.stored("tasks/")).isEmpty();
+            eventually(() -> assertThat(scene.stored("refused/claims/")).isEmpty());
           };
         });
   }
@@ -381,21 +420,29 @@ final class Subjects {
   private static Subject jobLock(Scene scene) {
     return subject(
         () -> {
-          var wanted =
-              new LockConfiguration(Instant.now(), "job", Duration.ofMinutes(10), Duration.ZERO);
+          if (scene.fault.refusesCalls()) {
+            scene.whileRefused(
+                new KeelsonLockProvider(scene.service).lock(job("refused")).orElseThrow()::unlock);
+          }
+          var wanted = job("job");
           var lock = new KeelsonLockProvider(scene.service).lock(wanted).orElseThrow();
           var fence = JobLock.current();
           return () -> {
             var rival = new KeelsonLockProvider(scene.admin).lock(wanted);
             assertThat(rival.isPresent())
-                .isEqualTo(scene.fault.endsOwnership() && scene.fault != Fault.OUTAGE);
-            if (rival.isPresent()) {
+                .isEqualTo(
+                    scene.fault.endsOwnership()
+                        && scene.fault != Fault.OUTAGE
+                        && scene.fault != Fault.UNDO);
+            if (rival.isPresent() || scene.fault == Fault.UNDO) {
               assertThatThrownBy(() -> fence.run(Txn.of()))
                   .isInstanceOf(OwnershipLostException.class);
             }
             lock.unlock();
             eventually(
-                () -> assertThat(scene.stored("shedlock:")).hasSize(rival.isPresent() ? 1 : 0));
+                () ->
+                    assertThat(scene.stored("shedlock:default:"))
+                        .hasSize(rival.isPresent() ? 1 : 0));
           };
         });
   }

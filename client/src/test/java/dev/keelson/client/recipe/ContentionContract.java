@@ -215,6 +215,7 @@ abstract class ContentionContract extends Contract {
     return KeelsonClient.builder()
         .endpoints(store().endpoints())
         .callTimeout(Duration.ofMinutes(5))
+        .readAttemptTimeout(Duration.ofMinutes(5))
         .observer(observer)
         .build();
   }

@@ -1,0 +1,176 @@
+package dev.keelson.client.recipe;
+
+import dev.keelson.client.Attempt;
+import dev.keelson.client.Bytes;
+import dev.keelson.client.Deadline;
+import dev.keelson.client.Get;
+import dev.keelson.client.GetResult;
+import dev.keelson.client.KeyRange;
+import dev.keelson.client.KeyValue;
+import dev.keelson.client.Kv;
+import dev.keelson.client.QuotaExceededException;
+import dev.keelson.client.Txn;
+import dev.keelson.client.TxnResult;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the first unclaimed elements of a queue. A scan from the head passes every deleted and
+ * delayed element and counts the backlog, so most calls only read on within the last scan's result.
+ * Thread-safe.
+ */
+final class QueueScanner {
+  /** Limits how late an element is noticed that has returned to the head of a busy queue. */
+  private static final Duration SCAN_INTERVAL = Duration.ofSeconds(1);
+
+  private static final int SCANNED_ELEMENTS = 512;
+
+  private final QueueKeys keys;
+
+  /** The leases of reserved elements that were found alive, and when to check each again. */
+  private final Map<Long, Deadline> leaseChecks = new ConcurrentHashMap<>();
+
+  private final AtomicReference<@Nullable Window> window = new AtomicReference<>();
+
+  private record Window(Bytes first, Bytes end, Deadline expiry) {}
+
+  QueueScanner(QueueKeys keys) {
+    this.keys = keys;
+  }
+
+  /** Makes the next call start at the head. */
+  void reset() {
+    window.set(null);
+  }
+
+  /**
+   * Returns up to {@code count} elements in order, without their values.
+   *
+   * @param leasesInUse receives the leases of claims and reservations that were seen
+   */
+  List<KeyValue> firstFree(Attempt attempt, int count, LongConsumer leasesInUse) {
+    Window known = window.get();
+    List<KeyValue> free =
+        known == null || known.expiry.isOver()
+            ? List.of()
+            : readOn(attempt.client().kv(), known, count, 2L * count);
+    return (free.isEmpty() ? scan(attempt, count, leasesInUse) : free)
+        .stream().limit(count).toList();
+  }
+
+  private List<KeyValue> readOn(Kv kv, Window known, int count, long limit) {
+    Get claims =
+        Get.range(KeyRange.between(keys.claimOf(known.first), keys.claimOf(known.end))).keysOnly();
+    Get elements = Get.range(KeyRange.between(known.first, known.end)).keysOnly().limit(limit);
+    TxnResult found = kv.run(Txn.of(claims, elements));
+    var free = unclaimed(found.of(elements).keyValues(), found.of(claims));
+    if (free.size() < count && found.of(elements).more()) {
+      return readOn(kv, known, count, found.of(claims).count() + 2L * count);
+    }
+    if (!free.isEmpty()) {
+      window.compareAndSet(known, new Window(free.get(0).key(), known.end, known.expiry));
+    }
+    return free.size() < count ? List.of() : free;
+  }
+
+  private List<KeyValue> scan(Attempt attempt, int count, LongConsumer leasesInUse) {
+    Kv kv = attempt.client().kv();
+    Get claims = Get.range(KeyRange.prefix(keys.claims())); // keysOnly() may omit the leases
+    Get reserved = QueueKeys.keysOf(keys.reserved());
+    Bytes mark = keys.elements().plus(ElementId.MARK);
+    for (long claimed = count; ; ) {
+      Get random =
+          Get.range(KeyRange.between(keys.elements(), mark))
+              .keysOnly()
+              .ascendingBy(Get.Order.CREATE_REVISION)
+              .limit(claimed + count);
+      Get ordered =
+          Get.range(new KeyRange(mark, KeyRange.prefix(keys.elements()).end()))
+              .keysOnly()
+              .limit(claimed + SCANNED_ELEMENTS);
+      TxnResult found = kv.run(Txn.of(claims, reserved, random, ordered));
+      found.of(claims).keyValues().forEach(claim -> leasesInUse.accept(claim.lease()));
+      boolean returned = returnAbandoned(attempt, found.of(reserved).keyValues(), leasesInUse);
+      var others = unclaimed(found.of(random).keyValues(), found.of(claims));
+      var free = unclaimed(found.of(ordered).keyValues(), found.of(claims));
+      if (returned
+          || (found.of(random).more() && others.size() < count)
+          || (found.of(ordered).more() && free.size() < count)) {
+        claimed = found.of(claims).count() + count;
+        continue;
+      }
+      window.set(
+          others.isEmpty() && free.size() > count
+              ? new Window(
+                  free.get(0).key(), free.get(free.size() - 1).key(), Deadline.in(SCAN_INTERVAL))
+              : null);
+      return merge(free, others);
+    }
+  }
+
+  /** An imported position can be far ahead of this cluster's revisions. */
+  private List<KeyValue> merge(List<KeyValue> ordered, List<KeyValue> random) {
+    var all = new ArrayList<KeyValue>();
+    int next = 0;
+    for (KeyValue element : ordered) {
+      while (next < random.size()
+          && random.get(next).createRevision()
+              < Math.min(
+                  element.createRevision(), ElementId.of(keys.elements(), element).position())) {
+        all.add(random.get(next++));
+      }
+      all.add(element);
+    }
+    all.addAll(random.subList(next, random.size()));
+    return all;
+  }
+
+  private List<KeyValue> unclaimed(List<KeyValue> elements, GetResult claims) {
+    Set<Bytes> claimed = claims.keyValues().stream().map(KeyValue::key).collect(Collectors.toSet());
+    return elements.stream()
+        .filter(element -> !claimed.contains(keys.claimOf(element.key())))
+        .toList();
+  }
+
+  /** Moves back the reserved elements whose lease has ended, and returns whether there was one. */
+  private boolean returnAbandoned(
+      Attempt attempt, List<KeyValue> reserved, LongConsumer leasesInUse) {
+    leaseChecks.values().removeIf(Deadline::isOver);
+    boolean returned = false;
+    for (KeyValue element : reserved) {
+      attempt.retryAfter(SCAN_INTERVAL); // no key has the lease, so its end causes no event
+      long lease = ElementId.of(keys.reserved(), element).tag();
+      leasesInUse.accept(lease);
+      if (leaseChecks.containsKey(lease)) {
+        continue;
+      }
+      var client = attempt.client();
+      var state = client.leases().find(lease);
+      if (state.isPresent()) {
+        leaseChecks.put(
+            lease, Deadline.in(SCAN_INTERVAL.plus(state.get().remaining().dividedBy(10))));
+        continue;
+      }
+      Txn unchanged = Txn.when(element.key()).isStill(element);
+      Bytes waiting = keys.elements().plus(keys.idOf(element.key()));
+      try {
+        client
+            .kv()
+            .get(element.key())
+            .ifPresent(stored -> client.kv().run(QueueKeys.move(unchanged, stored, waiting)));
+        returned = true;
+      } catch (QuotaExceededException e) {
+        leaseChecks.put(lease, Deadline.in(SCAN_INTERVAL)); // the other elements make space
+      }
+    }
+    return returned;
+  }
+}
