@@ -109,6 +109,12 @@ public final class EmbeddedClusterBuilder {
               + backups
               + ": call onDisk(), or remove --backup-dir");
     }
+    if (getClass().getClassLoader().getResource("io/netty/channel/IoHandler.class") == null) {
+      throw new EmbeddedException(
+          "the embedded server needs Netty 4.2, but the class path has an older version. Import"
+              + " dev.keelson:keelson-bom before your framework's BOM, or with Spring Boot's parent"
+              + " POM, set netty.version to a 4.2 release");
+    }
     var settings =
         new ClusterSettings(
             members, directory.map(Path::toString).orElse(null), tls, new LinkedHashMap<>(flags));

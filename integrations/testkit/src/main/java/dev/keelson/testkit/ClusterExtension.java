@@ -8,6 +8,7 @@ import java.lang.reflect.ParameterizedType;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
@@ -21,8 +22,19 @@ import org.junit.platform.commons.support.AnnotationSupport;
  * The JUnit extension that implements {@link KeelsonCluster}. A cluster is closed after the
  * annotated class or test. An injected client is closed after the class or test that received it.
  */
-public final class ClusterExtension implements BeforeEachCallback, ParameterResolver {
+public final class ClusterExtension
+    implements BeforeAllCallback, BeforeEachCallback, ParameterResolver {
   private static final Namespace NAMESPACE = Namespace.create(ClusterExtension.class);
+
+  @Override
+  public void beforeAll(ExtensionContext context) {
+    if (AnnotationSupport.findAnnotation(context.getElement(), KeelsonCluster.class).isEmpty()
+        && context.getParent().flatMap(ClusterExtension::find).isPresent()) {
+      OpenCluster shared = opened(context);
+      shared.enterNestedClass();
+      var unused = resource(context, AutoCloseable.class, () -> shared::leaveNestedClass);
+    }
+  }
 
   @Override
   public void beforeEach(ExtensionContext context) {
@@ -30,15 +42,24 @@ public final class ClusterExtension implements BeforeEachCallback, ParameterReso
   }
 
   /** The cluster of the test, or of the nearest class around it. */
-  private static OpenCluster opened(ExtensionContext context) {
+  private static Optional<OpenCluster> find(ExtensionContext context) {
     for (var owner = Optional.of(context); owner.isPresent(); owner = owner.get().getParent()) {
       var wanted = AnnotationSupport.findAnnotation(owner.get().getElement(), KeelsonCluster.class);
       if (wanted.isPresent()) {
-        return resource(owner.get(), OpenCluster.class, () -> OpenCluster.start(wanted.get()));
+        return Optional.of(
+            resource(owner.get(), OpenCluster.class, () -> OpenCluster.start(wanted.get())));
       }
     }
-    throw new ParameterResolutionException(
-        "no cluster is available for a class-level parameter: put @KeelsonCluster on the class");
+    return Optional.empty();
+  }
+
+  private static OpenCluster opened(ExtensionContext context) {
+    return find(context)
+        .orElseThrow(
+            () ->
+                new ParameterResolutionException(
+                    "no cluster is available for a class-level parameter: put @KeelsonCluster on"
+                        + " the class"));
   }
 
   /** Returns the context's resource of this type, which is closed with the context. */

@@ -7,6 +7,8 @@ import dev.keelson.client.KeelsonException;
 import dev.keelson.client.Tls;
 import dev.keelson.embedded.EmbeddedCluster;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -16,9 +18,14 @@ final class OpenCluster implements AutoCloseable {
 
   private final EmbeddedCluster cluster;
   private final boolean keepData;
-  private boolean used;
+
+  /** Whether the innermost class is still in its setup. */
+  private boolean inSetup = true;
+
   private volatile boolean handedOut;
-  private Fixture fixture = Fixture.EMPTY;
+
+  /** For each class whose setup has finished and whose tests are running, the innermost first. */
+  private final Deque<Fixture> fixtures = new ArrayDeque<>();
 
   private OpenCluster(EmbeddedCluster cluster, boolean keepData) {
     this.cluster = cluster;
@@ -62,11 +69,9 @@ final class OpenCluster implements AutoCloseable {
 
   /** Restarts members and ends faults that the test before has left, and undoes its writes. */
   void makeReadyForAnotherTest() {
-    if (!used) {
-      used = true;
-      if (handedOut && !keepData) {
-        fixture = readFixture();
-      }
+    if (inSetup) {
+      inSetup = false;
+      fixtures.push(handedOut && !keepData ? readFixture() : Fixture.EMPTY);
       return;
     }
     cluster.restore();
@@ -76,6 +81,19 @@ final class OpenCluster implements AutoCloseable {
         clear(client);
       }
     }
+  }
+
+  /** The setup of a nested class starts from that of the class around it. */
+  void enterNestedClass() {
+    makeReadyForAnotherTest();
+    inSetup = true;
+  }
+
+  void leaveNestedClass() {
+    if (!inSetup) {
+      fixtures.pop();
+    }
+    inSetup = false;
   }
 
   /** The setup of a class may leave the cluster without a quorum, or enable authentication. */
@@ -96,7 +114,7 @@ final class OpenCluster implements AutoCloseable {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (true) {
       try {
-        fixture.restore(client);
+        fixtures.element().restore(client);
         return;
       } catch (KeelsonException e) {
         if (System.nanoTime() - deadline > 0) {
