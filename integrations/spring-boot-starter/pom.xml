@@ -101,6 +101,12 @@
       <version>7.2.1</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.projectreactor</groupId>
+      <artifactId>reactor-core</artifactId>
+      <version>3.9.1</version>
+      <optional>true</optional>
+    </dependency>
     <!-- Only to compile the health indicator for Boot 3.5. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>

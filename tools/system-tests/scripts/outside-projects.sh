@@ -304,11 +304,15 @@ done
 expect 'client under Spring Boot and Quarkus, without keelson-bom' '3 class paths passed' "$jdk25" frameworks try_frameworks
 
 expect 'Spring Boot 4 guide, test' '' "$jdk25" spring-boot maven test
-expect 'two Spring Boot 4 services find each other' '' "$jdk25" spring-discovery maven test
+expect 'Spring Boot 4 rolling restart, gateway' '' "$jdk25" spring-discovery maven test -P gateway
 if $all; then
-  for project in spring-boot spring-service; do
+  for project in spring-boot spring-service spring-discovery; do
     cp -R "$root/examples/outside/$project" "$work/$project-3"
-    sed -i 's,<version>4[.0-9]*<,<version>3.5.16<,; s,-webmvc<,-web<,' "$work/$project-3/pom.xml"
+    sed -i 's,<version>4[.0-9]*<,<version>3.5.16<,; s,-webmvc<,-web<,; s,<version>2026[.0-9]*<,<version>2025.0.3<,' "$work/$project-3/pom.xml"
+  done
+  for stack in mvc mvc,webflux webflux gateway; do
+    [ "$stack" = gateway ] || expect "Spring Boot 4 rolling restart, $stack" '' "$jdk25" spring-discovery maven test -P "$stack"
+    expect "Spring Boot 3.5 rolling restart, $stack" '' "$jdk25" spring-discovery-3 maven test -P "$stack" -Dnetty.version=4.2.22.Final
   done
   expect 'Spring Boot 3.5 guide, test' '' "$jdk25" spring-boot-3 maven test -Dnetty.version=4.2.22.Final
   expect 'Spring Boot 4 service through outages' '' "$jdk25" spring-service maven verify

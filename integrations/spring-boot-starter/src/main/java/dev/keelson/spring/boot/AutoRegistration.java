@@ -1,125 +1,197 @@
 package dev.keelson.spring.boot;
 
+import dev.keelson.api.keys.DisplayText;
+import dev.keelson.client.Attempt;
+import dev.keelson.client.ClientClosedException;
+import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
+import dev.keelson.client.KeyRange;
+import dev.keelson.client.LeasedKey;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
-import dev.keelson.spring.cloud.KeelsonServiceInstance;
 import java.time.Duration;
-import java.util.Arrays;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.cloud.client.discovery.event.InstanceRegisteredEvent;
 import org.springframework.cloud.client.serviceregistry.AutoServiceRegistration;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
-import org.springframework.core.env.Environment;
 
 /**
- * Registers the application when it is ready, and removes it before its web server stops. Startup
- * does not wait for the store.
+ * Keeps the application listed while it accepts traffic. Its thread does all calls, so neither
+ * startup nor the publisher of an event waits for the store.
  */
 final class AutoRegistration
-    implements AutoServiceRegistration, ApplicationListener<ApplicationEvent> {
-  private static final Duration RETRY_PAUSE = Duration.ofSeconds(10);
+    implements AutoServiceRegistration, RegistrationHealth, ApplicationListener<ApplicationEvent> {
+  private static final Log LOG = LogFactory.getLog(AutoRegistration.class);
+  private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
+  private static final long STOP_MILLIS = 4_000;
 
   private final KeelsonClient client;
   private final KeelsonDiscoveryClient discovery;
+  private final ApplicationRegistration registration;
   private final KeelsonProperties.Discovery settings;
   private final ApplicationContext context;
-  private final String service;
-  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+  private final Thread thread = new Thread(this::run, "keelson-registration");
+
+  private volatile boolean ready;
+  private volatile boolean closed;
+  private volatile boolean wasListed;
+  private volatile Runnable wakeUp = () -> {};
+  private volatile @Nullable LeasedKey listed;
+  private volatile String failure = "";
 
   AutoRegistration(
       KeelsonClient client,
       KeelsonDiscoveryClient discovery,
+      ApplicationRegistration registration,
       KeelsonProperties.Discovery settings,
       ApplicationContext context) {
     this.client = client;
     this.discovery = discovery;
+    this.registration = registration;
     this.settings = settings;
     this.context = context;
-    this.service = context.getEnvironment().getProperty("spring.application.name", "");
-    if (service.isBlank()) {
-      throw new KeelsonConfigurationException(
-          "spring.application.name is not set, so the application cannot be registered",
-          "Set it, or set keelson.discovery.register=false");
-    }
   }
 
   /** Child contexts, such as those of the load balancer, publish their events here too. */
   @Override
   public void onApplicationEvent(ApplicationEvent event) {
-    if (event instanceof ApplicationReadyEvent ready
-        && context.equals(ready.getApplicationContext())) {
-      register(context.getEnvironment());
+    if (event instanceof AvailabilityChangeEvent<?> change
+        && change.getState() instanceof ReadinessState state) {
+      ready = state == ReadinessState.ACCEPTING_TRAFFIC;
+      wakeUp.run();
+    } else if (event instanceof ApplicationReadyEvent started
+        && context.equals(started.getApplicationContext())) {
+      start();
     } else if (event instanceof ContextClosedEvent end
         && context.equals(end.getApplicationContext())) {
-      closed.complete(null);
+      stop();
     }
   }
 
-  private void register(Environment environment) {
-    Integer port =
-        settings.getPort() != null
-            ? settings.getPort()
-            : environment.getProperty("local.server.port", Integer.class);
-    if (port == null) {
-      LogFactory.getLog(AutoRegistration.class)
-          .info(
-              "Not registering "
-                  + service
-                  + ": it has no web server and no keelson.discovery.port");
+  @Override
+  public boolean supportsAsyncExecution() {
+    return false;
+  }
+
+  private void start() {
+    if (registration.getPort() == 0) {
+      LOG.info(
+          "Not registering "
+              + registration.getServiceId()
+              + ": it has no web server and no keelson.discovery.port");
       return;
     }
-    var instance =
-        new KeelsonServiceInstance(
-            service, host(environment), port, isSecure(environment), settings.getMetadata());
-    register(instance);
+    var unused = registration.instance(); // an invalid address fails the startup
+    thread.setDaemon(true);
+    thread.start();
   }
 
-  private void register(KeelsonServiceInstance instance) {
-    var done = new AtomicBoolean();
-    Runnable attempt =
-        () -> {
-          if (!closed.isDone()) {
-            var unused = closed.thenRun(discovery.register(instance, settings.getTtl())::close);
-          }
-          done.set(true);
-        };
-    var coordination = client.coordination();
-    var unused =
-        coordination
-            .retryInBackground("register " + service, attempt)
-            .thenRun(
-                () -> {
-                  if (!done.get()) { // an operator may disarm the alarm or grant the permission
-                    coordination.schedule(RETRY_PAUSE, () -> register(instance));
-                  }
-                });
+  /** Runs before the web server stops, which serves the callers that have not noticed yet. */
+  private void stop() {
+    closed = true;
+    thread.interrupt();
+    try {
+      thread.join(STOP_MILLIS);
+      if (wasListed) {
+        TimeUnit.MILLISECONDS.sleep(settings.getDrainTime().toMillis());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
-  private String host(Environment environment) {
-    for (String host :
-        Arrays.<@Nullable String>asList(
-            settings.getHost(),
-            environment.getProperty("server.address"),
-            environment.getProperty("spring.cloud.client.ip-address"))) {
-      if (host != null && !host.isBlank() && !host.matches("0\\.0\\.0\\.0|\\[?::]?")) {
-        return host;
+  private void run() {
+    try {
+      var unused = client.coordination().await("the registration", Deadline.never(), this::update);
+    } catch (InterruptedException | ClientClosedException e) {
+      LOG.debug("The registration has stopped");
+    } finally {
+      deregister();
+    }
+  }
+
+  private Optional<Boolean> update(Attempt attempt) {
+    wakeUp = attempt::retryNow;
+    try {
+      if (ready && !closed) {
+        keepListed(attempt);
+      } else {
+        deregister();
+      }
+      failure = "";
+    } catch (KeelsonException e) {
+      String reason = DisplayText.line(String.valueOf(e.getMessage()));
+      if (failure.isEmpty() && !closed) {
+        LOG.warn("Failed to register " + registration.getServiceId() + ", retrying: " + reason);
+      }
+      failure = reason;
+      attempt.retryAfter(RETRY_PAUSE);
+    }
+    return closed ? Optional.of(true) : Optional.empty();
+  }
+
+  private void keepListed(Attempt attempt) {
+    LeasedKey key = listed;
+    if (key != null && client.kv().get(key.key()).isEmpty()) {
+      LOG.warn(
+          "The registration of "
+              + registration.getServiceId()
+              + " was deleted or has expired, registering again");
+      key.close();
+      listed = null;
+      key = null;
+    }
+    if (key == null) {
+      var instance = registration.instance();
+      key = discovery.register(instance, settings.getTtl());
+      listed = key;
+      LOG.info("Registered " + instance.service() + " at " + instance.getUri());
+      if (!wasListed) {
+        wasListed = true;
+        client
+            .coordination()
+            .schedule(
+                Duration.ZERO,
+                () -> context.publishEvent(new InstanceRegisteredEvent<>(this, settings)));
       }
     }
-    throw new KeelsonConfigurationException(
-        "Failed to determine the address of this application", "Set keelson.discovery.host");
+    attempt.retryOnDelete(KeyRange.single(key.key()));
   }
 
-  private static boolean isSecure(Environment environment) {
-    boolean hasCertificate =
-        Stream.of("bundle", "key-store", "certificate")
-            .anyMatch(name -> environment.containsProperty("server.ssl." + name));
-    return environment.getProperty("server.ssl.enabled", Boolean.class, hasCertificate);
+  private void deregister() {
+    LeasedKey key = listed;
+    if (key != null) {
+      listed = null;
+      LOG.info(
+          "Deregistering " + registration.getServiceId() + ", which no longer accepts traffic");
+      key.close();
+    }
+  }
+
+  @Override
+  public HealthProbe health() {
+    LeasedKey key = listed;
+    String reason = failure;
+    if (key != null && key.isRegistered()) {
+      return new HealthProbe("UP", Map.of("key", key.key().utf8()));
+    }
+    return ready && (key != null || !reason.isEmpty())
+        ? new HealthProbe(
+            "DOWN",
+            Map.of(
+                "error",
+                reason.isEmpty() ? "the registration has expired or was replaced" : reason))
+        : new HealthProbe("UNKNOWN", Map.of("ready", ready));
   }
 }

@@ -4,7 +4,9 @@ import dev.keelson.client.AccessDeniedException;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
 import java.util.List;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.ssl.PropertiesSslBundle;
 import org.springframework.boot.autoconfigure.ssl.SslProperties;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
@@ -36,15 +38,31 @@ final class ConfigPreloader
     var properties = binder.bindOrCreate("keelson", KeelsonProperties.class);
     if (properties.isEnabled() && properties.getConfig().isPreload()) {
       PropertyChecks.checkSettings(properties, environment);
-      read(config, properties, new PropertiesConnectionDetails(properties, n -> bundle(binder, n)));
+      read(
+          config,
+          properties,
+          new PropertiesConnectionDetails(properties, n -> bundle(binder, n)),
+          event.getSpringApplication());
     }
   }
 
   private static void read(
-      ImportedConfig config, KeelsonProperties properties, KeelsonConnectionDetails details) {
+      ImportedConfig config,
+      KeelsonProperties properties,
+      KeelsonConnectionDetails details,
+      SpringApplication application) {
     var builder = ClientBuilders.of(properties, details);
     try (KeelsonClient client = builder.callTimeout(properties.getConfig().getTimeout()).build()) {
-      config.read(client);
+      config.read(
+          client,
+          invalid -> {
+            // A value that only looks like a document must not stop an application that ran before.
+            if (properties.getConfig().getFormat() != KeelsonProperties.Config.Format.AUTO) {
+              throw invalid;
+            }
+            application.addInitializers(
+                context -> LogFactory.getLog(ConfigPreloader.class).error(invalid.getMessage()));
+          });
     } catch (AccessDeniedException e) {
       throw new KeelsonConfigurationException(
           "Failed to import " + config.locations() + ": " + e.getMessage(),

@@ -7,7 +7,6 @@ import dev.keelson.client.Coordination;
 import dev.keelson.client.Deadline;
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.client.KeelsonException;
-import dev.keelson.client.KeyRange;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -85,8 +84,11 @@ final class ConfigWatcher implements SmartLifecycle {
     var failing = new AtomicBoolean();
     Coordination.Step<Boolean> update =
         attempt -> {
-          config.prefixes().forEach(prefix -> attempt.retryOnChange(KeyRange.prefix(prefix)));
-          publish(config.read(client));
+          config.ranges().forEach(attempt::retryOnChange);
+          publish(
+              config.read(
+                  client,
+                  invalid -> LOG.error(invalid.getMessage() + " Its properties are not updated.")));
           failing.set(false);
           return watch && isCurrent() ? Optional.empty() : Optional.of(true);
         };

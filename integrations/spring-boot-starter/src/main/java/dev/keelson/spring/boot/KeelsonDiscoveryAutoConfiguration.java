@@ -2,6 +2,7 @@ package dev.keelson.spring.boot;
 
 import dev.keelson.client.KeelsonClient;
 import dev.keelson.spring.cloud.KeelsonDiscoveryClient;
+import dev.keelson.spring.cloud.KeelsonReactiveDiscoveryClient;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -9,14 +10,20 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.core.env.Environment;
 
 /** Adds service discovery for Spring Cloud, if {@code keelson.discovery.enabled} is set. */
 @AutoConfiguration(
     after = KeelsonAutoConfiguration.class,
-    beforeName = "org.springframework.cloud.client.CommonsClientAutoConfiguration")
+    beforeName = {
+      "org.springframework.cloud.client.CommonsClientAutoConfiguration",
+      "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration"
+    })
 @ConditionalOnBean(KeelsonProperties.class)
 @ConditionalOnSingleCandidate(KeelsonClient.class)
 @ConditionalOnBooleanProperty("keelson.discovery.enabled")
@@ -33,23 +40,59 @@ public final class KeelsonDiscoveryAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     KeelsonDiscoveryClient keelsonDiscoveryClient(
-        KeelsonClient client, KeelsonProperties properties) {
-      return new KeelsonDiscoveryClient(client, properties.getDiscovery().getPrefix());
+        KeelsonClient client, KeelsonProperties properties, ApplicationContext context) {
+      var discovery = new KeelsonDiscoveryClient(client, properties.getDiscovery().getPrefix());
+      // Spring Cloud Gateway reloads its routes when the value of this event changes.
+      discovery.onChange(services -> context.publishEvent(new HeartbeatEvent(discovery, services)));
+      return discovery;
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(
+      name = {
+        DISCOVERY_CLIENT,
+        "reactor.core.publisher.Flux",
+        "org.springframework.web.reactive.function.client.WebClient"
+      })
+  @ConditionalOnBooleanProperty(
+      name = "spring.cloud.discovery.reactive.enabled",
+      matchIfMissing = true)
+  static final class Reactive {
+    @Bean
+    @ConditionalOnMissingBean
+    KeelsonReactiveDiscoveryClient keelsonReactiveDiscoveryClient(
+        KeelsonDiscoveryClient discovery) {
+      return new KeelsonReactiveDiscoveryClient(discovery);
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(name = DISCOVERY_CLIENT)
+  @ConditionalOnBooleanProperty(
+      name = {
+        "keelson.discovery.register",
+        "spring.cloud.service-registry.auto-registration.enabled"
+      },
+      matchIfMissing = true)
+  static final class Registering {
+    /** During a migration, the registration of another registry takes precedence. */
+    @Bean
+    @Fallback
+    ApplicationRegistration keelsonRegistration(
+        KeelsonProperties properties, Environment environment) {
+      return new ApplicationRegistration(properties.getDiscovery(), environment);
     }
 
     @Bean
-    @ConditionalOnBooleanProperty(
-        name = {
-          "keelson.discovery.register",
-          "spring.cloud.service-registry.auto-registration.enabled"
-        },
-        matchIfMissing = true)
     AutoRegistration keelsonAutoRegistration(
         KeelsonClient client,
         KeelsonDiscoveryClient discovery,
+        ApplicationRegistration registration,
         KeelsonProperties properties,
         ApplicationContext context) {
-      return new AutoRegistration(client, discovery, properties.getDiscovery(), context);
+      return new AutoRegistration(
+          client, discovery, registration, properties.getDiscovery(), context);
     }
   }
 

@@ -13,8 +13,12 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Adds the health indicator {@code keelson}, which is not in the liveness or readiness group. */
-@AutoConfiguration(after = KeelsonAutoConfiguration.class)
+/**
+ * Adds the health indicators {@code keelson} and {@code keelsonRegistration}, which are not in the
+ * liveness or readiness group.
+ */
+@AutoConfiguration(
+    after = {KeelsonAutoConfiguration.class, KeelsonDiscoveryAutoConfiguration.class})
 @ConditionalOnBean(KeelsonProperties.class)
 @ConditionalOnSingleCandidate(KeelsonClient.class)
 @ConditionalOnExpression(
@@ -31,10 +35,17 @@ public final class KeelsonHealthAutoConfiguration {
     @Bean(BEAN)
     @ConditionalOnMissingBean(name = BEAN)
     HealthIndicator indicator(KeelsonClient client, KeelsonProperties properties) {
-      return () -> {
-        var probe = HealthProbe.run(client, properties.getHealth().getTimeout());
-        return Health.status(probe.status()).withDetails(probe.details()).build();
-      };
+      return () -> health(HealthProbe.run(client, properties.getHealth().getTimeout()));
+    }
+
+    @Bean
+    @ConditionalOnBean(RegistrationHealth.class)
+    HealthIndicator keelsonRegistrationHealthIndicator(RegistrationHealth registration) {
+      return () -> health(registration.health());
+    }
+
+    private static Health health(HealthProbe probe) {
+      return Health.status(probe.status()).withDetails(probe.details()).build();
     }
   }
 
@@ -46,12 +57,20 @@ public final class KeelsonHealthAutoConfiguration {
     @ConditionalOnMissingBean(name = BEAN)
     org.springframework.boot.actuate.health.HealthIndicator indicator(
         KeelsonClient client, KeelsonProperties properties) {
-      return () -> {
-        var probe = HealthProbe.run(client, properties.getHealth().getTimeout());
-        return org.springframework.boot.actuate.health.Health.status(probe.status())
-            .withDetails(probe.details())
-            .build();
-      };
+      return () -> health(HealthProbe.run(client, properties.getHealth().getTimeout()));
+    }
+
+    @Bean
+    @ConditionalOnBean(RegistrationHealth.class)
+    org.springframework.boot.actuate.health.HealthIndicator keelsonRegistrationHealthIndicator(
+        RegistrationHealth registration) {
+      return () -> health(registration.health());
+    }
+
+    private static org.springframework.boot.actuate.health.Health health(HealthProbe probe) {
+      return org.springframework.boot.actuate.health.Health.status(probe.status())
+          .withDetails(probe.details())
+          .build();
     }
   }
 }

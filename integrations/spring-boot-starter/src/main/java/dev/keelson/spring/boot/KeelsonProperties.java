@@ -162,6 +162,42 @@ public class KeelsonProperties {
     /** Whether to apply changes to imported configuration while the application runs. */
     private boolean watch = true;
 
+    /** How configuration documents are stored. */
+    private Format format = Format.AUTO;
+
+    /** Key under each imported prefix that holds a YAML or properties document. */
+    private String dataKey = "data";
+
+    /** The formats of Spring Cloud Consul. Single keys are read in all of them. */
+    public enum Format {
+      /** The data key provides default values if it starts like a YAML or properties document. */
+      AUTO,
+      /** No documents are read. */
+      KEY_VALUE,
+      /** The data key holds YAML. */
+      YAML,
+      /** The data key holds properties. */
+      PROPERTIES,
+      /** The documents are keys such as config/shop.yml and config/shop-prod.properties. */
+      FILES
+    }
+
+    public Format getFormat() {
+      return format;
+    }
+
+    public void setFormat(Format format) {
+      this.format = format;
+    }
+
+    public String getDataKey() {
+      return dataKey;
+    }
+
+    public void setDataKey(String dataKey) {
+      this.dataKey = dataKey;
+    }
+
     public boolean isPreload() {
       return preload;
     }
@@ -308,6 +344,10 @@ public class KeelsonProperties {
     @DurationUnit(ChronoUnit.SECONDS)
     private Duration ttl = Duration.ofSeconds(15);
 
+    /** How long a shutdown continues to serve requests after the deregistration. */
+    @DurationUnit(ChronoUnit.SECONDS)
+    private Duration drainTime = Duration.ZERO;
+
     /** Metadata of this instance, such as its zone. */
     private Map<String, String> metadata = new LinkedHashMap<>();
 
@@ -357,6 +397,14 @@ public class KeelsonProperties {
 
     public void setTtl(Duration ttl) {
       this.ttl = ttl;
+    }
+
+    public Duration getDrainTime() {
+      return drainTime;
+    }
+
+    public void setDrainTime(Duration drainTime) {
+      this.drainTime = drainTime;
     }
 
     public Map<String, String> getMetadata() {

@@ -28,6 +28,8 @@ final class PropertyChecks {
           "keelson.config.preload",
           "keelson.config.timeout",
           "keelson.config.watch",
+          "keelson.config.format",
+          "keelson.config.data-key",
           "keelson.health.timeout",
           "keelson.shedlock.enabled",
           "keelson.shedlock.environment",
@@ -42,6 +44,7 @@ final class PropertyChecks {
           "keelson.discovery.host",
           "keelson.discovery.port",
           "keelson.discovery.ttl",
+          "keelson.discovery.drain-time",
           "keelson.discovery.metadata");
 
   private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of("keelson");

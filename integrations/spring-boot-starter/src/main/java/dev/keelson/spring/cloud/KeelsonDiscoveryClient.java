@@ -1,14 +1,18 @@
 package dev.keelson.spring.cloud;
 
 import dev.keelson.client.KeelsonClient;
+import dev.keelson.client.KeelsonException;
 import dev.keelson.client.KeyRange;
 import dev.keelson.client.LeasedKey;
 import dev.keelson.client.cache.Cache;
+import dev.keelson.client.cache.CacheListener;
 import dev.keelson.client.recipe.ServiceRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.cloud.client.discovery.DiscoveryClient;
@@ -23,6 +27,9 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
 
   private final KeelsonClient client;
   private final String name;
+  private final AtomicBoolean retrying = new AtomicBoolean();
+  private volatile Consumer<List<String>> servicesListener = services -> {};
+  private volatile boolean closed;
   private final AtomicReference<@Nullable Cache<KeelsonServiceInstance>> cache =
       new AtomicReference<>();
 
@@ -38,6 +45,18 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
   public LeasedKey register(KeelsonServiceInstance instance, Duration ttl) {
     return new ServiceRegistry<>(client, name, KeelsonServiceInstance.CODEC)
         .register(instance.service(), instance.getInstanceId(), instance, ttl);
+  }
+
+  /**
+   * Sets the listener that gets the names of all services after each change of an instance. It is
+   * called only after the first lookup, on the client's executor.
+   */
+  public void onChange(Consumer<List<String>> listener) {
+    servicesListener = listener;
+  }
+
+  boolean isLoaded() {
+    return cache.get() != null;
   }
 
   @Override
@@ -71,18 +90,55 @@ public final class KeelsonDiscoveryClient implements DiscoveryClient, AutoClosea
     if (known != null) {
       return known;
     }
-    var loaded =
-        Cache.of(client, KeyRange.prefix(name + "/"), KeelsonServiceInstance.CODEC)
-            .index(BY_SERVICE, instance -> List.of(instance.service().toLowerCase(Locale.ROOT)))
-            .start();
-    if (!cache.compareAndSet(null, loaded)) {
-      loaded.close();
+    try {
+      load();
+    } catch (KeelsonException e) {
+      // A gateway looks up the services once, and then waits for a change.
+      if (!retrying.getAndSet(true)) {
+        var unused =
+            client
+                .coordination()
+                .retryInBackground("load " + name, this::loadUnlessClosed, () -> true);
+      }
+      throw e;
     }
     return instances();
   }
 
+  private void loadUnlessClosed() {
+    if (!closed && !isLoaded()) {
+      load();
+    }
+  }
+
+  private void load() {
+    var listener =
+        new CacheListener<KeelsonServiceInstance>() {
+          @Override
+          public void complete(long revision) {
+            reportServices();
+          }
+        };
+    var loaded =
+        Cache.of(client, KeyRange.prefix(name + "/"), KeelsonServiceInstance.CODEC)
+            .index(BY_SERVICE, instance -> List.of(instance.service().toLowerCase(Locale.ROOT)))
+            .listener(listener)
+            .start();
+    if (!cache.compareAndSet(null, loaded) || closed) {
+      loaded.close();
+    }
+    client.coordination().schedule(Duration.ZERO, this::reportServices);
+  }
+
+  private void reportServices() {
+    if (isLoaded() && !closed) {
+      servicesListener.accept(getServices());
+    }
+  }
+
   @Override
   public void close() {
+    closed = true;
     var known = cache.get();
     if (known != null) {
       known.close();

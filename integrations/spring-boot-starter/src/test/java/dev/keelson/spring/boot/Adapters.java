@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.keelson.client.Bytes;
 import dev.keelson.client.KeyValue;
-import dev.keelson.client.Txn;
 import dev.keelson.client.matrix.Fault;
 import dev.keelson.client.matrix.Scene;
 import dev.keelson.client.matrix.Subject;
@@ -27,6 +26,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import org.springframework.boot.Banner;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.cloud.client.ServiceInstance;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -59,9 +60,7 @@ final class Adapters {
           var waiter = scene.waiter(() -> lockAndUnlock(rival));
           return () -> {
             eventually(
-                () ->
-                    assertThat(scene.admin.kv().run(Txn.when(owner.guard())).succeeded())
-                        .isEqualTo(!scene.fault.endsOwnership()));
+                () -> assertThat(scene.isStored(owner)).isEqualTo(!scene.fault.endsOwnership()));
             if (scene.fault.endsOwnership()) {
               assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
             } else {
@@ -174,12 +173,17 @@ final class Adapters {
                   "keelson.discovery.port=80",
                   "keelson.discovery.ttl=" + scene.ttl);
           isListed.accept(1);
+          scene.whileRefused(
+              () -> {
+                AvailabilityChangeEvent.publish(application, ReadinessState.REFUSING_TRAFFIC);
+                AvailabilityChangeEvent.publish(application, ReadinessState.ACCEPTING_TRAFFIC);
+              });
           return () -> {
             application.close();
             isListed.accept(0);
           };
         },
-        () -> isListed.accept(scene.fault.deletesKeys() ? 0 : 1));
+        () -> isListed.accept(1));
   }
 
   /** The compaction deletes one of these keys. */

@@ -36,6 +36,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
@@ -156,6 +157,87 @@ abstract class StarterContract {
             "spring.profiles.active=prod")) {
       assertThat(context.getEnvironment().getProperty("greeting")).isEqualTo("store");
       assertThat(context.getEnvironment().getProperty("size")).isEqualTo("profile");
+    }
+  }
+
+  @Test
+  void documentsAndFoldersOfConsulBindLikeFiles() {
+    put("shop/hosts/", "", "shop/hosts/0", "a", "shop/hosts/1", "b", "shop/single", "key");
+    put(
+        "shop/data",
+"""
+# shop
+single: document
+max-size: 1
+zones: [x, y]
+---
+spring.config.activate.on-profile: dev
+only-dev: 1
+"""
+            .replace("\n", "\r\n"));
+    put(
+        "shop,prod/data",
+        Character.toString(0xfeff) + "maxSize = ä: 2\nzones[0]=z",
+        "plain/data",
+        "c2VjcmV0cw==");
+    try (var context =
+        start(Minimal.class, "keelson:shop/,keelson:plain/", "spring.profiles.active=prod")) {
+      var environment = context.getEnvironment();
+      assertThat(Binder.get(environment).bind("hosts", String[].class).get())
+          .containsExactly("a", "b");
+      assertThat(Binder.get(environment).bind("zones", String[].class).get()).containsExactly("z");
+      assertThat(environment.resolvePlaceholders("${single} ${max-size} ${only-dev} ${data}"))
+          .isEqualTo("key ä: 2 ${only-dev} c2VjcmV0cw==");
+
+      put("shop/data", "max-size: [broken");
+      store.kv().delete("shop,prod/data");
+      await().until(() -> "1".equals(environment.getProperty("max-size")));
+      put("shop/data", "max-size: 3");
+      await().until(() -> "3".equals(environment.getProperty("max-size")));
+    }
+  }
+
+  @Test
+  void explicitFormatReadsFilesAndRefusesAnInvalidDocument() {
+    put(
+        "shop.yml",
+        "a: 1\nb: 1",
+        "shop-prod.properties",
+        "b=2",
+        "shop/data",
+        "a: 1\npassword: se: cret");
+    try (var context =
+        start(
+            Minimal.class,
+            "keelson:shop/",
+            "spring.profiles.active=prod",
+            "keelson.config.format=files")) {
+      assertThat(context.getEnvironment().resolvePlaceholders("${a} ${b}")).isEqualTo("1 2");
+    }
+    start(Minimal.class, "keelson:shop/").close();
+    assertThatThrownBy(() -> start(Minimal.class, "keelson:shop/", "keelson.config.format=yaml"))
+        .hasMessageContaining("shop/data is not valid YAML at line 2")
+        .hasMessageNotContaining("cret")
+        .hasNoCause();
+  }
+
+  @Test
+  void onlyADeclaredDocumentOverridesOtherSourcesAndAShorterListIsAChange() {
+    put("all/port", "1", "shop/data", "port: 2\nhosts: [a, b]");
+    for (String format : List.of("auto", "yaml")) {
+      try (var context =
+          start(
+              Minimal.class,
+              "keelson:all/,keelson:shop/",
+              "keelson.config.watch=false",
+              "spring.profiles.active=" + format,
+              "keelson.config.format=" + format)) {
+        assertThat(context.getEnvironment().getProperty("port"))
+            .isEqualTo(format.equals("auto") ? "1" : "2");
+        put("shop," + format + "/data", "hosts: [a]");
+        assertThat(new ImportedConfig(context.getEnvironment()).read(store, invalid -> {}))
+            .contains("hosts[0]");
+      }
     }
   }
 

@@ -1,0 +1,50 @@
+package dev.keelson.spring.cloud;
+
+import dev.keelson.client.KeelsonException;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
+
+/**
+ * The reactive form of a {@link KeelsonDiscoveryClient}, whose cache it shares. It never blocks a
+ * subscriber's thread. This class is thread-safe.
+ */
+public final class KeelsonReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+  private final KeelsonDiscoveryClient discovery;
+
+  /** Creates the client without contacting the store. */
+  public KeelsonReactiveDiscoveryClient(KeelsonDiscoveryClient discovery) {
+    this.discovery = discovery;
+  }
+
+  @Override
+  public String description() {
+    return discovery.description();
+  }
+
+  @Override
+  public Flux<ServiceInstance> getInstances(String serviceId) {
+    return lookUp(() -> discovery.getInstances(serviceId));
+  }
+
+  /** Is empty until the store has responded once, so that a gateway can start during an outage. */
+  @Override
+  public Flux<String> getServices() {
+    return lookUp(discovery::getServices).onErrorComplete(KeelsonException.class);
+  }
+
+  @Override
+  public Mono<Void> reactiveProbe() {
+    return lookUp(discovery::getServices).then();
+  }
+
+  private <T> Flux<T> lookUp(Supplier<List<T>> lookup) {
+    Flux<T> found = Flux.defer(() -> Flux.fromIterable(lookup.get()));
+    return Flux.defer(
+        () -> discovery.isLoaded() ? found : found.subscribeOn(Schedulers.boundedElastic()));
+  }
+}
